@@ -33,6 +33,7 @@
     <module>kv-cli</module>
     <module>samples</module>
     <module>interop/jnats</module>
+    <module>kv-system-tests</module>
   </modules>
 
   <properties>
@@ -93,7 +94,7 @@
     <!-- Java module name of the jar; each module with code sets its own. -->
     <java.module.name/>
 
-    <!-- jcstress: all modules in one run, at the end of kv-cli, or one module in a run of its own when that is not skipped.
+    <!-- jcstress: all modules in one run, in kv-system-tests, or one module in a run of its own when that is not skipped.
          The bounds are those of a normal build; the profile jcstress-long widens them. -->
     <jcstress.all.skip>${skipTests}</jcstress.all.skip>
     <jcstress.skip>true</jcstress.skip>

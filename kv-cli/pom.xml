@@ -75,12 +75,6 @@
       <artifactId>kv-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Not used here: the arrows and the concurrency tests of all modules are checked here, so all have to be there. -->
-    <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>kv-shedlock</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- The official client, unmodified, as users run it: for the bench, and in the tests. -->
     <dependency>
       <groupId>io.nats</groupId>
@@ -90,28 +84,10 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- Most processes of these tests live for seconds: the optimising compiler would cost them more than they need. -->
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- Two at a time: they mostly wait, for leases to end and processes to start. -->
-          <forkCount>2</forkCount>
-          <argLine>@{argLine} -Xmx768m -XX:TieredStopAtLevel=1</argLine>
-          <environmentVariables>
-            <HOLDFAST_JVM>-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1</HOLDFAST_JVM>
-            <HOLDFAST_SERVER_JVM>-XX:+UseSerialGC -Xmx512m -XX:TieredStopAtLevel=1</HOLDFAST_SERVER_JVM>
-          </environmentVariables>
-        </configuration>
-      </plugin>
       <!-- The launcher at the root runs the command from these jars. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -126,36 +102,6 @@
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- The concurrency tests of all modules, here because this one has them all on its class path. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>jcstress-run-all</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${jcstress.all.skip}</skip>
-              <executable>java</executable>
-              <classpathScope>test</classpathScope>
-              <workingDirectory>${project.build.directory}</workingDirectory>
-              <arguments>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>${maven.multiModuleProjectDirectory}/build/JcstressGate.java</argument>
-                <argument>${maven.multiModuleProjectDirectory}</argument>
-                <argument>${project.build.directory}/jcstress-all</argument>
-                <argument>${jcstress.tests}</argument>
-                <argument>${jcstress.options}</argument>
-                <argument>${maven.multiModuleProjectDirectory}/build/JcstressRun.java</argument>
-              </arguments>
             </configuration>
           </execution>
         </executions>

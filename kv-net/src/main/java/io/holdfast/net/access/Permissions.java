@@ -18,6 +18,7 @@ public record Permissions(SubjectRules publish, SubjectRules subscribe, boolean 
   public static final Permissions ALL = new Permissions(SubjectRules.ALL, SubjectRules.ALL, false);
 
   private static final String INBOX = "_INBOX.";
+  private static final String TRANSACTIONS = "$HOLDFAST.API.TXN.";
 
   /** Rights in buckets, and nothing else; a bucket called {@code *} stands for all of them. */
   public static Permissions ofBuckets(Map<String, BucketRight> rights) {
@@ -70,11 +71,17 @@ public record Permissions(SubjectRules publish, SubjectRules subscribe, boolean 
 
   /** Whether messages that {@code pattern} matches have to be asked for one by one. */
   public boolean filters(String pattern) {
-    return subscribe.takesOutOf(pattern);
+    return !subscribe.deny().isEmpty()
+        && (subscribe.takesOutOf(pattern) || Subjects.overlap(pattern, TRANSACTIONS + "*"));
   }
 
   /** Whether a message to {@code subject} may reach it. */
   public boolean mayReceive(String subject) {
+    // The body of a transaction may carry a value for any key of its bucket.
+    if (subject.startsWith(TRANSACTIONS)
+        && subscribe.takesOutOf("$KV." + subject.substring(TRANSACTIONS.length()) + ".>")) {
+      return false;
+    }
     return subscribe.deny().stream().noneMatch(denied -> Subjects.matches(denied, subject));
   }
 }

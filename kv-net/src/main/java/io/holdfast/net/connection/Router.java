@@ -2,6 +2,7 @@ package io.holdfast.net.connection;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
+import io.holdfast.net.access.Permissions;
 import io.holdfast.net.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,14 +62,18 @@ public final class Router {
   }
 
   /** Routes what {@code from} published. On its event loop only. */
-  void publish(Connection from, Message message) {
+  void publish(Connection from, Message message, Permissions permissions) {
     Connection silent = from.options().echo() ? null : from;
     Interest interest = Interest.among(matches(message.subject(), silent));
     interest.deliver(message);
     RequestService service = serviceOf(message.subject());
     if (service != null) {
       var request =
-          new Request(message.subject(), Headers.ofBlock(message.headers()), message.payload());
+          new Request(
+              message.subject(),
+              Headers.ofBlock(message.headers()),
+              message.payload(),
+              permissions);
       service.handle(request, new RoutedReply(this, from, message, !interest.isEmpty()));
     } else if (interest.isEmpty()) {
       noResponders(from, message);

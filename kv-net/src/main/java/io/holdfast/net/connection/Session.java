@@ -155,7 +155,7 @@ final class Session {
       }
     }
     confirm();
-    router.publish(connection, message);
+    router.publish(connection, message, permissions);
   }
 
   private void confirm() {

@@ -3,8 +3,10 @@ package io.holdfast.net.extension;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.net.access.internal.ExtensionAuthorizer;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import io.holdfast.net.connection.RequestService;
@@ -19,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Answers what clients ask of the cluster that this server is one node of; to be registered before
  * {@link ExtensionService}. Thread-safe: it holds no state of its own, and blocks nobody.
  *
- * <p>Whoever may publish to {@code $HOLDFAST.API.CLUSTER.>} may change the cluster; the rights in a
- * bucket do not give that (guarantee G40). What is changed is logged.
+ * <p>A user with any restriction needs an explicit grant under {@code $HOLDFAST.API.CLUSTER.} to
+ * change the cluster (guarantee G40). Changes are logged.
  */
 public final class ClusterService implements RequestService {
   private static final Logger log = LoggerFactory.getLogger(ClusterService.class);
@@ -44,15 +46,16 @@ public final class ClusterService implements RequestService {
       reply.noResponders();
       return;
     }
-    answer(verb.get(), request.payload())
+    answer(verb.get(), request)
         .whenComplete(
             (body, failure) ->
                 reply.send(failure == null ? body : refusal(request.subject(), failure)));
   }
 
-  private CompletionStage<Bytes> answer(ClusterVerb verb, Bytes body) {
+  private CompletionStage<Bytes> answer(ClusterVerb verb, Request request) {
     try {
-      var fields = JsonFields.parse(body);
+      authorize(verb, request);
+      var fields = JsonFields.parse(request.payload());
       if (!Version.understands(fields)) {
         return CompletableFuture.completedFuture(Version.refusal(fields).toReply());
       }
@@ -68,8 +71,20 @@ public final class ClusterService implements RequestService {
         case TRANSFER -> cluster.transfer(node).thenApply(done -> ClusterReply.done());
         case STATUS -> throw new IllegalStateException("answered above");
       };
-    } catch (MalformedJsonException | InvalidArgumentException e) {
+    } catch (MalformedJsonException | InvalidArgumentException | UnauthorisedException e) {
       return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private static void authorize(ClusterVerb verb, Request request) {
+    if (request.permissions().isAll()) {
+      return;
+    }
+    var authorizer = new ExtensionAuthorizer(request.permissions(), request.subject(), "");
+    if (verb == ClusterVerb.STATUS) {
+      authorizer.checkClusterStatus();
+    } else {
+      authorizer.checkClusterChange();
     }
   }
 

@@ -32,7 +32,9 @@ public enum ErrorCode {
   /** Unknown version of the body. */
   UNKNOWN_VERSION(20012, 426),
   /** The reply would be larger than {@code max_payload}. */
-  REPLY_TOO_LARGE(20013, 413);
+  REPLY_TOO_LARGE(20013, 413),
+  /** The user's permissions forbid the request; nothing was done. */
+  FORBIDDEN(20014, 403);
 
   private final int number;
   private final int status;

@@ -4,8 +4,10 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.net.access.internal.ExtensionAuthorizer;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import io.holdfast.net.connection.RequestService;
@@ -68,27 +70,60 @@ public final class ExtensionService implements RequestService {
       reply.noResponders();
       return;
     }
-    answer(subject.get(), request.payload())
+    answer(subject.get(), request)
         .whenComplete(
             (body, failure) -> reply.send(failure == null ? body : refusal(request, failure)));
   }
 
-  private CompletionStage<Bytes> answer(ExtensionSubject subject, Bytes body) {
+  private CompletionStage<Bytes> answer(ExtensionSubject subject, Request request) {
     try {
-      var fields = JsonFields.parse(body);
+      var fields = JsonFields.parse(request.payload());
       if (!Version.understands(fields)) {
         return CompletableFuture.completedFuture(Version.refusal(fields).toReply());
       }
+      String bucket = subject.bucket();
+      ExtensionAuthorizer authorizer =
+          request.permissions().isAll()
+              ? null
+              : new ExtensionAuthorizer(request.permissions(), request.subject(), bucket);
       return switch (subject.verb()) {
         case INFO -> CompletableFuture.completedFuture(info());
-        case TXN -> writes.transact(subject.bucket(), TxnRequest.read(fields));
-        case STATUS -> reads.status(subject.bucket());
-        case GET -> reads.get(subject.bucket(), GetRequest.read(fields));
-        case LIST -> reads.list(subject.bucket(), ListRequest.read(fields));
+        case TXN -> {
+          var txn = TxnRequest.read(fields);
+          if (authorizer != null) {
+            authorizer.checkTransaction(txn.transaction());
+          }
+          yield writes.transact(bucket, txn);
+        }
+        case STATUS -> {
+          if (authorizer != null) {
+            authorizer.checkStatus();
+          }
+          yield reads.status(bucket);
+        }
+        case GET -> {
+          var get = GetRequest.read(fields);
+          if (authorizer != null) {
+            authorizer.checkGet(get.key(), get.revision() != 0, servesDirectGets(bucket));
+          }
+          yield reads.get(bucket, get);
+        }
+        case LIST -> {
+          var list = ListRequest.read(fields);
+          if (authorizer != null) {
+            authorizer.checkList(list.filters());
+          }
+          yield reads.list(bucket, list);
+        }
       };
-    } catch (MalformedJsonException | InvalidArgumentException e) {
+    } catch (MalformedJsonException | InvalidArgumentException | UnauthorisedException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  private boolean servesDirectGets(String bucket) {
+    var view = store.view().bucket(bucket);
+    return view != null && view.config().flags().allowDirect();
   }
 
   private Bytes info() {

@@ -5,6 +5,7 @@ import io.holdfast.kv.LeaseGoneException;
 import io.holdfast.kv.LimitExceededException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Refusal;
 import io.holdfast.net.json.MalformedJsonException;
@@ -24,6 +25,9 @@ final class Refusals {
   private static ErrorCode code(Throwable failure) {
     if (failure instanceof MalformedJsonException || failure instanceof InvalidArgumentException) {
       return ErrorCode.MALFORMED;
+    }
+    if (failure instanceof UnauthorisedException) {
+      return ErrorCode.FORBIDDEN;
     }
     if (failure instanceof NotFoundException) {
       return ErrorCode.BUCKET_NOT_FOUND;

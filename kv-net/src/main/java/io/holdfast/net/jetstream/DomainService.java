@@ -23,7 +23,9 @@ record DomainService(List<RequestService> services) implements RequestService {
     String subject = DomainSubject.withoutDomain(request.subject());
     for (RequestService service : services) {
       if (service.handles(subject)) {
-        service.handle(new Request(subject, request.headers(), request.payload()), reply);
+        service.handle(
+            new Request(subject, request.headers(), request.payload(), request.permissions()),
+            reply);
         return;
       }
     }

@@ -146,7 +146,8 @@ final class NodeAssembly {
             options.maxPayload(),
             () -> others.map(OtherNodes::leader).orElse("")));
     NatsServer server =
-        NatsServer.start(options, node.store(), services.toArray(RequestService[]::new));
+        NatsServer.start(
+            options, node.store(), node.clusterSize(), services.toArray(RequestService[]::new));
     String own = settings.advertised(server.address());
     node.announce().accept(own);
     others.ifPresent(nodes -> nodes.tellClientsOf(server, own));

@@ -170,6 +170,7 @@ public final class DurableStore {
             options.rules(),
             options.meters(),
             afterClose);
-    return new DurableNode(store, log.cluster(), log::announce, spec.link()::close);
+    return new DurableNode(
+        store, log.cluster(), log::announce, spec.link()::close, log::clusterSize);
   }
 }

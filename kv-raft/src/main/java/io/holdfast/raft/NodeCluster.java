@@ -48,6 +48,10 @@ final class NodeCluster implements AutoCloseable {
     cluster.announce(address);
   }
 
+  int size() {
+    return place.book().roster().nodes().size();
+  }
+
   ClusterControl control() {
     return cluster;
   }

@@ -154,6 +154,10 @@ final class ReplicatedLog implements CommandLog {
     return Optional.ofNullable(cluster).map(NodeCluster::control);
   }
 
+  int clusterSize() {
+    return Optional.ofNullable(cluster).map(NodeCluster::size).orElse(1);
+  }
+
   /**
    * Opens a log. Alone, it returns once everything it holds is applied to {@code state}; with
    * peers, it returns once it has joined them, since they may start later than this node.

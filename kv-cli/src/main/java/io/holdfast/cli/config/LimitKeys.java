@@ -15,7 +15,8 @@ record LimitKeys(
     @Nullable Integer maxSubscriptions,
     @Nullable Long maxPending,
     @Nullable Duration writeDeadline,
-    @Nullable Duration pingInterval) {
+    @Nullable Duration pingInterval,
+    @Nullable Integer ioThreads) {
   private static final long LARGEST_PAYLOAD = 64L << 20;
   private static final Duration SHORTEST = Duration.ofMillis(10);
 
@@ -30,7 +31,8 @@ record LimitKeys(
             fields.number(1, Integer.MAX_VALUE, "max_subscriptions"),
             fields.size(2048, 1L << 40, "max_pending"),
             fields.duration(SHORTEST, "write_deadline"),
-            fields.duration(SHORTEST, "ping_interval"));
+            fields.duration(SHORTEST, "ping_interval"),
+            fields.number(1, 1024, "io_threads"));
     Node place = fields.node("max_pending");
     Node payload = fields.node("max_payload");
     Node named = place == null ? payload : place;
@@ -57,6 +59,7 @@ record LimitKeys(
     set(maxPending, builder::maxPendingBytes);
     set(writeDeadline, builder::writeDeadline);
     set(pingInterval, builder::pingInterval);
+    set(ioThreads, builder::ioThreads);
   }
 
   private static <T> void set(@Nullable T value, Consumer<T> at) {

@@ -49,6 +49,7 @@ class ServerConfigTest {
             jetstream { store_dir: data }
             max_payload: 2MB, max_connections 100; ping_interval: "30s"
             write_deadline 2.5
+            io_threads: 7
             tls {
               cert_file: "cert.pem"
               key_file: /keys/key.pem
@@ -75,6 +76,7 @@ class ServerConfigTest {
     assertEquals("east", options.build().serverName());
     assertEquals(2 << 20, options.build().maxPayload());
     assertEquals(100, options.build().maxConnections());
+    assertEquals(7, options.build().ioThreads());
     assertEquals(Duration.ofSeconds(30), options.build().pingInterval());
     assertEquals(Duration.ofMillis(2500), options.build().writeDeadline());
     TlsOptions tls = config.tls();
@@ -176,6 +178,7 @@ class ServerConfigTest {
         "max_pending: 64k | 1: 'max_pending': server options: max pending bytes must be at least twice",
         "ping_interval: soon | 1: 'ping_interval' cannot be read: 'soon' is not a duration",
         "ping_interval: 1ms | 1: 'ping_interval' is 1ms, expected at least 10ms",
+        "io_threads: 0 | 1: 'io_threads' is",
         "insecure: maybe | 1: 'insecure' is 'maybe', expected true or false",
         "log_level: loud | 1: 'log_level' is 'loud', expected debug, info, warn or error",
         "tls { key_file: k } | 1: 'tls.cert_file' is missing: name a file",

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** The {@code CONSUMER} verbs. Thread-safe: immutable. */
@@ -25,16 +26,19 @@ final class ConsumerApi {
   private final Consumers consumers;
   private final Router router;
   private final Supplier<ScheduledExecutorService> homes;
+  private final IntSupplier maxReplicas;
 
   ConsumerApi(
       StoreReads reads,
       Consumers consumers,
       Router router,
-      Supplier<ScheduledExecutorService> homes) {
+      Supplier<ScheduledExecutorService> homes,
+      IntSupplier maxReplicas) {
     this.reads = reads;
     this.consumers = consumers;
     this.router = router;
     this.homes = homes;
+    this.maxReplicas = maxReplicas;
   }
 
   CompletionStage<Map<String, Object>> create(ApiRequest request) {
@@ -50,9 +54,19 @@ final class ConsumerApi {
     checkFilter(dot < 0 ? "" : further.substring(dot + 1), config);
     String name = name(subjectName, config);
     ConsumerConfig wanted = ConsumerConfig.read(stream, name, config);
+    checkReplicas(config.number("num_replicas", 0));
     return reads
         .bucket(stream, bucket -> bucket)
         .thenCompose(bucket -> create(stream, bucket, wanted, body.text("action")));
+  }
+
+  private void checkReplicas(long replicas) {
+    int limit = maxReplicas.getAsInt();
+    if (replicas > limit) {
+      throw limit == 1
+          ? new ApiError(500, 10074, "replicas > 1 not supported in non-clustered mode")
+          : new ApiError(400, 10126, "consumer config replica count exceeds parent stream");
+    }
   }
 
   private static void checkFilter(String subjectFilter, RequestBody config) {

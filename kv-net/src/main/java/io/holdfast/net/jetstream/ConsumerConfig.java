@@ -130,9 +130,6 @@ record ConsumerConfig(
       throw ApiError.consumerRefused(
           "priority groups are not supported here; leave priority_groups out");
     }
-    if (config.number("num_replicas", 0) > 1) {
-      throw new ApiError(500, 10074, "replicas > 1 not supported in non-clustered mode");
-    }
   }
 
   /** What is only echoed must be of its type, too: an answer of any shape might not be readable. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,16 @@ public final class JetStream implements AutoCloseable {
       EventLoopGroup loops,
       int maxReplicas,
       @Nullable Path consumerFile) {
+    return start(store, router, loops, () -> maxReplicas, consumerFile);
+  }
+
+  /** Starts JetStream for a cluster whose size may change; {@code maxReplicas} must not block. */
+  public static JetStream start(
+      LocalStore store,
+      Router router,
+      EventLoopGroup loops,
+      IntSupplier maxReplicas,
+      @Nullable Path consumerFile) {
     ConsumerMemory memory =
         consumerFile == null ? null : new ConsumerMemory(new ConsumerFile(consumerFile));
     var consumers = new Consumers(memory);
@@ -73,7 +84,7 @@ public final class JetStream implements AutoCloseable {
     sourcing.start();
     var streams = new StreamApi(store, reads, consumers, sourcing, scans, maxReplicas);
     var messages = new MessageApi(store, reads);
-    var consumerApi = new ConsumerApi(reads, consumers, router, () -> home(loops));
+    var consumerApi = new ConsumerApi(reads, consumers, router, () -> home(loops), maxReplicas);
     var counts = new ApiCounts();
     var account = new AccountApi(reads, consumers, counts);
     var api =

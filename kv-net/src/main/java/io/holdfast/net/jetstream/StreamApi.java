@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code STREAM} verbs: buckets as streams. Thread-safe: immutable. */
@@ -28,7 +29,7 @@ final class StreamApi {
   private final Consumers consumers;
   private final Sourcing sourcing;
   private final Executor scans;
-  private final int maxReplicas;
+  private final IntSupplier maxReplicas;
 
   StreamApi(
       LocalStore store,
@@ -36,7 +37,7 @@ final class StreamApi {
       Consumers consumers,
       Sourcing sourcing,
       Executor scans,
-      int maxReplicas) {
+      IntSupplier maxReplicas) {
     this.store = store;
     this.reads = reads;
     this.consumers = consumers;
@@ -93,7 +94,10 @@ final class StreamApi {
               + "' cannot be served: only key/value buckets are, as streams named KV_<bucket> with"
               + " letters, digits, '_' and '-'");
     }
-    BucketConfig config = StreamConfig.read(name, body, maxReplicas);
+    // A bucket stays editable after the cluster has shrunk below its replica count.
+    BucketView existing = store.view().bucket(name.bucket());
+    int granted = existing == null ? 1 : existing.config().replicas();
+    BucketConfig config = StreamConfig.read(name, body, Math.max(granted, maxReplicas.getAsInt()));
     SourceConfig.refuseCycle(store.view(), config);
     return config;
   }

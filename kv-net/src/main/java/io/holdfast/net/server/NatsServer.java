@@ -32,6 +32,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,6 +92,21 @@ public final class NatsServer implements AutoCloseable {
    */
   public static NatsServer start(
       ServerOptions options, LocalStore store, RequestService... extensions) {
+    return start(options, store, () -> 1, extensions);
+  }
+
+  /**
+   * Starts a server for one node of a cluster; see {@link #start(ServerOptions, LocalStore,
+   * RequestService...)}.
+   *
+   * @param clusterSize returns the current number of members, which is how many replicas a client
+   *     may ask for; must not block
+   */
+  public static NatsServer start(
+      ServerOptions options,
+      LocalStore store,
+      IntSupplier clusterSize,
+      RequestService... extensions) {
     ListenAddress listen = listenAddress(options);
     var tls = new LiveTls(options.tls());
     boolean epoll = Epoll.isAvailable();
@@ -104,7 +120,12 @@ public final class NatsServer implements AutoCloseable {
       router.register(extension);
     }
     var jetStream =
-        JetStream.start(store, router, loops, options.maxReplicas(), options.consumers());
+        JetStream.start(
+            store,
+            router,
+            loops,
+            () -> Math.max(options.maxReplicas(), clusterSize.getAsInt()),
+            options.consumers());
     jetStream.services().forEach(router::register);
     ServerListener events =
         options.meters() == null ? ServerListener.NONE : new ServerMeters(options.meters());

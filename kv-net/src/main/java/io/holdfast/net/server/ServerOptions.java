@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *     disconnected
  * @param pingInterval silence after which a client is pinged; after two unanswered pings it is
  *     disconnected
- * @param maxReplicas most replicas a bucket may ask for: the size of the cluster
+ * @param maxReplicas most replicas a bucket may ask for; a larger cluster raises it to its size
  * @param ioThreads event loops
  * @param consumers the file in which consumers are remembered over a restart; null: they end with
  *     the server

@@ -11,24 +11,30 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The command that runs under a lock or while leading, with every process that came of it.
- * Thread-safe: the operating system holds the state.
+ * Thread-safe.
  *
  * <p>A process whose parent has died is no descendant of anybody here any more. It still carries
  * the fencing token in its environment, and by that it is found where the system shows environments
- * ({@code /proc}).
+ * ({@code /proc}). A process that was found once is tracked until it exits.
  */
 public final class ChildProcess {
   private static final Path PROCESSES = Path.of("/proc");
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Looks after the kill; each finds only what was forked since the look before. */
+  /** Bounds the wait after SIGKILL, which a process in uninterruptible I/O can outlast. */
   private static final int MOST_LOOKS = 100;
 
   private final Process process;
   private final String mark;
+
+  /**
+   * Shared by all callers of {@link #end}: a later one cannot find what an earlier one orphaned.
+   */
+  private final Set<ProcessHandle> tracked = new LinkedHashSet<>();
 
   private ChildProcess(Process process, String mark) {
     this.process = process;
@@ -79,12 +85,19 @@ public final class ChildProcess {
   }
 
   private void kill() {
+    boolean interrupted = false;
     for (int look = 0; look < MOST_LOOKS; look++) {
       Set<ProcessHandle> left = family();
       if (left.isEmpty()) {
-        return;
+        break;
       }
       left.forEach(ProcessHandle::destroyForcibly);
+      // SIGKILL is asynchronous, so even an interrupted caller has to wait.
+      interrupted |= Thread.interrupted();
+      LockSupport.parkNanos(LOOK_NANOS);
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -99,14 +112,31 @@ public final class ChildProcess {
     }
   }
 
-  private Set<ProcessHandle> family() {
+  private synchronized Set<ProcessHandle> family() {
+    tracked.add(process.toHandle());
+    marked(tracked);
     Set<ProcessHandle> alive = new LinkedHashSet<>();
-    if (process.isAlive()) {
-      alive.add(process.toHandle());
+    for (ProcessHandle root : tracked) {
+      if (root.isAlive() && alive.add(root)) {
+        root.descendants().forEach(alive::add);
+      }
     }
-    process.descendants().filter(ProcessHandle::isAlive).forEach(alive::add);
-    marked(alive);
+    alive.removeIf(ChildProcess::isZombie);
+    tracked.clear();
+    tracked.addAll(alive);
     return alive;
+  }
+
+  /** The JDK reports an exited process as alive until it is reaped: in a container, maybe never. */
+  private static boolean isZombie(ProcessHandle handle) {
+    try {
+      String status =
+          Files.readString(
+              PROCESSES.resolve(handle.pid() + "/status"), StandardCharsets.ISO_8859_1);
+      return status.contains("\nState:\tZ") && status.contains("\nThreads:\t1\n");
+    } catch (IOException goneOrNoProc) {
+      return false;
+    }
   }
 
   private void marked(Set<ProcessHandle> found) {

@@ -8,6 +8,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -15,13 +16,15 @@ import picocli.CommandLine.Parameters;
 /** What is to be measured, as the command line says it. */
 final class BenchOptions {
   private static final int START_KEYS = 100_000;
+  private static final List<Workload> QUEUES =
+      List.of(Workload.QUEUE_MUTEX, Workload.QUEUE_SEMAPHORE, Workload.QUEUE_READERS);
 
   @Parameters(
       arity = "0..*",
       split = ",",
       paramLabel = "WORKLOAD",
       description =
-          "What to measure: put, get, counter, create-delete, lock, contended-lock, election, watch, fan-out, start (default: all).")
+          "What to measure: put, get, counter, create-delete, lock, contended-lock, election, watch, fan-out, start (default: all of these); queue-mutex, queue-semaphore, queue-readers, or queue for those three.")
   private List<String> workloads = List.of();
 
   @Option(
@@ -35,7 +38,7 @@ final class BenchOptions {
       names = "--connections",
       paramLabel = "N",
       description =
-          "Connections that the callers share, 1 to 256 (default: 8; contended-lock, election and fan-out one each).")
+          "Connections that the callers share, 1 to 256 (default: 8; contended-lock, election and fan-out one each; queue with 1 and with 100).")
   private @Nullable Integer connections;
 
   @Option(
@@ -49,9 +52,9 @@ final class BenchOptions {
       names = "--warm-up",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      defaultValue = "3s",
-      description = "Unmeasured time before each row, 0s to 1m (default: ${DEFAULT-VALUE}).")
-  private Duration warmUp = Duration.ZERO;
+      description =
+          "Unmeasured time before each row, 0s to 1m (default: 3s; 20s with a queue workload).")
+  private @Nullable Duration warmUp;
 
   @Option(
       names = "--duration",
@@ -82,6 +85,22 @@ final class BenchOptions {
       description = "Bytes of each value, 0 to 65536 (default: ${DEFAULT-VALUE}).")
   private int valueBytes;
 
+  @Option(
+      names = "--waiters",
+      paramLabel = "N",
+      description =
+          "Waiters in the queue workloads, 1 to 10000; compared with 100 (default: 10000).")
+  private @Nullable Integer waiters;
+
+  @Option(
+      names = "--queue-timeout",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      defaultValue = "2m",
+      description =
+          "Time limit for filling and serving one queue, 1s to 1h (default: ${DEFAULT-VALUE}).")
+  private Duration queueTimeout = Duration.ZERO;
+
   /**
    * The plan.
    *
@@ -89,7 +108,23 @@ final class BenchOptions {
    * @throws InvalidArgumentException when a number is out of its range or options do not fit
    */
   BenchPlan plan(boolean startable) {
-    between("--warm-up", warmUp.toMillis(), 0, 60_000);
+    List<Workload> chosen = chosen(startable);
+    boolean queues = chosen.stream().anyMatch(QUEUES::contains);
+    // JIT compilation would otherwise dominate the CPU time of the first queues.
+    Duration unmeasured = warmUp == null ? Duration.ofSeconds(queues ? 20 : 3) : warmUp;
+    between("--warm-up", unmeasured.toMillis(), 0, 60_000);
+    between("--queue-timeout in seconds", queueTimeout.toSeconds(), 1, 3_600);
+    if (waiters != null) {
+      between("--waiters", waiters, 1, 10_000);
+      if (!queues) {
+        throw new InvalidArgumentException(
+            "--waiters applies only to queue workloads: run 'holdfast bench queue'");
+      }
+    }
+    if (callers != null && QUEUES.containsAll(chosen)) {
+      throw new InvalidArgumentException(
+          "--callers does not apply to queue workloads: use --waiters");
+    }
     between("--duration", round.toMillis(), 50, 600_000);
     between("--rounds", rounds, 1, 100);
     between("--value-size", valueBytes, 0, 65_536);
@@ -104,18 +139,20 @@ final class BenchOptions {
       between("--keys", keys, 1, 1_000_000);
     }
     return new BenchPlan(
-        chosen(startable).stream().flatMap(one -> rows(one).stream()).toList(),
-        warmUp,
+        chosen.stream().flatMap(one -> rows(one).stream()).toList(),
+        unmeasured,
         round,
         rounds,
         new LoadOptions(keys == null ? 10_000 : keys, valueBytes, rate),
-        keys == null ? START_KEYS : keys);
+        keys == null ? START_KEYS : keys,
+        queueTimeout);
   }
 
   private List<Workload> chosen(boolean startable) {
     List<Workload> chosen = new ArrayList<>();
     try {
-      workloads.forEach(word -> chosen.add(Workload.named(word)));
+      workloads.forEach(
+          word -> chosen.addAll(word.equals("queue") ? QUEUES : List.of(Workload.named(word))));
     } catch (IllegalArgumentException e) {
       throw new InvalidArgumentException(String.valueOf(e.getMessage()));
     }
@@ -125,6 +162,7 @@ final class BenchOptions {
     }
     if (chosen.isEmpty()) {
       chosen.addAll(List.of(Workload.values()));
+      chosen.removeAll(QUEUES);
       chosen.removeIf(one -> (one == Workload.START && !startable) || (rate > 0 && !one.paced()));
     }
     chosen.stream()
@@ -140,6 +178,13 @@ final class BenchOptions {
 
   /** Without a number of callers, some workloads have a row for one and a row for many. */
   private List<Row> rows(Workload workload) {
+    if (QUEUES.contains(workload)) {
+      int length = waiters == null ? workload.callers() : waiters;
+      return (connections == null ? Stream.of(1, workload.connections()) : Stream.of(connections))
+          .map(count -> new Row(workload, length, Math.min(count, length)))
+          .distinct()
+          .toList();
+    }
     List<Integer> numbers =
         callers != null
             ? List.of(callers)

@@ -12,6 +12,13 @@ import java.util.List;
  * @param round length of one
  * @param rounds of each server in each row
  * @param startKeys keys that a server has when it is killed and must recover
+ * @param queueTimeout limit for filling and serving one queue
  */
 record BenchPlan(
-    List<Row> rows, Duration warmUp, Duration round, int rounds, LoadOptions load, int startKeys) {}
+    List<Row> rows,
+    Duration warmUp,
+    Duration round,
+    int rounds,
+    LoadOptions load,
+    int startKeys,
+    Duration queueTimeout) {}

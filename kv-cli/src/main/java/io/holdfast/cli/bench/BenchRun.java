@@ -1,6 +1,7 @@
 package io.holdfast.cli.bench;
 
 import io.holdfast.cli.Workplace;
+import io.holdfast.cli.bench.internal.QueueLoad;
 import io.holdfast.cli.bench.load.Figure;
 import io.holdfast.cli.bench.load.Load;
 import io.holdfast.cli.bench.load.Loads;
@@ -106,10 +107,17 @@ final class BenchRun {
     if (row.workload().watches() && !target.watches()) {
       return;
     }
-    Load load = Loads.prepare(row, target, plan.load());
+    var queue = row.workload().queue();
+    if (queue.isPresent() && !target.queues(queue.get())) {
+      return;
+    }
+    Load load =
+        queue.isPresent()
+            ? new QueueLoad(row, target, plan.queueTimeout(), progress::detail)
+            : Loads.prepare(row, target, plan.load());
     loads.put(contender, load);
     if (!plan.warmUp().isZero()) {
-      load.round(plan.warmUp());
+      load.warmUp(plan.warmUp());
     }
   }
 

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 final class Progress {
   private final PrintWriter err;
   private final boolean terminal;
+  private String current = "";
 
   /** The launcher knows whether a terminal is there. */
   Progress(PrintWriter err) {
@@ -14,8 +15,19 @@ final class Progress {
   }
 
   void show(String row, String server, String step) {
+    current = row + " · " + server + " · " + step;
+    print(current);
+  }
+
+  /** Appends {@code detail} to the current step. */
+  void detail(String detail) {
+    print(current + " · " + detail);
+  }
+
+  private void print(String line) {
     if (terminal) {
-      err.print("\r\033[K\033[2m" + row + " · " + server + " · " + step + "\033[0m");
+      // Wrapping is off meanwhile: a wrapped line could not be overwritten.
+      err.print("\r\033[K\033[?7l\033[2m" + line + "\033[0m\033[?7h");
       err.flush();
     }
   }

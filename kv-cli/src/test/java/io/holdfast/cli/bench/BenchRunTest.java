@@ -92,7 +92,8 @@ class BenchRunTest {
               Duration.ofMillis(20),
               1,
               new LoadOptions(10, 8, 0),
-              10);
+              10,
+              Duration.ofSeconds(30));
       var progress = new Progress(new PrintWriter(Writer.nullWriter()));
       new BenchRun(plan, place, contenders, disk, progress).report(into(rows));
     }

@@ -1,6 +1,8 @@
 package io.holdfast.cli.bench.jnats;
 
 import io.holdfast.cli.Workplace;
+import io.holdfast.cli.bench.internal.HoldfastQueueClient;
+import io.holdfast.cli.bench.internal.QueueClient;
 import io.holdfast.cli.bench.target.BenchClient;
 import io.holdfast.cli.bench.target.BenchTarget;
 import io.holdfast.cli.bench.target.Durability;
@@ -104,8 +106,11 @@ public final class NatsTarget implements BenchTarget {
   }
 
   static KeyValueStore store(String url) throws InterruptedException {
-    return RemoteStore.connect(
-        RemoteOptions.to(url.split(",")).connectTimeout(LONGEST_CONNECT).preferLeader().build());
+    return RemoteStore.connect(options(url).build());
+  }
+
+  private static RemoteOptions.Builder options(String url) {
+    return RemoteOptions.to(url.split(",")).connectTimeout(LONGEST_CONNECT).preferLeader();
   }
 
   /** A cluster that was just started may have to find a leader first. */
@@ -167,6 +172,16 @@ public final class NatsTarget implements BenchTarget {
         connection,
         bucket,
         holdfast ? new HoldfastLocks(url, lockBucket()) : new HandWrittenLocks(connection, bucket));
+  }
+
+  @Override
+  public boolean queues(QueueClient.Kind kind) {
+    return holdfast;
+  }
+
+  @Override
+  public QueueClient connectQueue(QueueClient.Kind kind) throws InterruptedException {
+    return new HoldfastQueueClient(kind, options(url), lockBucket());
   }
 
   private String lockBucket() {

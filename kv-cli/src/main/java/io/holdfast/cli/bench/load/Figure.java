@@ -35,7 +35,27 @@ public enum Figure {
   /** Resident memory of this process at the end of the round. */
   CLIENT_MEMORY("client memory", "MiB", Better.LESS),
   /** Operations that failed. */
-  ERRORS("errors", "", Better.LESS);
+  ERRORS("errors", "", Better.LESS),
+  /** Waiters of one queue that acquired and released. */
+  SERVED("served", "", Better.MORE),
+  /** Leases or sessions that the clients lost. */
+  LEASES_LOST("leases lost", "", Better.LESS),
+  /** Disconnects that the clients reported. */
+  CONNECTIONS_DROPPED("connections dropped", "", Better.LESS),
+  /** Bytes that the clients sent and received for each waiter. */
+  BYTES_PER_GRANT("bytes per grant", "", Better.LESS),
+  /** CPU time of all server nodes for each waiter. */
+  CPU_PER_GRANT("server cpu per grant", "µs", Better.LESS),
+  /** {@link #RATE} with 100 waiters. */
+  BASELINE_RATE("rate at 100 waiters", "/s", Better.MORE),
+  /** {@link #BYTES_PER_GRANT} with 100 waiters. */
+  BASELINE_BYTES_PER_GRANT("bytes per grant at 100 waiters", "", Better.LESS),
+  /** {@link #CPU_PER_GRANT} with 100 waiters. */
+  BASELINE_CPU_PER_GRANT("server cpu per grant at 100 waiters", "µs", Better.LESS),
+  /** {@link #BYTES_PER_GRANT} divided by its baseline. */
+  BYTES_RATIO("bytes relative to 100 waiters", "×", Better.LESS),
+  /** {@link #CPU_PER_GRANT} divided by its baseline. */
+  CPU_RATIO("server cpu relative to 100 waiters", "×", Better.LESS);
 
   /** Which way is up. */
   public enum Better {

@@ -7,6 +7,11 @@ public interface Load extends AutoCloseable {
   /** Loads the target for {@code length}; returns soon after that, whatever the target does. */
   RoundResult round(Duration length) throws InterruptedException;
 
+  /** Loads the target for {@code length} without measuring. */
+  default void warmUp(Duration length) throws InterruptedException {
+    round(length);
+  }
+
   @Override
   void close();
 }

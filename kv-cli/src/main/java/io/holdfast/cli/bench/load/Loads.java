@@ -57,6 +57,8 @@ public final class Loads {
         }
         yield new ContendedLockLoad(locks, closing);
       }
+      case QUEUE_MUTEX, QUEUE_SEMAPHORE, QUEUE_READERS ->
+          throw new IllegalArgumentException("cannot prepare a queue workload here; use QueueLoad");
       case START -> throw new IllegalArgumentException("a start is not a load");
       case PUT, GET, COUNTER, CREATE_DELETE, LOCK -> {
         fill(row, clients, value, options);
@@ -111,7 +113,14 @@ public final class Loads {
           return 0;
         };
       }
-      case CONTENDED_LOCK, ELECTION, WATCH, FAN_OUT, START ->
+      case CONTENDED_LOCK,
+          ELECTION,
+          WATCH,
+          FAN_OUT,
+          START,
+          QUEUE_MUTEX,
+          QUEUE_SEMAPHORE,
+          QUEUE_READERS ->
           throw new IllegalArgumentException(row.workload() + " is no matter of single callers");
     };
   }

@@ -14,6 +14,13 @@ public record Row(Workload workload, int callers, int connections) {
           workload.words() + ", " + callers + (callers == 1 ? " caller" : " callers");
       case ELECTION -> workload.words() + ", " + callers + " candidates";
       case FAN_OUT -> workload.words() + ", " + callers + " watchers";
+      case QUEUE_MUTEX, QUEUE_SEMAPHORE, QUEUE_READERS ->
+          workload.words()
+              + ", "
+              + callers
+              + " waiters, "
+              + connections
+              + (connections == 1 ? " connection" : " connections");
       case WATCH, START -> workload.words();
     };
   }

@@ -1,7 +1,9 @@
 package io.holdfast.cli.bench.load;
 
+import io.holdfast.cli.bench.internal.QueueClient;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** What can be measured, with the rows that a comparison shows of it. */
@@ -25,7 +27,13 @@ public enum Workload {
   /** Many watchers, events as fast as they can follow. */
   FAN_OUT("fan-out", "fan-out", 100, 100),
   /** Start, memory, recovery. */
-  START("start", "start", 1, 1);
+  START("start", "start", 1, 1),
+  /** Waiters queue behind the holder of a mutex. */
+  QUEUE_MUTEX("queue-mutex", "mutex queue", 10_000, 100),
+  /** Waiters queue for a semaphore that has no free permit. */
+  QUEUE_SEMAPHORE("queue-semaphore", "semaphore queue", 10_000, 100),
+  /** Readers queue behind a writer. */
+  QUEUE_READERS("queue-readers", "readers behind a writer", 10_000, 100);
 
   private final String word;
   private final String words;
@@ -63,13 +71,24 @@ public enum Workload {
   public boolean paced() {
     return switch (this) {
       case PUT, GET, COUNTER, CREATE_DELETE, LOCK, WATCH -> true;
-      case CONTENDED_LOCK, ELECTION, FAN_OUT, START -> false;
+      case CONTENDED_LOCK, ELECTION, FAN_OUT, START, QUEUE_MUTEX, QUEUE_SEMAPHORE, QUEUE_READERS ->
+          false;
     };
   }
 
   /** Whether it needs a server that tells of changes. */
   public boolean watches() {
     return this == WATCH || this == FAN_OUT;
+  }
+
+  /** Returns what the waiters request, or empty if this is not a queue workload. */
+  public Optional<QueueClient.Kind> queue() {
+    return switch (this) {
+      case QUEUE_MUTEX -> Optional.of(QueueClient.Kind.MUTEX);
+      case QUEUE_SEMAPHORE -> Optional.of(QueueClient.Kind.SEMAPHORE);
+      case QUEUE_READERS -> Optional.of(QueueClient.Kind.READERS);
+      default -> Optional.empty();
+    };
   }
 
   /** What a comparison shows, best first. */
@@ -81,6 +100,19 @@ public enum Workload {
       case WATCH -> List.of(Figure.P50, Figure.P99);
       case START ->
           List.of(Figure.START, Figure.IDLE_MEMORY, Figure.LOADED_MEMORY, Figure.RECOVERY);
+      case QUEUE_MUTEX, QUEUE_SEMAPHORE, QUEUE_READERS ->
+          List.of(
+              Figure.SERVED,
+              Figure.LEASES_LOST,
+              Figure.CONNECTIONS_DROPPED,
+              Figure.RATE,
+              Figure.BASELINE_RATE,
+              Figure.BYTES_PER_GRANT,
+              Figure.BASELINE_BYTES_PER_GRANT,
+              Figure.BYTES_RATIO,
+              Figure.CPU_PER_GRANT,
+              Figure.BASELINE_CPU_PER_GRANT,
+              Figure.CPU_RATIO);
     };
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.OptionalLong;
 
 /** What processes use together, as the operating system counts it. Immutable. */
 public final class ProcessUsage {
@@ -22,6 +23,18 @@ public final class ProcessUsage {
   /** This process. */
   public static ProcessUsage ofThisProcess() {
     return new ProcessUsage(List.of(ProcessHandle.current().pid()));
+  }
+
+  /** Returns the bytes this process has read and written, sockets included. Linux only. */
+  public static OptionalLong bytesOfThisProcess() {
+    try {
+      return Files.readAllLines(Path.of("/proc/self/io")).stream()
+          .filter(line -> line.startsWith("rchar:") || line.startsWith("wchar:"))
+          .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':') + 1).strip()))
+          .reduce(Long::sum);
+    } catch (IOException unsupported) {
+      return OptionalLong.empty();
+    }
   }
 
   /** Processor time used so far; zero where it cannot be known. */

@@ -29,14 +29,16 @@ public record RowReport(Row row, DiskFloor.Sample disk, List<Measured> servers) 
   }
 
   /**
-   * Ours by that of {@code other}, round by round; empty for ours itself and where one is missing.
+   * Ours by that of {@code other}, round by round; empty for ours itself and where one is missing
+   * or the divisor is zero.
    */
   public Optional<Summary> ratio(Figure figure, Measured other) {
     Measured ours = servers.get(0);
     return ours.equals(other)
         ? Optional.empty()
         : ours.figure(figure)
-            .flatMap(mine -> other.figure(figure).map(theirs -> mine.dividedBy(theirs)));
+            .flatMap(mine -> other.figure(figure).map(theirs -> mine.dividedBy(theirs)))
+            .filter(ratio -> ratio.rounds().stream().allMatch(Double::isFinite));
   }
 
   /** What the first column says for {@code figure}. */
@@ -53,6 +55,7 @@ public record RowReport(Row row, DiskFloor.Sample disk, List<Measured> servers) 
       case CONTENDED_LOCK -> ": hand-offs";
       case ELECTION -> ": leaders";
       case FAN_OUT -> ": events";
+      case QUEUE_MUTEX, QUEUE_SEMAPHORE, QUEUE_READERS -> ": grants";
       default -> "";
     };
   }

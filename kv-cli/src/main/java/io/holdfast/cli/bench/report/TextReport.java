@@ -31,16 +31,21 @@ public final class TextReport implements Report {
 
   @Override
   public void row(RowReport row) {
+    // A queue has many figures and a long title, so the title gets its own line.
+    boolean titled = row.row().workload().queue().isPresent();
+    if (titled) {
+      out.println(row.row().words());
+    }
     for (Figure figure : row.headlines()) {
       for (Measured server : row.servers()) {
         line(
-            row.words(figure),
+            titled ? "  " + figure.words() : row.words(figure),
             server.server(),
             server.durability().words(),
             server.figure(figure).map(value -> Numbers.spread(value, figure)).orElse("-"),
             median(server, Figure.P50),
             median(server, Figure.P99),
-            usage(server),
+            titled && figure != Figure.RATE ? "" : usage(server),
             row.ratio(figure, server).map(Numbers::spread).orElse(""));
       }
     }

@@ -1,5 +1,6 @@
 package io.holdfast.cli.bench.target;
 
+import io.holdfast.cli.bench.internal.QueueClient;
 import java.util.List;
 
 /**
@@ -22,6 +23,16 @@ public interface BenchTarget extends AutoCloseable {
   /** Whether {@link BenchClient#watch} works. */
   default boolean watches() {
     return true;
+  }
+
+  /** Returns whether {@link #connectQueue} supports this kind of lock. */
+  default boolean queues(QueueClient.Kind kind) {
+    return false;
+  }
+
+  /** Opens a connection for a queue workload. */
+  default QueueClient connectQueue(QueueClient.Kind kind) throws Exception {
+    throw new UnsupportedOperationException(name() + " has no queue of kind " + kind);
   }
 
   /** The end of what its process printed, where this process started it; for messages. */

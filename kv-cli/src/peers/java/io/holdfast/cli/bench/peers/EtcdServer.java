@@ -2,6 +2,7 @@ package io.holdfast.cli.bench.peers;
 
 import io.holdfast.cli.FreePorts;
 import io.holdfast.cli.Workplace;
+import io.holdfast.cli.bench.internal.QueueClient;
 import io.holdfast.cli.bench.target.BenchTarget;
 import io.holdfast.cli.bench.target.Durability;
 import io.holdfast.cli.bench.target.ServerKind;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -64,7 +66,9 @@ public final class EtcdServer implements ServerKind {
         Executable.log(data.resolve("n0")),
         processes,
         true,
-        () -> new EtcdClient(clients));
+        () -> new EtcdClient(clients),
+        Set.of(QueueClient.Kind.MUTEX),
+        queue -> new EtcdQueueClient(clients));
   }
 
   private static String url(int port) {

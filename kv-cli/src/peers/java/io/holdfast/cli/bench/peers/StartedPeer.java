@@ -1,6 +1,7 @@
 package io.holdfast.cli.bench.peers;
 
 import io.holdfast.cli.Workplace;
+import io.holdfast.cli.bench.internal.QueueClient;
 import io.holdfast.cli.bench.target.BenchClient;
 import io.holdfast.cli.bench.target.BenchTarget;
 import io.holdfast.cli.bench.target.Durability;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A peer that was started here.
@@ -23,8 +25,36 @@ record StartedPeer(
     Path log,
     List<Process> processes,
     boolean watches,
-    Connector connector)
+    Connector connector,
+    Set<QueueClient.Kind> queueKinds,
+    QueueConnector queueConnector)
     implements BenchTarget {
+  /** Creates a peer without queue workloads. */
+  StartedPeer(
+      ServerKind kind,
+      Workplace place,
+      Path log,
+      List<Process> processes,
+      boolean watches,
+      Connector connector) {
+    this(
+        kind,
+        place,
+        log,
+        processes,
+        watches,
+        connector,
+        Set.of(),
+        queue -> {
+          throw new UnsupportedOperationException(kind.name() + " has no queue of kind " + queue);
+        });
+  }
+
+  /** Makes a client for a queue workload. */
+  interface QueueConnector {
+    QueueClient connect(QueueClient.Kind queue) throws Exception;
+  }
+
   /** Makes a client. */
   interface Connector {
     BenchClient connect() throws Exception;
@@ -48,6 +78,16 @@ record StartedPeer(
   @Override
   public BenchClient connect() throws Exception {
     return connector.connect();
+  }
+
+  @Override
+  public boolean queues(QueueClient.Kind queue) {
+    return queueKinds.contains(queue);
+  }
+
+  @Override
+  public QueueClient connectQueue(QueueClient.Kind queue) throws Exception {
+    return queueConnector.connect(queue);
   }
 
   @Override

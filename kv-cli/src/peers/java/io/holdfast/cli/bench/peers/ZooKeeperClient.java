@@ -33,17 +33,23 @@ final class ZooKeeperClient implements BenchClient {
   private final CuratorFramework client;
 
   ZooKeeperClient(String address) throws Exception {
-    client = CuratorFrameworkFactory.newClient(address, new ExponentialBackoffRetry(100, 3));
-    client.start();
-    if (!client.blockUntilConnected(LONGEST_CONNECT_SECONDS, TimeUnit.SECONDS)) {
-      client.close();
-      throw new IOException("no ZooKeeper answers at " + address);
-    }
+    client = connect(address);
     try {
       client.create().forPath(FOLDER);
     } catch (NodeExistsException made) {
       // By an earlier client.
     }
+  }
+
+  static CuratorFramework connect(String address) throws IOException, InterruptedException {
+    CuratorFramework client =
+        CuratorFrameworkFactory.newClient(address, new ExponentialBackoffRetry(100, 3));
+    client.start();
+    if (!client.blockUntilConnected(LONGEST_CONNECT_SECONDS, TimeUnit.SECONDS)) {
+      client.close();
+      throw new IOException("no ZooKeeper answers at " + address);
+    }
+    return client;
   }
 
   private static String path(String key) {

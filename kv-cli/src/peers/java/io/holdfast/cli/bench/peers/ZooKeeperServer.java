@@ -2,6 +2,7 @@ package io.holdfast.cli.bench.peers;
 
 import io.holdfast.cli.FreePorts;
 import io.holdfast.cli.Workplace;
+import io.holdfast.cli.bench.internal.QueueClient;
 import io.holdfast.cli.bench.target.BenchTarget;
 import io.holdfast.cli.bench.target.Durability;
 import io.holdfast.cli.bench.target.ServerKind;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -81,7 +83,9 @@ public final class ZooKeeperServer implements ServerKind {
         Executable.log(data.resolve("n1")),
         processes,
         true,
-        () -> new ZooKeeperClient(clients));
+        () -> new ZooKeeperClient(clients),
+        Set.of(QueueClient.Kind.values()),
+        queue -> new ZooKeeperQueueClient(queue, clients));
   }
 
   private static String configuration(Path data, int port, String members) {

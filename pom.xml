@@ -86,6 +86,12 @@
     <!-- Compile-time checkers -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.12.15</nullaway.version>
+    <errorprone.options>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode</errorprone.options>
+    <nullaway.options>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters</nullaway.options>
+    <errorprone.main>${errorprone.options} ${nullaway.options}</errorprone.main>
+    <errorprone.test>${errorprone.options} -Xep:NullAway:OFF</errorprone.test>
+    <!-- Actors ignore futures, update volatiles and share exceptions and StringBuffers on purpose. -->
+    <errorprone.jcstress>${errorprone.test} -XepExcludedPaths:.*/generated-jcstress-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:NonAtomicVolatileUpdate:OFF -Xep:StaticAssignmentOfThrowable:OFF -Xep:JdkObsolete:OFF</errorprone.jcstress>
     <google-java-format.version>1.28.0</google-java-format.version>
 
     <!-- Plugins used more than once -->
@@ -94,13 +100,23 @@
     <!-- Java module name of the jar; each module with code sets its own. -->
     <java.module.name/>
 
-    <!-- jcstress: all modules in one run, in kv-system-tests, or one module in a run of its own when that is not skipped.
-         The bounds are those of a normal build; the profile jcstress-long widens them. -->
+    <!-- The default tier; the profiles "extended" and "soak" select the others. See CONTRIBUTING.md. -->
+    <excludedGroups>extended,soak,compatibility</excludedGroups>
+    <holdfast.soak>false</holdfast.soak>
+    <!-- Test JVMs per module. Modules whose tests mostly wait for timers use more. -->
+    <test.forks>1</test.forks>
+    <!-- Test JVMs are too short-lived to gain from C2, which competes with the tests for processors. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+
+    <!-- kv-system-tests runs the jcstress tests of all modules. With jcstress.skip=false each module runs its own. -->
     <jcstress.all.skip>${skipTests}</jcstress.all.skip>
     <jcstress.skip>true</jcstress.skip>
-    <jcstress.options>-jvmArgs -Xmx256m -f 1 -iters 3 -time 200 -sc false</jcstress.options>
-    <jcstress.tests>.*</jcstress.tests>
-    <skipTests>false</skipTests>
+    <jcstress.options>-jvmArgs -Xmx256m -f 1 -iters 3 -time 200 -sc false -pth false -strideCount 4</jcstress.options>
+    <!-- The default tier: store primitives, recipes, and a pair that checks the harness itself. -->
+    <jcstress.default>[.](CreateIfAbsent|UpdateIfRevision|LeaseRenewal|TransactionRead|WatchDelivery|Mutex|ReadWrite|Semaphore|TwoCountDowns|Election|ConfigCommit|AtomicIncrement|BrokenIncrement)</jcstress.default>
+    <jcstress.tests>${jcstress.default}</jcstress.tests>
+    <maven.test.skip>false</maven.test.skip>
+    <skipTests>${maven.test.skip}</skipTests>
 
     <!-- What tests print and log is kept beside their reports, CLASS-output.txt; false: shown as it comes. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -108,7 +124,7 @@
     <!-- What -Pjmh runs: benchmarks by regular expression, then JMH's own options. -->
     <jmh.args>.*</jmh.args>
     <jmh.skip>true</jmh.skip>
-    <!-- Empty when coverage is skipped; JaCoCo puts its agent here. -->
+    <!-- The profile "coverage" puts the JaCoCo agent here. -->
     <argLine/>
   </properties>
 
@@ -441,7 +457,6 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters,org.junit.jupiter.api.io.TempDir</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -456,15 +471,37 @@
               </path>
             </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-compile</id>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>${errorprone.main}</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>${errorprone.test}</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <!-- One test at a time: many suites measure time or load the machine on purpose. -->
-            <forkCount>1</forkCount>
+            <!-- Separate JVMs, not threads: some tests replace System.out or inspect the heap. -->
+            <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
-            <argLine>@{argLine} -Xmx768m</argLine>
+            <argLine>@{argLine} -Xmx768m ${test.jit}</argLine>
+            <runOrder>alphabetical</runOrder>
+            <systemPropertyVariables>
+              <holdfast.soak>${holdfast.soak}</holdfast.soak>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>junit.jupiter.execution.parallel.enabled = false</configurationParameters>
@@ -475,9 +512,13 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <forkCount>1</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
-            <argLine>@{argLine} -Xmx768m</argLine>
+            <argLine>@{argLine} -Xmx768m ${test.jit}</argLine>
+            <runOrder>alphabetical</runOrder>
+            <systemPropertyVariables>
+              <holdfast.soak>${holdfast.soak}</holdfast.soak>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -586,29 +627,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>prepare-agent</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>io.holdfast.*</include>
-              </includes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>coverage-report</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>report</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
@@ -636,6 +654,84 @@
   </build>
 
   <profiles>
+    <!-- What .ci/run adds to the default tier. Repeats none of its tests or checks. -->
+    <profile>
+      <id>extended</id>
+      <properties>
+        <groups>extended</groups>
+        <excludedGroups>soak,compatibility</excludedGroups>
+        <jcstress.tests>^(?!.*${jcstress.default})</jcstress.tests>
+        <enforcer.skip>true</enforcer.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+
+    <!-- The long run: every tier, with full seed counts and the optimising compiler. -->
+    <profile>
+      <id>soak</id>
+      <properties>
+        <excludedGroups>compatibility</excludedGroups>
+        <holdfast.soak>true</holdfast.soak>
+        <test.jit/>
+        <jcstress.tests>.*</jcstress.tests>
+      </properties>
+    </profile>
+
+    <!-- A test selected by name runs whatever its tier. -->
+    <profile>
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>compatibility</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-process-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>compatibility</excludedGroups>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>io.holdfast.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>coverage-report</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- Concurrency tests: active in every module that has src/jcstress/java. -->
     <profile>
       <id>jcstress</id>
@@ -668,9 +764,10 @@
                   </compileSourceRoots>
                   <outputDirectory>${project.build.directory}/jcstress-classes</outputDirectory>
                   <generatedTestSourcesDirectory>${project.build.directory}/generated-jcstress-sources</generatedTestSourcesDirectory>
-                  <!-- The processor generates code that no lint or Error Prone run is meant to judge. -->
-                  <compilerArgs combine.self="override"/>
-                  <annotationProcessorPaths combine.self="override">
+                  <compilerArgs combine.children="append">
+                    <arg>${errorprone.jcstress}</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths combine.children="append">
                     <path>
                       <groupId>org.openjdk.jcstress</groupId>
                       <artifactId>jcstress-core</artifactId>
@@ -693,7 +790,7 @@
                 </goals>
                 <configuration>
                   <skip>${jcstress.skip}</skip>
-                  <executable>java</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <workingDirectory>${project.build.directory}</workingDirectory>
                   <arguments>
@@ -714,11 +811,12 @@
       </build>
     </profile>
 
-    <!-- The long run: more forks and time, all JVM configurations. -->
+    <!-- Every jcstress test in all JVM configurations. -->
     <profile>
       <id>jcstress-long</id>
       <properties>
         <jcstress.options>-m quick</jcstress.options>
+        <jcstress.tests>.*</jcstress.tests>
       </properties>
     </profile>
 
@@ -790,7 +888,7 @@
                 </goals>
                 <configuration>
                   <skip>${jmh.skip}</skip>
-                  <executable>java</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <commandlineArgs>-classpath ${project.build.directory}/jmh-classes${path.separator}%classpath org.openjdk.jmh.Main ${jmh.args}</commandlineArgs>
                 </configuration>
@@ -801,14 +899,17 @@
       </build>
     </profile>
 
-    <!-- For the inner loop: no gate but the compiler's, no coverage, no concurrency tests. -->
+    <!-- For quick builds: no lint checks and no jcstress run. -->
     <profile>
       <id>fast</id>
       <properties>
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <jacoco.skip>true</jacoco.skip>
         <jcstress.all.skip>true</jcstress.all.skip>
+        <!-- Replaces Error Prone; javac rejects an empty argument. -->
+        <errorprone.main>-Xlint:none</errorprone.main>
+        <errorprone.test>-Xlint:none</errorprone.test>
+        <errorprone.jcstress>-Xlint:none</errorprone.jcstress>
       </properties>
       <build>
         <pluginManagement>
@@ -816,7 +917,6 @@
             <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <!-- Error Prone takes most of a compilation's time, and is a gate, too. -->
                 <compilerArgs combine.self="override"/>
               </configuration>
             </plugin>

@@ -47,7 +47,7 @@ final class JcstressGate {
   private static final String OUTPUT = "output.txt";
 
   /** How often broken twins that did not fail are run again before that counts. */
-  private static final int MORE_RUNS = 3;
+  private static final int MORE_RUNS = 5;
 
   public static void main(String[] args) throws IOException, InterruptedException {
     Path base = Path.of(args[0]).toAbsolutePath().normalize();
@@ -77,13 +77,14 @@ final class JcstressGate {
     }
     TreeSet<String> unbroken = new TreeSet<>(twins);
     unbroken.removeIf(run::sawForbidden);
-    // On a busy machine the fault of a twin may take longer to show.
+    // A busy machine samples fewer interleavings, so each further run is twice as long.
     for (int again = 1;
         !unbroken.isEmpty() && complaints.isEmpty() && again <= MORE_RUNS;
         again++) {
       System.out.printf("jcstress: %s shall fail and did not yet; once more%n", unbroken);
       List<String> lines = unbroken.stream().map(selected::get).toList();
-      Run more = run(classes, directory.resolve("again-" + again), lines, args[3], args[4]);
+      String longer = args[3].replaceFirst("-iters \\d+", "-iters " + (5 << again));
+      Run more = run(classes, directory.resolve("again-" + again), lines, longer, args[4]);
       complaints.addAll(more.complaints());
       unbroken.removeIf(more::sawForbidden);
     }

@@ -14,6 +14,9 @@
 
   <properties>
     <java.module.name>io.holdfast.cli</java.module.name>
+    <test.forks>2</test.forks>
+    <!-- The launcher rebuilds if any source is newer than this jar, which must not happen during tests. -->
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
   <dependencies>
@@ -179,6 +182,9 @@
                     <compileSourceRoot>${project.basedir}/src/peers/java</compileSourceRoot>
                   </compileSourceRoots>
                   <outputDirectory>${project.build.directory}/peers-classes</outputDirectory>
+                  <compilerArgs combine.children="append">
+                    <arg>${errorprone.main}</arg>
+                  </compilerArgs>
                 </configuration>
               </execution>
             </executions>

@@ -14,6 +14,7 @@
 
   <properties>
     <java.module.name>io.holdfast.net</java.module.name>
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

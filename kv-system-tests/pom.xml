@@ -15,6 +15,10 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
+    <test.forks>2</test.forks>
+    <cli.target>${project.basedir}/../kv-cli/target</cli.target>
+    <cli.classpath>${cli.target}/kv-cli-${project.version}.jar${path.separator}${cli.target}/lib/*</cli.classpath>
+    <cli.options>-XX:SharedArchiveFile=target/holdfast.jsa -Xlog:cds*=off</cli.options>
   </properties>
 
   <dependencies>
@@ -54,24 +58,48 @@
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
       </plugin>
-      <!-- Most processes of these tests live for seconds: the optimising compiler would cost them more than they need. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Two at a time: they mostly wait, for leases to end and processes to start. -->
-          <forkCount>2</forkCount>
-          <argLine>@{argLine} -Xmx768m -XX:TieredStopAtLevel=1</argLine>
+          <systemPropertyVariables>
+            <holdfast.packaged.classpath>${cli.classpath}</holdfast.packaged.classpath>
+            <holdfast.packaged.options>${cli.options}</holdfast.packaged.options>
+          </systemPropertyVariables>
+          <!-- For the short-lived processes that the command itself starts. -->
           <environmentVariables>
-            <HOLDFAST_JVM>-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1</HOLDFAST_JVM>
-            <HOLDFAST_SERVER_JVM>-XX:+UseSerialGC -Xmx512m -XX:TieredStopAtLevel=1</HOLDFAST_SERVER_JVM>
+            <HOLDFAST_JVM>-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1 ${cli.options}</HOLDFAST_JVM>
+            <HOLDFAST_SERVER_JVM>-XX:+UseSerialGC -Xmx512m -XX:TieredStopAtLevel=1 ${cli.options}</HOLDFAST_SERVER_JVM>
           </environmentVariables>
         </configuration>
       </plugin>
-      <!-- The concurrency tests of all modules, here because this one has them all on its class path. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <id>class-data-archive</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:ArchiveClassesAtExit=target/holdfast.jsa</argument>
+                <argument>-Xlog:cds*=off</argument>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-cp</argument>
+                <argument>${cli.classpath}</argument>
+                <argument>io.holdfast.cli.Holdfast</argument>
+                <argument>warm-up</argument>
+                <argument>target/warm-up</argument>
+              </arguments>
+              <!-- Some JVMs cannot write an archive; processes then only start more slowly. -->
+              <successCodes>0,1</successCodes>
+            </configuration>
+          </execution>
+          <!-- One run for all modules, because jcstress takes seconds to probe the JVM. -->
           <execution>
             <id>jcstress-run-all</id>
             <phase>integration-test</phase>
@@ -80,7 +108,7 @@
             </goals>
             <configuration>
               <skip>${jcstress.all.skip}</skip>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <classpathScope>test</classpathScope>
               <workingDirectory>${project.build.directory}</workingDirectory>
               <arguments>

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
  * {@code -Dholdfast.schedules=N} runs more of them, {@code -Dholdfast.seed=S} a single one.
  */
 class FollowingSimulationTest {
-  private static final int SCHEDULES = Integer.getInteger("holdfast.schedules", 15_000);
+  private static final int SCHEDULES =
+      Integer.getInteger(
+          "holdfast.schedules", Boolean.getBoolean("holdfast.soak") ? 15_000 : 1_000);
   private static final int WRITES = 12;
 
   @Test
@@ -32,10 +34,7 @@ class FollowingSimulationTest {
   }
 
   private static void run(long seed) {
-    var repeat =
-        "replay: mvn -q -Pfast -pl kv-config -am test -Dtest=FollowingSimulationTest"
-            + " -Dsurefire.failIfNoSpecifiedTests=false -Dholdfast.seed="
-            + seed;
+    var repeat = "replay: build/test FollowingSimulationTest -Dholdfast.seed=" + seed;
     var world = SimulatedWorld.of(seed);
     var random = world.randomForScript();
     var settings = new SettingsWriter(world);

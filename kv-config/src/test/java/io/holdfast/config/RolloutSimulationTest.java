@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
  * single one.
  */
 class RolloutSimulationTest {
-  private static final int SCHEDULES = Integer.getInteger("holdfast.schedules", 3000);
+  private static final int SCHEDULES =
+      Integer.getInteger("holdfast.schedules", Boolean.getBoolean("holdfast.soak") ? 3000 : 300);
   private static final int CHANGES = 6;
   private static final Map<String, String> CANARY = Map.of("ring", "canary");
 
@@ -40,10 +41,7 @@ class RolloutSimulationTest {
 
   /** How many changes the canary saw and then lost, since they were dropped. */
   private static int run(long seed) {
-    var repeat =
-        "replay: mvn -q -Pfast -pl kv-config -am test -Dtest=RolloutSimulationTest"
-            + " -Dsurefire.failIfNoSpecifiedTests=false -Dholdfast.seed="
-            + seed;
+    var repeat = "replay: build/test RolloutSimulationTest -Dholdfast.seed=" + seed;
     var world = SimulatedWorld.of(seed);
     var random = world.randomForScript();
     var settings = new SettingsWriter(world);

@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An election on another product's server, {@code nats-server}, where there is one. */
 @Timeout(60)
+@Tag("extended")
 class NatsServerElectionTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 

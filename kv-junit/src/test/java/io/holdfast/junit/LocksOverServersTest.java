@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What becomes of locks when the server that keeps them goes. */
 @HoldfastTest
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class LocksOverServersTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 

@@ -7,9 +7,11 @@ import io.holdfast.testkit.NatsServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On another product's server, {@code nats-server}, where there is one. */
+@Tag("extended")
 class NatsServerLocksContractTest extends LocksContract {
   private final NatsServerProcess server;
   private final KeyValueStore store;

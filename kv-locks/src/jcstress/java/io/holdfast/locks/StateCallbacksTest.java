@@ -17,7 +17,7 @@ import org.openjdk.jcstress.infra.results.L_Result;
 @State
 public class StateCallbacksTest {
   private final CallingThreads threads = new CallingThreads();
-  private final StateCallbacks callbacks = new StateCallbacks("lock", threads, threads::execute);
+  private final StateCallbacks callbacks = new StateCallbacks("lock", threads, threads);
   private final StringBuffer heard = new StringBuffer();
 
   @Actor

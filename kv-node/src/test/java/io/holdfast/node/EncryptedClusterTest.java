@@ -60,6 +60,7 @@ class EncryptedClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void shouldServeAndGrow() throws Exception {
     var authority = TestAuthority.in(folder);
     List<InetSocketAddress> free = OwnAddress.choose().free(3);

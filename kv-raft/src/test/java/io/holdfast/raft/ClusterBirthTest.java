@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two clusters that were begun on the same addresses, and directories that come from the other. */
 @Tag("G13")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class ClusterBirthTest {
   /** Long enough that a busy machine elects nobody anew. */
   private static final Duration ELECTION = Duration.ofSeconds(1);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Damaged files on one node of three, and on two. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("G14")
+@Tag("extended")
 class ClusterDamageTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int KEYS = 40;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** More work than a node of a cluster takes at once. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("G35")
+@Tag("extended")
 class ClusterOverloadTest {
   private static final int IN_FLIGHT = 32;
   private static final int RESERVED = 8;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The states of a running cluster are compared. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("G7")
+@Tag("extended")
 class ClusterStateTest {
   @TempDir Path folder = Path.of("");
 

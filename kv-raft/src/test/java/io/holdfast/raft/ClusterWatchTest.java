@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A watch goes on at another node where it stood at the one before. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("G21")
+@Tag("extended")
 class ClusterWatchTest {
   @TempDir Path folder = Path.of("");
 

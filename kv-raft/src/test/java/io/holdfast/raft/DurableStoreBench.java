@@ -25,7 +25,8 @@ import java.util.concurrent.atomic.LongAdder;
  * <p>Run it with the module's test class path and the directory to use, which must be on a real
  * disk. The modules have to be installed, as the README says:
  *
- * <pre>{@code mvn -q -Pfast -pl kv-raft test-compile exec:java -Dexec.classpathScope=test \
+ * <pre>{@code export MAVEN_OPTS=-XX:TieredStopAtLevel=4
+ * mvn -q -Pfast -pl kv-raft test-compile exec:java -Dexec.classpathScope=test \
  *   -Dexec.mainClass=io.holdfast.raft.DurableStoreBench -Dexec.args=/var/tmp/bench}</pre>
  */
 final class DurableStoreBench {

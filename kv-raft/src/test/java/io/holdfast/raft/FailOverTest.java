@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What callers see while a cluster of three has lost its leader, with the default time-outs. */
 @Tag("G33")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class FailOverTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Reads that a follower answers by itself, from a revision that the caller has seen. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("G3")
+@Tag("extended")
 class FollowerReadsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The disk of one node of three is full, while the others have room. */
 @Tag("G15")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class FullLeaderTest {
   private static final int NODES = 3;
   private static final Bytes VALUE = Bytes.wrap(new byte[1 << 19]);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("G32")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class LeaderRemovalTest {
   @Test
   void shouldGoOnWithoutANodeThatIsDown(@TempDir Path folder) throws Exception {

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes that come into a cluster and leave it, in this JVM, each with its own files, over TCP. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("G32")
+@Tag("extended")
 class MembershipTest {
   @TempDir Path folder = Path.of("");
   private TestCluster nodes;

@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Entries that take many heartbeats, and longer than an election, on their way to each node. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class SlowLinkTest {
   private static final int BYTES_PER_SECOND = 10_000_000;
   private static final String LARGE = "x".repeat(10_000_000);

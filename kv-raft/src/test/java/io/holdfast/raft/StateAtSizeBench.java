@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Run it with the module's test class path and the directory to use, which must be on a real
  * disk; keys (default 1,000,000), bytes of value (128) and seconds of overwrites (30) may follow:
  *
- * <pre>{@code MAVEN_OPTS=-Xmx2g mvn -q -pl kv-raft -am test-compile exec:java \
+ * <pre>{@code export MAVEN_OPTS='-Xmx2g -XX:TieredStopAtLevel=4'
+ * mvn -q -pl kv-raft -am test-compile exec:java \
  *   -Dexec.classpathScope=test -Dexec.mainClass=io.holdfast.raft.StateAtSizeBench \
  *   -Dexec.args=/var/tmp/bench}</pre>
  */

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("G45")
 class FleetSimulationTest {
-  private static final int SCHEDULES = 200;
+  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 200 : 30;
 
   /** A checker that needs more schedules than this to see a broken promise is too weak. */
   private static final int ENOUGH_SCHEDULES = 60;
@@ -96,8 +96,7 @@ class FleetSimulationTest {
     return String.join("\n", report.violations())
         + "\ntrace: "
         + file.toAbsolutePath()
-        + "\nreplay: mvn -q -Pfast -pl kv-schedule -am test -Dtest=FleetSimulationTest"
-        + " -Dsurefire.failIfNoSpecifiedTests=false -Dholdfast.seed="
+        + "\nreplay: build/test FleetSimulationTest -Dholdfast.seed="
         + seed;
   }
 }

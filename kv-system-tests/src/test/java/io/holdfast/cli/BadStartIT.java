@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G12")
 @Tag("G41")
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class BadStartIT {
   @TempDir Path directory;
 

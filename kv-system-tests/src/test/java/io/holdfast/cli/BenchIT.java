@@ -19,12 +19,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The bench as a user runs it, with tiny counts, and what it leaves behind: nothing. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class BenchIT {
   @TempDir Path directory;
 

@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +101,7 @@ class ClusterIT {
   }
 
   @Test
+  @Tag("extended")
   void shouldNotBeReadyNorServeInAMinority() throws Exception {
     cluster.awaitPage(1, "/readyz", 200);
     Connection client = cluster.connect(1);

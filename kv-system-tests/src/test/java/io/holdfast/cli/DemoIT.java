@@ -44,6 +44,7 @@ class DemoIT {
   @Test
   @Tag("G33")
   @Timeout(value = 120, unit = TimeUnit.SECONDS)
+  @Tag("extended")
   void shouldHoldEveryCheckOnAClusterWhoseLeaderIsKilledTwice() throws Exception {
     String shown = passes("demo", "--nodes", "3", "--workers", "3", "--rounds", "100");
 
@@ -63,6 +64,7 @@ class DemoIT {
 
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
+  @Tag("extended")
   void shouldHoldEveryCheckOfLiveConfiguration() throws Exception {
     String shown = passes("demo", "--config");
 
@@ -84,6 +86,7 @@ class DemoIT {
 
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
+  @Tag("extended")
   void shouldRunAJobOnceInAFleetWhoseLeaderIsKilled() throws Exception {
     String shown = passes("demo", "--scheduler");
 
@@ -118,6 +121,7 @@ class DemoIT {
 
   @Test
   @Timeout(value = 90, unit = TimeUnit.SECONDS)
+  @Tag("extended")
   void shouldLeaveNothingWhenItIsInterrupted(@TempDir Path temporary) throws Exception {
     var command = new ArrayList<>(ServerProcess.command("demo", "--rounds", "100000"));
     command.add(1, "-Djava.io.tmpdir=" + temporary);

@@ -6,12 +6,12 @@ import io.holdfast.cli.DocumentedCommands.Shown;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -20,7 +20,6 @@ import picocli.CommandLine;
  */
 class DocumentedCommandsTest {
   private static final Path ROOT = Path.of("..");
-  private static final int MAX_DEPTH = 20;
 
   /** What Maven and its plugins know themselves. */
   private static final Set<String> OF_MAVEN =
@@ -34,7 +33,15 @@ class DocumentedCommandsTest {
           "exec.args");
 
   private static final Set<String> GOALS =
-      Set.of("compile", "test", "package", "verify", "install", "spotless:apply", "exec:java");
+      Set.of(
+          "clean",
+          "compile",
+          "test",
+          "package",
+          "verify",
+          "install",
+          "spotless:apply",
+          "exec:java");
 
   /** In the place of a word that the reader puts in. */
   private static final Pattern PLACEHOLDER = Pattern.compile("[A-Z_,…]+|\\d+");
@@ -43,11 +50,12 @@ class DocumentedCommandsTest {
   void shouldShowHoldfastCommandsThatExist() throws IOException {
     var shown = DocumentedCommands.of(ROOT, "./holdfast");
     assertTrue(shown.size() > 12, "commands were not found: " + shown);
-    shown.forEach(DocumentedCommandsTest::checkHoldfast);
+    var root = new CommandLine(Holdfast.class);
+    shown.forEach(each -> checkHoldfast(root, each));
   }
 
-  private static void checkHoldfast(Shown shown) {
-    var spec = new CommandLine(Holdfast.class).getCommandSpec();
+  private static void checkHoldfast(CommandLine root, Shown shown) {
+    var spec = root.getCommandSpec();
     var words = shown.words();
     for (int i = 1; i < words.size() && !words.get(i).equals("--"); i++) {
       String word = words.get(i);
@@ -67,7 +75,10 @@ class DocumentedCommandsTest {
 
   @Test
   void shouldShowMavenCommandsThatThisBuildUnderstands() throws IOException {
-    var shown = DocumentedCommands.of(ROOT, "mvn");
+    var shown = new ArrayList<>(DocumentedCommands.of(ROOT, "mvn"));
+    for (Shown each : DocumentedCommands.of(ROOT, "build/test")) {
+      shown.add(new Shown(each.page(), each.line().replace("build/test ", "mvn -Dtest=")));
+    }
     assertTrue(shown.size() > 12, "commands were not found: " + shown);
     var build = new Build();
     for (Shown each : shown) {
@@ -79,7 +90,7 @@ class DocumentedCommandsTest {
   private static final class Build {
     private final String poms = read("pom.xml");
     private final String tests = read("(test|kv-testkit/src/main)/java/[\\w/]+\\.java");
-    private final Set<String> classes = names("src/(test|main)/java/");
+    private final Set<String> classes = names("src/(test|jcstress|main)/java/");
     private final Set<String> stress = names("src/jcstress/java/");
     private final Set<String> benchmarks = names("src/jmh/java/");
 
@@ -148,11 +159,9 @@ class DocumentedCommandsTest {
 
     private static List<Path> files(String pattern) throws IOException {
       var wanted = Pattern.compile("/" + pattern + "$|src/" + pattern + "$");
-      try (Stream<Path> all = Files.walk(ROOT, MAX_DEPTH)) {
-        return all.filter(file -> !file.toString().contains("/target/"))
-            .filter(file -> wanted.matcher(file.toString()).find())
-            .toList();
-      }
+      return SourceTree.files(ROOT).stream()
+          .filter(file -> wanted.matcher(file.toString()).find())
+          .toList();
     }
   }
 }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * there is none, or where it may not look into processes.
  */
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class FailingDiskIT {
   /** Of one thread: enough for it to have acknowledged something before. */
   private static final int FAILING_SYNC = 25;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("G12")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
+@Tag("extended")
 class FlippedFilesIT {
   private static final int FLIPS = Integer.getInteger("holdfast.flips", 6);
   private static final long SEED = Long.getLong("holdfast.flips.seed", 1);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("G15")
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class FullFileSystemIT {
   private static final int MEBIBYTE = 1 << 20;
 

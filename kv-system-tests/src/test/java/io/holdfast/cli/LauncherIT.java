@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * only note that they ran.
  */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class LauncherIT {
   private static final Path LAUNCHER = Path.of("..", "holdfast").toAbsolutePath().normalize();
 

@@ -25,12 +25,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of real processes on this machine, as somebody who tries one starts and stops it. */
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class LocalClusterIT {
   private static final Duration LONG = Duration.ofSeconds(30);
 

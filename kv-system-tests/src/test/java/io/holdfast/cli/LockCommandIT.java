@@ -82,6 +82,7 @@ class LockCommandIT {
   }
 
   @Test
+  @Tag("extended")
   void shouldEndTheCommandBeforeAnotherCanHoldWhenTheServerIsUnreachable() throws Exception {
     Path beats = directory.resolve("beats");
     Path other = directory.resolve("other");
@@ -107,12 +108,14 @@ class LockCommandIT {
   }
 
   @Test
+  @Tag("extended")
   void shouldExitWithTheStatusOfTheCommand() throws Exception {
     assertEquals(42, lock("a", "--", "sh", "-c", "exit 42").waitFor());
     assertEquals(128 + 9, lock("a", "--", "sh", "-c", "kill -9 $$").waitFor());
   }
 
   @Test
+  @Tag("extended")
   void shouldRefuseAtOnceAndNameTheHolderWhenTheLockIsNotFree() throws Exception {
     Process holder = lock("busy", "--", "sh", "-c", "echo $HOLDFAST_FENCING_TOKEN; exec sleep 60");
     String token = firstLine(holder);
@@ -132,6 +135,7 @@ class LockCommandIT {
   }
 
   @Test
+  @Tag("extended")
   void shouldEndTheCommandAndFreeTheLockOnSigterm() throws Exception {
     Process holder = lock("term", "--ttl", "60s", "--", "sh", "-c", "echo $$; exec sleep 60");
     long child = Long.parseLong(firstLine(holder));
@@ -147,6 +151,7 @@ class LockCommandIT {
    * The child dies of TERM at once; its own child has no parent then and goes on to its next step.
    */
   @Test
+  @Tag("extended")
   void shouldEndWhatTheCommandStartedEvenWhenItsParentIsGone() throws Exception {
     String orphan = "trap '' TERM; echo $$; while :; do sleep 0.05; done";
     Process holder =
@@ -168,6 +173,7 @@ class LockCommandIT {
 
   /** The command dies of TERM at once, and what it has started needs a moment to end in order. */
   @Test
+  @Tag("extended")
   void shouldFreeTheLockOnSigtermOnlyWhenAllThatCameOfTheCommandHasEnded() throws Exception {
     Path ended = directory.resolve("ended");
     String worker = "trap 'sleep 1; date +%s%N > " + ended + "; exit' TERM; echo up; ";
@@ -188,6 +194,7 @@ class LockCommandIT {
   }
 
   @Test
+  @Tag("extended")
   void shouldReportALossThatItSleptThrough() throws Exception {
     Path go = directory.resolve("go");
     Process sleeper =

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Clusters of real servers that change, by the commands that people use. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 @Tag("G32")
+@Tag("extended")
 class MembershipIT {
   private static final Duration LONG = Duration.ofSeconds(40);
   private static final int KEYS = 200;

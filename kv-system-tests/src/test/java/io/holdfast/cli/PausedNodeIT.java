@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three server processes that are one cluster, one of which stands still for a while. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 @Tag("G34")
+@Tag("extended")
 class PausedNodeIT {
   private static final Duration LONG = Duration.ofSeconds(30);
 

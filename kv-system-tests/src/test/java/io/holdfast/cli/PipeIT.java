@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command between other commands of a shell: {@code | head}, a closed standard input. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class PipeIT {
   private static final Path LAUNCHER = Path.of("..", "holdfast").toAbsolutePath().normalize();
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** Each node is stopped in turn, as for a new release, while unmodified jnats clients write. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class RollingRestartIT {
   private static final Logger log = LoggerFactory.getLogger(RollingRestartIT.class);
   private static final Duration LONG = Duration.ofSeconds(30);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A running server finds damage to its files by itself, and ends (guarantee G12). */
 @Tag("G12")
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class ScrubIT {
   @TempDir Path directory;
 

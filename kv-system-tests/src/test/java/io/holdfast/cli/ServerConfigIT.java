@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G42")
 @Tag("G43")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class ServerConfigIT {
   private static final String ADMIN = "marker-of-the-admin";
   private static final String READER = "marker-of-the-reader";

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G2")
 @Tag("G9")
 class ServerCrashIT {
-  private static final int KILLS = Integer.getInteger("holdfast.crash.kills", 20);
+  private static final int KILLS =
+      Integer.getInteger("holdfast.crash.kills", Boolean.getBoolean("holdfast.soak") ? 20 : 4);
   private static final int CALLERS = 64;
 
   /** Enough to be in the middle of things, different each time, so that the kill falls anywhere. */
@@ -45,7 +46,7 @@ class ServerCrashIT {
 
   @Test
   @Timeout(value = 240, unit = TimeUnit.SECONDS)
-  void shouldKeepEveryAcknowledgedPutOverTwentyKills() throws Exception {
+  void shouldKeepEveryAcknowledgedPutOverRepeatedKills() throws Exception {
     Path data = directory.resolve("data");
     long highest = 0;
     for (int kill = 1; kill <= KILLS; kill++) {

@@ -17,12 +17,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server's log at the level info reads as the story of the node, and has little else. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class ServerLogIT {
   /** More than a log may hold before a snapshot is due. */
   private static final int MEBIBYTES = 70;

@@ -109,7 +109,15 @@ public final class ServerProcess implements AutoCloseable {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:+UseSerialGC", "-Xmx256m", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Holdfast.class.getName()));
+    // Maven passes the packaged jars and their class-data archive, which shortens every start.
+    String packaged = System.getProperty("holdfast.packaged.classpath");
+    if (packaged == null) {
+      command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    } else {
+      command.addAll(List.of(System.getProperty("holdfast.packaged.options").split(" ", -1)));
+      command.addAll(List.of("-cp", packaged));
+    }
+    command.add(Holdfast.class.getName());
     command.addAll(List.of(arguments));
     return command;
   }
@@ -158,7 +166,7 @@ public final class ServerProcess implements AutoCloseable {
   /** SIG{@code name}. */
   public void signal(String name) throws IOException, InterruptedException {
     int status =
-        new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor();
     if (status != 0) {
       throw new IllegalStateException("kill -" + name + " ended with " + status);
     }

@@ -10,13 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What {@code docs/troubles.md} names is there: tests, and the reports that its links lead to. */
 class TroublesPageTest {
   private static final Path ROOT = Path.of("..");
-  private static final int MAX_DEPTH = 20;
 
   /** What went wrong, with its links, and the tests: classes, each before its methods. */
   private static final Pattern ROW = Pattern.compile("\\| (.*#\\d+.*) \\| .* \\| (.*) \\|");
@@ -59,12 +57,10 @@ class TroublesPageTest {
   /** The sources of all tests by the names of their classes, which two modules may share. */
   private static Map<String, String> tests() throws IOException {
     var tests = new HashMap<String, String>();
-    try (Stream<Path> all = Files.walk(ROOT, MAX_DEPTH)) {
-      for (Path file : all.filter(each -> each.toString().endsWith(".java")).toList()) {
-        if (file.toString().contains("/src/test/java/")) {
-          String name = file.toFile().getName().replace(".java", "");
-          tests.merge(name, Files.readString(file), String::concat);
-        }
+    for (Path file : SourceTree.files(ROOT)) {
+      if (file.toString().contains("/src/test/java/") && file.toString().endsWith(".java")) {
+        String name = file.toFile().getName().replace(".java", "");
+        tests.merge(name, Files.readString(file), String::concat);
       }
     }
     return tests;

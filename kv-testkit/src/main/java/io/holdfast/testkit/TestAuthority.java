@@ -75,6 +75,7 @@ public final class TestAuthority {
   private void keytool(String alias, String subject, List<String> more) {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    command.add("-J-XX:TieredStopAtLevel=1"); // Too short-lived to gain from C2.
     command.addAll(List.of("-genkeypair", "-alias", alias, "-dname", subject));
     command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-validity", "1"));
     command.addAll(List.of("-storetype", "PKCS12", "-storepass", PASSWORD));

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.node.HoldfastNode;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every sample runs with no set-up, ends by itself with 0, and prints what it shows. */
+@Tag("extended")
 class RunSamplesIT {
   @TempDir Path directory;
 

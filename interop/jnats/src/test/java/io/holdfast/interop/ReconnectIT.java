@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * notices a lost consumer by three missed heartbeats.
  */
 @Timeout(value = 150, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class ReconnectIT {
   /** Three heartbeats of 5 s, an alarm's period more, and a busy machine. */
   private static final int HEALING_SECONDS = 60;

@@ -18,6 +18,7 @@ import org.HdrHistogram.ConcurrentHistogram;
  * its rounds. The modules have to be installed, as the README says.
  *
  * <pre>{@code ./holdfast server --memory --port 4333 &
+ * export MAVEN_OPTS=-XX:TieredStopAtLevel=4
  * mvn -q -Pfast -pl kv-cli test-compile exec:java -Dexec.classpathScope=test \
  *   -Dexec.mainClass=io.holdfast.cli.settings.PropagationBench -Dexec.args=nats://127.0.0.1:4333
  * }</pre>

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("G31")
 class ElectionSimulationTest {
-  private static final int SCHEDULES = 1_000;
+  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 1_000 : 100;
 
   @Test
   void shouldKeepItsGuaranteesInEverySchedule() throws IOException {
@@ -73,8 +73,7 @@ class ElectionSimulationTest {
     return String.join("\n", report.violations())
         + "\ntrace: "
         + file.toAbsolutePath()
-        + "\nreplay: mvn -q -Pfast -pl kv-election -am test -Dtest=ElectionSimulationTest"
-        + " -Dsurefire.failIfNoSpecifiedTests=false -Dholdfast.seed="
+        + "\nreplay: build/test ElectionSimulationTest -Dholdfast.seed="
         + seed;
   }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * several run beside each other.
  */
 class CoordinationSimulationTest {
-  private static final int SCHEDULES = 300;
+  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 300 : 50;
 
   /** A simulation that needs more schedules than this to see a defect is too weak. */
   private static final int ENOUGH_SCHEDULES = 100;
@@ -141,8 +141,7 @@ class CoordinationSimulationTest {
     return String.join("\n", report.violations())
         + "\ntrace: "
         + file.toAbsolutePath()
-        + "\nreplay: mvn -q -Pfast -pl kv-locks -am test -Dtest=CoordinationSimulationTest"
-        + " -Dsurefire.failIfNoSpecifiedTests=false -Dholdfast.seed="
+        + "\nreplay: build/test CoordinationSimulationTest -Dholdfast.seed="
         + seed;
   }
 }

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("G29")
 @Tag("G30")
 class MutexSimulationTest {
-  private static final int SCHEDULES = 20_000;
-  private static final int PLAIN_SCHEDULES = 500;
+  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 20_000 : 300;
+  private static final int PLAIN_SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 500 : 50;
 
   @ParameterizedTest
   @EnumSource
@@ -84,8 +84,7 @@ class MutexSimulationTest {
     return String.join("\n", report.violations())
         + "\ntrace: "
         + file.toAbsolutePath()
-        + "\nreplay: mvn -q -Pfast -pl kv-locks -am test -Dtest=MutexSimulationTest"
-        + " -Dsurefire.failIfNoSpecifiedTests=false -Dholdfast.seed="
+        + "\nreplay: build/test MutexSimulationTest -Dholdfast.seed="
         + seed;
   }
 

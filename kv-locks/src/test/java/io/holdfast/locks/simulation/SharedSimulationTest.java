@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("G30")
 class SharedSimulationTest {
-  private static final int SCHEDULES = 1_500;
+  private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 1_500 : 100;
 
   @ParameterizedTest
   @EnumSource
@@ -71,8 +71,7 @@ class SharedSimulationTest {
     return String.join("\n", report.violations())
         + "\ntrace: "
         + file.toAbsolutePath()
-        + "\nreplay: mvn -q -Pfast -pl kv-locks -am test -Dtest=SharedSimulationTest"
-        + " -Dsurefire.failIfNoSpecifiedTests=false -Dholdfast.seed="
+        + "\nreplay: build/test SharedSimulationTest -Dholdfast.seed="
         + seed;
   }
 }

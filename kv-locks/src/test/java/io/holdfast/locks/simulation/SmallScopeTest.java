@@ -26,13 +26,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G29")
 @Tag("G30")
 class SmallScopeTest {
-  private static final int ORDERS = Integer.getInteger("holdfast.orders", 3);
+  private static final int ORDERS =
+      Integer.getInteger("holdfast.orders", Boolean.getBoolean("holdfast.soak") ? 3 : 1);
 
   /** More requests are sent after a mishap, which may meet with another one. */
   private static final int MORE_REQUESTS = 6;
 
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void shouldKeepItsGuaranteesWhateverGoesWrong(Backend backend) {
     long runs = 0;
     for (long order = 1; order <= ORDERS; order++) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -238,15 +239,31 @@ class LoginTest {
 
   @Test
   @Tag("G39")
-  void shouldLetGoodClientsInBesideAGuesser() throws Exception {
+  void shouldLetGoodClientsInBesideAGuesser() throws Throwable {
+    whileGuessing(
+        () -> assertEquals("", served.raw().send(login("hashed", "correct horse")).untilPong()));
+  }
+
+  /** The bound is the longest delay for a failed login. It needs an otherwise idle machine. */
+  @Test
+  @Tag("G39")
+  @Tag("soak")
+  void shouldNotDelayGoodClientsBesideAGuesser() throws Throwable {
+    whileGuessing(
+        () -> {
+          long began = System.nanoTime();
+          assertEquals("", served.raw().send(login("hashed", "correct horse")).untilPong());
+          long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+          assertTrue(millis < 1000, "a login took " + millis + " ms");
+        });
+  }
+
+  private void whileGuessing(Executable login) throws Throwable {
     var guesser = new Thread(this::guess, "guesser");
     guesser.start();
     try {
       for (int i = 0; i < 5; i++) {
-        long began = System.nanoTime();
-        assertEquals("", served.raw().send(login("hashed", "correct horse")).untilPong());
-        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-        assertTrue(millis < 1000, "a login took " + millis + " ms");
+        login.execute();
       }
     } finally {
       guesser.interrupt();

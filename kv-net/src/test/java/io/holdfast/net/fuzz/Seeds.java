@@ -63,9 +63,9 @@ public final class Seeds {
               + seed
               + " failed: "
               + failure
-              + "\nrepeat it: mvn -q -Pfast -pl kv-net -am test -Dtest="
+              + "\nrepeat it: build/test "
               + test
-              + " -Dsurefire.failIfNoSpecifiedTests=false -Dholdfast.fuzz.seed="
+              + " -Dholdfast.fuzz.seed="
               + seed,
           failure);
     }

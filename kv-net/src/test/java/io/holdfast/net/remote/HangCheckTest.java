@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two ways to one server, of which the one that is used falls silent. */
 @Timeout(60)
+@Tag("extended")
 class HangCheckTest {
   /**
    * By default a lease lives for 10 s, is given up 1 s before, and is renewed each third of it with

@@ -22,11 +22,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two nodes of a cluster, as their clients see them: one state, and one of them leads. */
 @Timeout(60)
+@Tag("extended")
 class LeaderFollowingTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Encrypting to servers that are known by their names, which their certificates must have. */
 @Timeout(60)
 @Tag("G42")
+@Tag("extended")
 class NamedServersTest {
   @TempDir private static Path folder = Path.of("");
   private static TestAuthority authority;

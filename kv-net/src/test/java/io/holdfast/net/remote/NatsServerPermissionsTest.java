@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * it keeps their connections, without the subscriptions that it no longer permits.
  */
 @Timeout(60)
+@Tag("extended")
 class NatsServerPermissionsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -167,6 +167,7 @@ class RemoteLoginTest {
 
   /** As after a mistake in the server's configuration that somebody mends. */
   @Test
+  @Tag("extended")
   void shouldComeBackOnceItIsNoLongerRefused() throws Exception {
     try (var served = ServedStore.start(server -> server.access(USERS))) {
       var options = soon(urlOf(served)).user("app", "s3cret");
@@ -259,6 +260,7 @@ class RemoteLoginTest {
   }
 
   @Test
+  @Tag("extended")
   void shouldShowItsOwnCertificateWhereOneIsDemanded() throws Exception {
     TlsOptions verified = tls("server").verify(authority.certificate());
     try (var served = ServedStore.start(server -> server.tls(verified))) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A client whose certificates and keys are renewed on disk while it runs. */
 @Timeout(60)
 @Tag("G42")
+@Tag("extended")
 class RenewedFilesTest {
   private static final String OLD_SEED =
       "SUACSSL3UAHUDXKFSNVUZRF5UHPMWZ6BFDTJ7M6USDXIEDNPPQYYYCU3VY";

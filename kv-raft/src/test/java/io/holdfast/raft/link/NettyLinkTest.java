@@ -458,7 +458,6 @@ class NettyLinkTest {
           }
 
           @Override
-          @SuppressWarnings("NullAway") // the engine's way to leave the choice to the link
           public Executor executor() {
             return null;
           }

@@ -34,7 +34,7 @@ class PowerCutTest {
         new PowerCutRun(root, seed, fsync, Defect.NONE).run();
       } catch (RuntimeException | AssertionError e) {
         fail(
-            "seed %d, again with -Dtest=PowerCutTest -Dholdfast.powercut.seed=%d (%s)"
+            "seed %d, again with build/test PowerCutTest -Dholdfast.powercut.seed=%d (%s)"
                 .formatted(seed, seed, fsync),
             e);
       }

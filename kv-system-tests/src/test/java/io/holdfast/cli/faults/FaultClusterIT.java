@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What went wrong in one episode of the mix must not be told again by each later one. */
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class FaultClusterIT {
   private static final Duration LONG = Duration.ofSeconds(60);
 

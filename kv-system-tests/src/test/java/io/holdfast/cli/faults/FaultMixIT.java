@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real servers under faults: one episode of them in every build; an hour with {@code
+ * Real servers under faults: one episode of them by default; an hour with {@code
  * -Dholdfast.faults.seconds=3600}, as docs/reliability.md tells.
  */
 @Tag("G1")
@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G20")
 @Tag("G33")
 @Tag("G34")
+@Tag("extended")
 class FaultMixIT {
   private static final List<Fault> SHORT =
       List.of(
@@ -45,7 +46,8 @@ class FaultMixIT {
 
   @Test
   void shouldLoseNothingAndShowNothingWrong() throws Exception {
-    int seconds = Integer.getInteger("holdfast.faults.seconds", 20);
+    boolean soak = Boolean.getBoolean("holdfast.soak");
+    int seconds = Integer.getInteger("holdfast.faults.seconds", soak ? 120 : 20);
     long seed = Long.getLong("holdfast.faults.seed", System.nanoTime());
     String only = System.getProperty("holdfast.faults.only", "");
     List<Fault> kinds = seconds <= 120 ? SHORT : List.of(Fault.values());

@@ -23,11 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * 32 workers in real processes, a cluster of three nodes, and faults of both: what is changed under
- * a mutex is changed by one at a time, as its data sees it. A minute in every build, longer with
- * {@code -Dholdfast.torture.seconds=600}.
+ * a mutex is changed by one at a time, as its data sees it. A minute by default, longer with {@code
+ * -Dholdfast.torture.seconds=600}.
  */
 @Tag("G27")
 @Tag("G28")
+@Tag("soak")
 class LockTortureIT {
   private static final int PROCESSES = 8;
 

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,9 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three processes with the same jobs, which are killed and paused at random: no tick is run twice
  * that is to run at most once, none is left out that is to run at least once, and the store
- * accounts for every second. Half a minute in every build, longer with {@code
+ * accounts for every second. Half a minute by default, longer with {@code
  * -Dholdfast.torture.seconds=300}.
  */
+@Tag("soak")
 class SchedulerTortureIT {
   private static final int FLEET = 3;
   private static final Duration LONG = Duration.ofSeconds(60);

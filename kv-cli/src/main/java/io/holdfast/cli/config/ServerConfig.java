@@ -74,7 +74,7 @@ public record ServerConfig(
             null,
             null,
             ClusterKeys.NONE,
-            new LimitKeys(null, null, null, null, null, null, null, null, null));
+            new LimitKeys(null, null, null, null, null, null, null, null, null, null));
 
     /** Sets what clients are held to. */
     public void limit(ServerOptions.Builder options) {

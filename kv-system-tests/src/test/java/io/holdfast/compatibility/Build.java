@@ -1,0 +1,88 @@
+package io.holdfast.compatibility;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The jars of one version of Holdfast, as {@code .ci/compatibility} collects them. */
+final class Build {
+  static final Build RELEASED = new Build("released");
+  static final Build CURRENT = new Build("current");
+
+  private final String name;
+  private final List<Path> classPath = new ArrayList<>();
+  private final ClassLoader loader;
+
+  private Build(String name) {
+    this.name = name;
+    String directory =
+        Objects.requireNonNull(
+            System.getProperty("holdfast." + name),
+            "the " + name + " jars are not configured; run this test with .ci/compatibility");
+    try (Stream<Path> jars = Files.list(Path.of(directory))) {
+      classPath.addAll(jars.sorted().toList());
+      classPath.add(
+          Path.of(Build.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
+      var urls = new ArrayList<URL>();
+      for (Path entry : classPath) {
+        urls.add(entry.toUri().toURL());
+      }
+      loader = new IsolatingLoader(name, urls);
+    } catch (IOException | URISyntaxException e) {
+      throw new IllegalStateException("cannot load the jars in " + directory, e);
+    }
+  }
+
+  /** Connects with this build's client libraries, inside the test's JVM. */
+  Client connect(List<String> urls, Duration leaseTtl) throws ReflectiveOperationException {
+    return loader
+        .loadClass(LibraryClient.class.getName())
+        .asSubclass(Client.class)
+        .getConstructor(List.class, Duration.class)
+        .newInstance(urls, leaseTtl);
+  }
+
+  /** Starts a JVM on this build's jars and appends its output to {@code log}. */
+  Process start(Class<?> main, List<String> arguments, Path log) throws IOException {
+    var command = new ArrayList<String>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-XX:+UseSerialGC", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-cp"));
+    command.add(
+        classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
+    command.add(main.getName());
+    command.addAll(arguments);
+    return new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+        .start();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+
+  /** Shares only the JDK and {@link Client} with the test. */
+  private static final class IsolatingLoader extends URLClassLoader {
+    IsolatingLoader(String name, List<URL> urls) {
+      super(name, urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
+    @Override
+    protected Class<?> findClass(String type) throws ClassNotFoundException {
+      return type.startsWith(Client.class.getName())
+          ? Client.class.getClassLoader().loadClass(type)
+          : super.findClass(type);
+    }
+  }
+}

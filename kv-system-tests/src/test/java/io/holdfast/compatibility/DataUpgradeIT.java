@@ -1,0 +1,132 @@
+package io.holdfast.compatibility;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.WriteOptions;
+import io.holdfast.locks.LockStatus;
+import io.holdfast.locks.Locks;
+import io.holdfast.net.remote.RemoteStore;
+import io.holdfast.schedule.Job;
+import io.holdfast.schedule.Jobs;
+import io.holdfast.testkit.Eventually;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The current build opens what the released build left behind when it was killed. */
+@Tag("compatibility")
+@Timeout(900)
+class DataUpgradeIT {
+  private static final String IN_SNAPSHOT = "in-snapshot";
+  private static final String IN_LOG = "in-log";
+  private static final Duration LEASE_TTL = Duration.ofDays(1);
+
+  @TempDir Path directory;
+
+  @ParameterizedTest(name = "{0} node(s)")
+  @ValueSource(ints = {1, 3})
+  void shouldOpenReleasedData(int nodes) throws Exception {
+    try (var servers = new Servers(directory, nodes)) {
+      servers.start(Build.RELEASED);
+      List<String> written;
+      try (Client client = Build.RELEASED.connect(servers.urls(), LEASE_TTL)) {
+        client.write(IN_SNAPSHOT, directory);
+        servers.forceSnapshot();
+        client.write(IN_LOG, directory);
+        written = describe(client);
+        client.abandon();
+      }
+      try (var store = connect(servers)) {
+        store
+            .createBucket(BucketConfig.of("expiring"))
+            .put("key", Bytes.EMPTY, WriteOptions.DEFAULT.ttl(Duration.ofSeconds(2)));
+      }
+      servers.kill();
+
+      servers.start(Build.CURRENT);
+
+      for (String url : servers.urls()) {
+        for (Build build : List.of(Build.CURRENT, Build.RELEASED)) {
+          try (Client client = build.connect(List.of(url), LEASE_TTL)) {
+            assertIterableEquals(written, describe(client), build + " client at " + url);
+          }
+        }
+      }
+      try (var store = connect(servers)) {
+        for (String name : List.of(IN_SNAPSHOT, IN_LOG)) {
+          assertKeysStillWork(store.bucket(name));
+          assertJobContinues(store, name);
+        }
+        assertLocksLastUntilTheirLeaseEnds(store);
+        Bucket expiring = store.bucket("expiring");
+        Eventually.until(Client.TIMEOUT, "expiry of the key", () -> expiring.get("key").isEmpty());
+      }
+      servers.checkAlive();
+    }
+  }
+
+  private List<String> describe(Client client) throws Exception {
+    var lines = new ArrayList<>(client.describe(IN_SNAPSHOT, directory));
+    lines.addAll(client.describe(IN_LOG, directory));
+    return lines;
+  }
+
+  private static void assertKeysStillWork(Bucket bucket) throws InterruptedException {
+    long last = bucket.status().lastRevision();
+    long revision = bucket.get("history").orElseThrow().revision();
+    assertEquals(last + 1, bucket.update("history", Bytes.utf8("new"), revision));
+    assertEquals(
+        List.of("value 3", "value 4", "new"),
+        bucket.history("history").items().stream().map(entry -> entry.value().utf8()).toList());
+    assertTrue(bucket.get("owned").isPresent());
+    bucket.purge("lease");
+    assertEquals(Optional.empty(), bucket.get("owned"), "an owned key ends with its lease");
+  }
+
+  private static void assertJobContinues(KeyValueStore store, String name) throws Exception {
+    try (var jobs = Jobs.on(store)) {
+      long last = jobs.status(name).runs().get(0).number();
+      jobs.resume(name);
+      jobs.start(Job.every(name, Duration.ofDays(300), run -> {}));
+      jobs.trigger(name);
+      Eventually.until(
+          Client.TIMEOUT, "the next run", () -> jobs.status(name).runs().get(0).number() > last);
+    }
+  }
+
+  private static void assertLocksLastUntilTheirLeaseEnds(KeyValueStore store)
+      throws InterruptedException {
+    try (var locks = Locks.on(store, options -> options.leaseTtl(LEASE_TTL))) {
+      for (String name : List.of(IN_SNAPSHOT, IN_LOG)) {
+        assertTrue(locks.mutex(name).tryAcquire().isEmpty(), "the mutex is held");
+        assertTrue(locks.readWriteLock(name).writeLock().tryAcquire().isEmpty(), "a reader holds");
+        locks.semaphore(name, 2).acquire(Client.TIMEOUT);
+        assertTrue(locks.semaphore(name, 2).tryAcquire().isEmpty(), "both permits are held");
+      }
+      LockStatus.Holder holder = locks.status(IN_LOG).holder().orElseThrow();
+      store.bucket(Locks.BUCKET).purge(holder.lease().orElseThrow().key());
+      for (String name : List.of(IN_SNAPSHOT, IN_LOG)) {
+        assertTrue(locks.mutex(name).acquire(Client.TIMEOUT).token().isAfter(holder.token()));
+        assertTrue(locks.readWriteLock(name).writeLock().acquire(Client.TIMEOUT).held());
+        assertTrue(locks.semaphore(name, 2).acquire(Client.TIMEOUT).held());
+      }
+    }
+  }
+
+  private static KeyValueStore connect(Servers servers) throws InterruptedException {
+    return RemoteStore.connect(LibraryClient.options(servers.urls()));
+  }
+}

@@ -33,7 +33,8 @@ public class FollowedValueTest {
           new KeyReader<>("k", Codec.text(), "old"),
           ConfigListener.NONE,
           new ListenerCall("configuration 'k'", Clock.SYSTEM),
-          new Mailbox(Runnable::run));
+          new Mailbox(Runnable::run),
+          Clock.SYSTEM);
 
   private volatile String told = "nothing";
 

@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.CachedListing;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.CompactedException;
 import io.holdfast.kv.Entry;
@@ -20,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows some keys of a bucket: a listing, and from there on what a watch tells, a transaction as
- * a whole ({@link FollowedEntries}). It lists again now and then, which shows whether the store
- * still answers and finds what no watch tells of; and where changes come so fast that the watch has
- * never told all of them.
+ * a whole ({@link FollowedEntries}). It revalidates the listing periodically ({@link
+ * CachedListing}), which shows whether the store still answers and finds changes that no watch
+ * reports. It also lists when changes come so fast that the watch never catches up.
  *
  * <p>One listing is under way at a time. While changes keep coming, as much time passes between two
  * as the last one took.
@@ -57,6 +58,7 @@ final class BucketFollower {
   private final FollowedEntries entries = new FollowedEntries();
 
   private @Nullable Bucket bucket;
+  private @Nullable CachedListing cached;
 
   /** Counts the watches, so that what an earlier one still says is not taken for the new one's. */
   private int watches;
@@ -213,6 +215,7 @@ final class BucketFollower {
     heard = 0;
     behind = false;
     outdated = 0;
+    cached = null;
     entries.forget();
   }
 
@@ -257,7 +260,7 @@ final class BucketFollower {
     long wanted = heard;
     long began = scheduler.clock().nanos();
     int number = watches;
-    CompletionStage<Listing<Entry>> listing = from.entriesAsync(filters.toArray(String[]::new));
+    CompletionStage<CachedListing> listing = CachedListing.read(from, filters, cached);
     listing.whenComplete(
         (found, failure) ->
             post(
@@ -268,7 +271,8 @@ final class BucketFollower {
                   } else if (found == null) {
                     failed(failure);
                   } else {
-                    answered(found, wanted, scheduler.clock().nanos() - began);
+                    cached = found;
+                    answered(found.listing(), wanted, scheduler.clock().nanos() - began);
                   }
                 }));
   }
@@ -299,6 +303,7 @@ final class BucketFollower {
   }
 
   private void failed(@Nullable Throwable why) {
+    cached = null; // The store may come back with other data.
     listener.failed(Failures.text(why));
     in(pauses.next(), bucket == null ? this::connect : this::read);
   }

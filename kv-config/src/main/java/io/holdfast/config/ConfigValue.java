@@ -40,7 +40,10 @@ public interface ConfigValue<T> {
   /** What the store has now, if it was refused; the value before it stays in force. */
   Optional<Rejection> rejection();
 
-  /** Calls {@code listener} with the old and the new value after each change. */
+  /**
+   * Calls {@code listener} with the old and the new value after a change. A slow listener skips to
+   * the latest value; the old value is the one it last received.
+   */
   Subscription onChange(BiConsumer<? super T, ? super T> listener);
 
   /**
@@ -51,7 +54,7 @@ public interface ConfigValue<T> {
 
   /**
    * Calls {@code listener} each time that what the store has is refused, from now on; {@link
-   * #rejection} tells what is refused already.
+   * #rejection} tells what is refused already. A slow listener skips to the latest rejection.
    */
   Subscription onRejection(Consumer<? super Rejection> listener);
 

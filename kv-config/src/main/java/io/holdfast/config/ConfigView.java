@@ -160,7 +160,7 @@ public interface ConfigView extends AutoCloseable {
    * Calls {@code listener} after each change of keys that match {@code filter}: one key, or a
    * pattern such as {@code db.>}. All that changed together comes in one call. Calls come in order,
    * one at a time, on the scheduler's threads and under no lock; the listener may block. What it
-   * throws is logged.
+   * throws is logged. Changes that arrive while it is busy are merged into one call.
    */
   Subscription onChange(String filter, Consumer<? super ConfigDiff> listener);
 

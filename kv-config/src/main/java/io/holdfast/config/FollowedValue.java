@@ -1,10 +1,13 @@
 package io.holdfast.config;
 
 import io.holdfast.config.ConfigSnapshot.Item;
+import io.holdfast.config.internal.ConflatingQueue;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -23,16 +26,17 @@ final class FollowedValue<T> implements ConfigValue<T> {
   private final Reader<T> reader;
   private final ConfigListener events;
   private final ListenerCall calls;
-  private final Mailbox callbacks;
-  private final List<Listener<T>> listeners = new CopyOnWriteArrayList<>();
-  private final List<Consumer<? super Rejection>> critics = new CopyOnWriteArrayList<>();
+  private final ConflatingQueue<Change<T>> callbacks;
+  private final List<Consumer<Change<T>>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<Change<T>>> critics = new CopyOnWriteArrayList<>();
   private volatile Reading<T> reading;
 
-  FollowedValue(Reader<T> reader, ConfigListener events, ListenerCall calls, Mailbox callbacks) {
+  FollowedValue(
+      Reader<T> reader, ConfigListener events, ListenerCall calls, Mailbox callbacks, Clock clock) {
     this.reader = reader;
     this.events = events;
     this.calls = calls;
-    this.callbacks = callbacks;
+    this.callbacks = new ConflatingQueue<>(callbacks, clock, Change::then);
     T unset = reader.read(ConfigSnapshot.EMPTY, new Complaints());
     this.reading = new Reading<>(unset, 0, true, null, null);
   }
@@ -51,9 +55,11 @@ final class FollowedValue<T> implements ConfigValue<T> {
       @Nullable ConfigSnapshot source,
       @Nullable Rejection rejection) {}
 
-  /** Hears of each new value; {@code before} is null for the first. */
-  private interface Listener<T> {
-    void moved(@Nullable T before, T after);
+  /** A transition; {@code before} is null if there was no value yet. */
+  private record Change<T>(@Nullable T before, Reading<T> after) {
+    Change<T> then(Change<T> next) {
+      return before == null ? next : new Change<>(before, next.after);
+    }
   }
 
   /** The only keys it is made of. */
@@ -95,9 +101,13 @@ final class FollowedValue<T> implements ConfigValue<T> {
     }
     events.changed();
     // Looked at after the value is set: who listens and then reads the old one is told of the new.
-    var told = List.copyOf(listeners);
-    return () ->
-        callbacks.execute(() -> told.forEach(listener -> listener.moved(before.value, value)));
+    return notification(listeners, before);
+  }
+
+  private Runnable notification(List<Consumer<Change<T>>> registered, Reading<T> before) {
+    var recipients = List.copyOf(registered);
+    var change = new Change<T>(before.value, reading);
+    return () -> recipients.forEach(listener -> callbacks.offer(listener, change));
   }
 
   private Runnable refuse(Reading<T> before, ConfigSnapshot source, Rejection rejection) {
@@ -111,12 +121,7 @@ final class FollowedValue<T> implements ConfigValue<T> {
         rejection.reason());
     events.rejected();
     reading = new Reading<>(before.value, before.revision, before.isDefault, source, rejection);
-    var told = List.copyOf(critics);
-    return () ->
-        callbacks.execute(
-            () ->
-                told.forEach(
-                    critic -> calls.tell("a refused value", () -> critic.accept(rejection))));
+    return notification(critics, before);
   }
 
   /**
@@ -167,9 +172,14 @@ final class FollowedValue<T> implements ConfigValue<T> {
   @Override
   public Subscription onChange(BiConsumer<? super T, ? super T> listener) {
     return listen(
-        (before, after) -> {
-          if (before != null) {
-            calls.tell("a new value", () -> listener.accept(before, after));
+        listeners,
+        "a new value",
+        change -> {
+          T before = change.before;
+          T after = change.after.value;
+          // Merged changes may cancel out.
+          if (before != null && after != null && !after.equals(before)) {
+            listener.accept(before, after);
           }
         });
   }
@@ -177,20 +187,25 @@ final class FollowedValue<T> implements ConfigValue<T> {
   @Override
   public Subscription use(Consumer<? super T> user) {
     var newest = new Newest(user);
-    var subscription = listen((before, after) -> newest.look());
-    callbacks.execute(newest::look);
-    return subscription;
+    Consumer<Change<T>> guarded = change -> calls.tell("the value in force", newest::look);
+    listeners.add(guarded);
+    callbacks.offer(guarded, new Change<>(null, reading));
+    return () -> listeners.remove(guarded);
   }
 
   @Override
   public Subscription onRejection(Consumer<? super Rejection> listener) {
-    critics.add(listener);
-    return () -> critics.remove(listener);
+    return listen(
+        critics,
+        "a refused value",
+        change -> listener.accept(Objects.requireNonNull(change.after.rejection)));
   }
 
-  private Subscription listen(Listener<T> listener) {
-    listeners.add(listener);
-    return () -> listeners.remove(listener);
+  private Subscription listen(
+      List<Consumer<Change<T>>> registered, String event, Consumer<Change<T>> listener) {
+    Consumer<Change<T>> guarded = change -> calls.tell(event, () -> listener.accept(change));
+    registered.add(guarded);
+    return () -> registered.remove(guarded);
   }
 
   /** Shows the value in force to its user, each once. Confined to the callbacks. */
@@ -206,7 +221,7 @@ final class FollowedValue<T> implements ConfigValue<T> {
       T now = reading.value;
       if (now != null && !now.equals(shown)) {
         shown = now;
-        calls.tell("the value in force", () -> user.accept(now));
+        user.accept(now);
       }
     }
   }

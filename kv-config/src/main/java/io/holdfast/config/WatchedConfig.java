@@ -163,7 +163,7 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
     announcements.forEach(Runnable::run);
     if (!concerned.isEmpty()) {
       var diff = ConfigDiff.between(before, now);
-      concerned.forEach(listener -> listener.tell(diff));
+      concerned.forEach(listener -> listener.changed(before, now, diff));
     }
   }
 
@@ -232,7 +232,8 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
       }
     }
     var value =
-        new FollowedValue<>(reader, events, calls(reader.name()), new Mailbox(listenerThreads));
+        new FollowedValue<>(
+            reader, events, calls(reader.name()), new Mailbox(listenerThreads), scheduler.clock());
     value.begin(kept.accepted());
     // For its caller, who may read it at once; in the mailbox once more, where no change is missed.
     take(value);
@@ -277,7 +278,8 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
             KeyFilter.of(Names.checkFilter(filter)),
             listener,
             calls(filter),
-            new Mailbox(listenerThreads));
+            new Mailbox(listenerThreads),
+            scheduler.clock());
     listeners.add(added);
     return () -> listeners.remove(added);
   }

@@ -66,6 +66,7 @@ class RestoredBucketTest {
   @Test
   void shouldFollowItOnceItsWatchTellsThatHistoryIsLost() {
     var view = viewOfWhatIsLost();
+    world.put("b", "makes the next check list");
     int asked = listings.given();
     assertTrue(world.time.runUntil(() -> listings.given() > asked, Duration.ofMinutes(1)));
 

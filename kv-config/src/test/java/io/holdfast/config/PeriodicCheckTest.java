@@ -1,0 +1,125 @@
+package io.holdfast.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.WriteOptions;
+import io.holdfast.kv.store.InMemoryStore;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** What the periodic check costs, and what it finds when the watch loses every event. */
+class PeriodicCheckTest {
+  private final ConfigWorld world = new ConfigWorld();
+  private Bucket target = world.bucket;
+  private Optional<HoldfastException> statusFailure = Optional.empty();
+  private int listings;
+
+  private ConfigView open() {
+    var bucket =
+        (Bucket)
+            Proxy.newProxyInstance(
+                Bucket.class.getClassLoader(),
+                new Class<?>[] {Bucket.class},
+                (proxy, method, arguments) ->
+                    switch (method.getName()) {
+                      case "direct" -> proxy;
+                      case "watch" -> target.watch((WatchOptions) arguments[0], entry -> {});
+                      case "statusAsync" ->
+                          statusFailure.isPresent()
+                              ? CompletableFuture.failedFuture(statusFailure.get())
+                              : target.statusAsync();
+                      case "entriesAsync" -> {
+                        listings++;
+                        yield method.invoke(target, arguments);
+                      }
+                      default -> method.invoke(target, arguments);
+                    });
+    return world.ready(ConfigView.on(bucket, world.options()));
+  }
+
+  private void passChecks(int count) {
+    world.time.advance(world.options().checkInterval().multipliedBy(count).plusSeconds(1));
+  }
+
+  @Test
+  void shouldConfirmAnIdleBucketWithoutListingIt() {
+    world.putAll("a", "1", "b", "2");
+    var view = open();
+    passChecks(20);
+
+    assertEquals(1, listings);
+    assertEquals(Optional.of(Duration.ofSeconds(1)), view.age());
+  }
+
+  @Test
+  void shouldFindALostEventWithOneListing() {
+    world.putAll("a", "1", "b", "2");
+    var view = open();
+    world.put("a", "3");
+    passChecks(1);
+    assertEquals(Optional.of("3"), view.get("a"));
+
+    passChecks(5);
+    assertEquals(2, listings);
+  }
+
+  @Test
+  void shouldFindARemovalThatTakesNoRevision() {
+    world.get(
+        target.putAsync("a", Bytes.utf8("1"), WriteOptions.DEFAULT.ttl(Duration.ofSeconds(5))));
+    long revision = world.put("b", "2");
+    var view = open();
+    passChecks(1);
+
+    assertEquals(revision, view.revision());
+    assertEquals(Optional.empty(), view.get("a"));
+  }
+
+  @Test
+  void shouldFindARestoredStoreThatReachedTheSameStatus() {
+    var restored =
+        world.get(
+            InMemoryStore.open(world.time)
+                .createBucketAsync(world.get(target.statusAsync()).config()));
+    world.put("a", "1");
+    var view = open();
+    world.get(restored.putAsync("a", Bytes.utf8("2")));
+    assertEquals(world.get(target.statusAsync()), world.get(restored.statusAsync()));
+    target = restored;
+    passChecks(1);
+
+    assertEquals(Optional.of("2"), view.get("a"));
+  }
+
+  @Test
+  void shouldBeStaleDuringAnOutageAndListAfterIt() {
+    var view = open();
+    statusFailure = Optional.of(new UnavailableException("no leader"));
+    passChecks(1);
+    assertEquals(ConfigView.State.STALE, view.state());
+
+    statusFailure = Optional.empty();
+    passChecks(2);
+    assertEquals(ConfigView.State.CURRENT, view.state());
+    assertEquals(2, listings);
+  }
+
+  @Test
+  void shouldListForAUserWhoMayNotReadTheStatus() {
+    statusFailure = Optional.of(new UnauthorisedException("denied"));
+    var view = open();
+    world.put("a", "1");
+    passChecks(1);
+
+    assertEquals(Optional.of("1"), view.get("a"));
+  }
+}

@@ -74,7 +74,7 @@ public class LeaseRenewalAgainstExpiryTest {
 
     void advance(Duration step) {
       long reached = now.addAndGet(step.toNanos());
-      for (Timer timer : timers) {
+      for (Timer timer : List.copyOf(timers)) {
         if (timer.due <= reached && timers.remove(timer)) {
           timer.task.run();
         }

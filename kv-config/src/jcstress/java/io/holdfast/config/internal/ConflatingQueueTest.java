@@ -22,7 +22,11 @@ public class ConflatingQueueTest {
   private final ConflatingQueue<Integer> queue =
       new ConflatingQueue<>(new Mailbox(Runnable::run), Clock.SYSTEM, Integer::sum);
   private int sum;
-  private final Consumer<Integer> listener = event -> sum += event;
+  private final Consumer<Integer> listener = this::add;
+
+  private void add(int event) {
+    sum += event;
+  }
 
   @Actor
   public void first() {

@@ -3,9 +3,11 @@ package io.holdfast.cli.bench.internal;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
+import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.Transaction;
+import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.HoldState;
@@ -102,7 +104,7 @@ public final class HoldfastQueueClient implements QueueClient {
             .build();
     try {
       return !(bucket.commit(probe) instanceof Transaction.Result.Committed);
-    } catch (OverloadedException stillEnqueuing) {
+    } catch (OverloadedException | UnavailableException | IndeterminateException busy) {
       return false;
     }
   }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Queues at etcd's lock service, which offers only a mutex. A lease identifies its owner there, so
@@ -28,6 +29,7 @@ final class EtcdQueueClient implements QueueClient {
   private final Map<Long, CloseableClient> renewals = new ConcurrentHashMap<>();
   private final Set<Long> lost = ConcurrentHashMap.newKeySet();
   private final Client client;
+  private volatile boolean closed;
 
   EtcdQueueClient(String... urls) {
     client = Client.builder().endpoints(urls).build();
@@ -50,15 +52,30 @@ final class EtcdQueueClient implements QueueClient {
   }
 
   private CompletableFuture<Long> acquire(String name) {
-    return client
-        .getLeaseClient()
-        .grant(LEASE_SECONDS)
-        .thenCompose(
-            granted -> {
-              long lease = granted.getID();
-              keepAlive(lease);
-              return client.getLockClient().lock(bytes(name), lease).thenApply(held -> lease);
-            });
+    return retrying(() -> client.getLeaseClient().grant(LEASE_SECONDS))
+        .thenCompose(granted -> lock(name, granted.getID()));
+  }
+
+  private CompletableFuture<Long> lock(String name, long lease) {
+    keepAlive(lease);
+    return retrying(() -> client.getLockClient().lock(bytes(name), lease))
+        .thenApply(held -> lease)
+        // A failed call may have left its key, which would block the queue while the lease lives.
+        .exceptionallyCompose(
+            failure ->
+                release(lease).thenCompose(revoked -> CompletableFuture.failedFuture(failure)));
+  }
+
+  /** Retries until closed while etcd sheds load, which jetcd does not do itself. */
+  private <T> CompletableFuture<T> retrying(Supplier<CompletableFuture<T>> request) {
+    return request
+        .get()
+        .exceptionallyComposeAsync(
+            failure ->
+                !closed && failure.toString().contains("too many requests")
+                    ? retrying(request)
+                    : CompletableFuture.failedFuture(failure),
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run));
   }
 
   private void keepAlive(long lease) {
@@ -78,7 +95,7 @@ final class EtcdQueueClient implements QueueClient {
 
   private CompletableFuture<?> release(long lease) {
     Objects.requireNonNull(renewals.remove(lease)).close();
-    return client.getLeaseClient().revoke(lease);
+    return retrying(() -> client.getLeaseClient().revoke(lease));
   }
 
   @Override
@@ -104,6 +121,7 @@ final class EtcdQueueClient implements QueueClient {
 
   @Override
   public void close() {
+    closed = true;
     client.close();
   }
 }

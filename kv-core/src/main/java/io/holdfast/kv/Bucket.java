@@ -1,5 +1,6 @@
 package io.holdfast.kv;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -235,5 +236,23 @@ public interface Bucket {
   /** See {@link #entriesAsync}. */
   default Listing<Entry> entries(String... filters) throws InterruptedException {
     return Waiting.on(entriesAsync(filters));
+  }
+
+  /**
+   * Reads several ranges at one revision. A Holdfast store answers from an index, so the cost does
+   * not depend on the number of keys under a prefix. Other stores list those keys.
+   *
+   * @param ranges 1 to {@value KeyRange#MAX_RANGES} ranges
+   * @return one result for each range, in the same order
+   */
+  default CompletionStage<Listing<RangeResult>> rangesAsync(List<KeyRange> ranges) {
+    List<KeyRange> checked = KeyRange.checkAll(ranges);
+    return entriesAsync(checked.stream().map(KeyRange::filter).toArray(String[]::new))
+        .thenApply(live -> RangeResult.selectAll(checked, live));
+  }
+
+  /** See {@link #rangesAsync}. */
+  default Listing<RangeResult> ranges(List<KeyRange> ranges) throws InterruptedException {
+    return Waiting.on(rangesAsync(ranges));
   }
 }

@@ -1,14 +1,18 @@
 package io.holdfast.kv.state;
 
+import io.holdfast.kv.KeyRange;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.StoredEntry;
+import io.holdfast.kv.state.internal.PrefixIndex;
 import io.holdfast.kv.watch.EntryTable;
 import io.holdfast.kv.watch.KeyFilter;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongBinaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +33,8 @@ final class KeyOrder {
   /** The keys whose newest entry is live. */
   private @Nullable NavigableSet<String> live;
 
+  private final PrefixIndex prefixes = new PrefixIndex(this::scan);
+
   KeyOrder(EntryTable table) {
     this.table = table;
   }
@@ -40,7 +46,9 @@ final class KeyOrder {
     }
     StoredEntry newest = table.newest(key);
     note(all, key, newest != null);
-    note(live, key, newest != null && newest.isLive());
+    boolean isLive = newest != null && newest.isLive();
+    note(live, key, isLive);
+    prefixes.update(key, isLive ? newest : null);
   }
 
   private static void note(@Nullable NavigableSet<String> index, String key, boolean belongs) {
@@ -53,41 +61,50 @@ final class KeyOrder {
 
   /** The smallest revision of a live key that begins with {@code prefix}; 0: there is none. */
   long oldestLiveUnder(String prefix) {
-    return best(live(), prefix, entry -> true, Math::min);
+    var entries = prefixes.under(prefix);
+    return entries.isEmpty() ? 0 : entries.firstKey();
   }
 
   /** The oldest live entry that a lease owns, of a key that begins with {@code prefix}. */
   @Nullable StoredEntry oldestOwnedUnder(String prefix) {
-    StoredEntry oldest = null;
-    for (String key : live().tailSet(prefix, true)) {
-      if (!key.startsWith(prefix)) {
-        break;
-      }
-      StoredEntry newest = table.newest(key);
-      if (newest != null
-          && newest.owner().isPresent()
-          && (oldest == null || newest.revision() < oldest.revision())) {
-        oldest = newest;
+    for (StoredEntry entry : prefixes.under(prefix).values()) {
+      if (entry.owner().isPresent()) {
+        return entry;
       }
     }
-    return oldest;
+    return null;
   }
 
   /** The greatest revision of a live key that begins with {@code prefix}; 0: there is none. */
   long newestLiveUnder(String prefix) {
-    return best(live(), prefix, entry -> true, Math::max);
+    var entries = prefixes.under(prefix);
+    return entries.isEmpty() ? 0 : entries.lastKey();
   }
 
   /** Whether fewer than {@code count} live keys begin with {@code prefix}. */
   boolean hasFewerLiveUnder(String prefix, long count) {
-    long found = 0;
+    return prefixes.under(prefix).size() < count;
+  }
+
+  RangeResult read(KeyRange range) {
+    Optional<String> prefix = range.prefix();
+    if (prefix.isPresent()) {
+      return range.select(prefixes.under(prefix.get()));
+    }
+    var single = new TreeMap<Long, StoredEntry>();
+    add(single, range.filter());
+    return range.select(single);
+  }
+
+  private NavigableMap<Long, StoredEntry> scan(String prefix) {
+    var found = new TreeMap<Long, StoredEntry>();
     for (String key : live().tailSet(prefix, true)) {
-      if (found >= count || !key.startsWith(prefix)) {
+      if (!key.startsWith(prefix)) {
         break;
       }
-      found++;
+      add(found, key);
     }
-    return found < count;
+    return found;
   }
 
   /**
@@ -100,8 +117,18 @@ final class KeyOrder {
       return newest == null ? 0 : newest.revision();
     }
     var compiled = KeyFilter.of(filter);
-    return best(
-        all(), KeyFilter.literalPrefix(filter), entry -> compiled.matches(entry.key()), Math::max);
+    String prefix = KeyFilter.literalPrefix(filter);
+    long revision = 0;
+    for (String key : all().tailSet(prefix, true)) {
+      if (!key.startsWith(prefix)) {
+        break;
+      }
+      StoredEntry newest = table.newest(key);
+      if (newest != null && compiled.matches(key)) {
+        revision = Math.max(revision, newest.revision());
+      }
+    }
+    return revision;
   }
 
   /**
@@ -140,24 +167,6 @@ final class KeyOrder {
     if (newest != null && newest.isLive()) {
       found.put(newest.revision(), newest);
     }
-  }
-
-  private long best(
-      NavigableSet<String> index,
-      String prefix,
-      Predicate<StoredEntry> wanted,
-      LongBinaryOperator better) {
-    long best = 0;
-    for (String key : index.tailSet(prefix, true)) {
-      if (!key.startsWith(prefix)) {
-        break;
-      }
-      StoredEntry newest = table.newest(key);
-      if (newest != null && wanted.test(newest)) {
-        best = best == 0 ? newest.revision() : better.applyAsLong(best, newest.revision());
-      }
-    }
-    return best;
   }
 
   private NavigableSet<String> all() {

@@ -1,6 +1,9 @@
 package io.holdfast.kv.state;
 
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.KeyRange;
+import io.holdfast.kv.Listing;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.EntryHeader;
@@ -19,6 +22,7 @@ import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +72,16 @@ public final class StateMachine implements AppliedState {
             state.table.entries() == state.table.keys(),
             filter,
             state.lastRevision());
+  }
+
+  /** Reads ranges, or returns empty if there is no such bucket. Call only between log entries. */
+  public Optional<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges) {
+    requireSound();
+    return Optional.ofNullable(buckets.find(bucket))
+        .map(
+            state ->
+                new Listing<>(
+                    ranges.stream().map(state.order::read).toList(), state.lastRevision()));
   }
 
   /**

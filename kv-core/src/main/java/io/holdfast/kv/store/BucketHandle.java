@@ -6,9 +6,11 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.Operation;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.Watch;
@@ -74,6 +76,11 @@ final class BucketHandle implements Bucket {
   @Override
   public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
     return outward(reads.entries(name, checked(filters)));
+  }
+
+  @Override
+  public CompletionStage<Listing<RangeResult>> rangesAsync(List<KeyRange> ranges) {
+    return outward(reads.ranges(name, ranges));
   }
 
   @Override

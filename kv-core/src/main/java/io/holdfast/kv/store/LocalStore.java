@@ -2,8 +2,10 @@ package io.holdfast.kv.store;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
@@ -62,4 +64,13 @@ public interface LocalStore extends KeyValueStore {
 
   /** An estimate of the current lease time, for {@code notAfter}. */
   LeaseTime leaseNow();
+
+  /**
+   * Reads ranges like {@link io.holdfast.kv.Bucket#rangesAsync}. The future may complete on the
+   * apply thread: never block there.
+   */
+  default CompletableFuture<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges) {
+    return liveEntries(bucket, ranges.stream().map(KeyRange::filter).toList())
+        .thenApply(live -> RangeResult.selectAll(ranges, live));
+  }
 }

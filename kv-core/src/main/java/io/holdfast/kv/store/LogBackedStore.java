@@ -8,8 +8,10 @@ import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Watch;
@@ -180,6 +182,11 @@ public final class LogBackedStore implements LocalStore {
   @Override
   public CompletableFuture<Listing<Entry>> liveEntries(String bucket, List<String> filters) {
     return reads.entries(bucket, filters);
+  }
+
+  @Override
+  public CompletableFuture<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges) {
+    return reads.ranges(bucket, ranges);
   }
 
   @Override

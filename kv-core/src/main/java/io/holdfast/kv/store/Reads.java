@@ -4,7 +4,9 @@ import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
@@ -160,6 +162,14 @@ final class Reads {
     KeyFilter filter = KeyFilter.of(filters);
     return sifted(
         log.readBarrier().thenCompose(passed -> log.atOneRevision(() -> live(bucket, filter))));
+  }
+
+  CompletableFuture<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges) {
+    List<KeyRange> checked = KeyRange.checkAll(ranges);
+    return copied(
+        RequestKind.LIST,
+        () -> "range read of bucket '" + bucket + "'",
+        () -> state.ranges(bucket, checked).orElseThrow(() -> Answers.noBucket(bucket)));
   }
 
   CompletableFuture<Listing<String>> keys(String bucket, List<String> filters) {

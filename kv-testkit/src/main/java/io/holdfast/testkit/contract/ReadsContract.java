@@ -7,6 +7,7 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import java.util.List;
 import java.util.Optional;
@@ -139,5 +140,33 @@ public interface ReadsContract extends StoreAccess {
 
   private static String valueOf(Optional<Entry> entry) {
     return entry.map(found -> found.value().utf8()).orElse("-");
+  }
+
+  @Test
+  default void shouldReadRangesInRevisionOrder() {
+    put("q.d", "1");
+    put("q.c.x", "2");
+    put("q.gone", "3");
+    long fourth = put("q.b", "4");
+    put("q.a", "5");
+    put("qq.a", "6");
+    await(bucket().deleteAsync("q.gone"));
+
+    var ranges =
+        List.of(
+            KeyRange.oldest("q.", 2),
+            KeyRange.newest("q.", 1).before(fourth),
+            KeyRange.newest("q.", 0),
+            KeyRange.key("q.b"),
+            KeyRange.key("q.gone"));
+    var found = await(bucket().rangesAsync(ranges)).items();
+
+    assertEquals(
+        List.of("[q.d, q.c.x] of 4", "[q.c.x] of 4", "[] of 4", "[q.b] of 1", "[] of 0"),
+        found.stream()
+            .map(
+                range -> range.entries().stream().map(Entry::key).toList() + " of " + range.count())
+            .toList());
+    assertEquals("4", valueOf(found.get(3).first()));
   }
 }

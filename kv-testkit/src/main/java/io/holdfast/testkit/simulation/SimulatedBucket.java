@@ -8,8 +8,10 @@ import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
@@ -72,6 +74,12 @@ final class SimulatedBucket implements Bucket {
   public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
     List.of(filters).forEach(Names::checkFilter);
     return read(() -> "entries " + List.of(filters), bucket -> bucket.entriesAsync(filters));
+  }
+
+  @Override
+  public CompletionStage<Listing<RangeResult>> rangesAsync(List<KeyRange> ranges) {
+    List<KeyRange> checked = KeyRange.checkAll(ranges);
+    return read(() -> "ranges " + checked, bucket -> bucket.rangesAsync(checked));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.holdfast.net.connection;
 
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.net.access.Identity;
+import io.holdfast.net.connection.internal.InputThrottle;
 import io.holdfast.net.protocol.Message;
 import io.holdfast.net.protocol.ServerFrame;
 import io.netty.buffer.Unpooled;
@@ -35,6 +36,7 @@ final class Connection {
   private final Channel channel;
   private final EventLoop loop;
   private final Mailbox mailbox;
+  private final InputThrottle input;
   private final long maxPendingBytes;
   private final Runnable whenSlow;
   private final AtomicLong queuedBytes = new AtomicLong();
@@ -51,12 +53,17 @@ final class Connection {
     this.channel = channel;
     this.loop = channel.eventLoop();
     this.mailbox = new Mailbox(loop);
+    this.input = new InputThrottle(channel, mailbox);
     this.maxPendingBytes = maxPendingBytes;
     this.whenSlow = whenSlow;
   }
 
   int id() {
     return id;
+  }
+
+  InputThrottle input() {
+    return input;
   }
 
   EventLoop loop() {
@@ -169,6 +176,11 @@ final class Connection {
     waitingForRoom.add(task);
     // Asked again after adding: else room that came in between would be missed.
     signalRoom();
+  }
+
+  /** Like {@link #whenRoom}, but after the replies that were already handed over are written. */
+  void afterBacklog(Runnable task) {
+    later(() -> whenRoom(task));
   }
 
   /** Tells those who wait, if there is room. */

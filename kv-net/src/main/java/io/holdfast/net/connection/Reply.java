@@ -2,6 +2,8 @@ package io.holdfast.net.connection;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,4 +28,24 @@ public interface Reply {
    * the request or the requester did not ask to be told.
    */
   void noResponders();
+
+  /**
+   * Runs {@code work}, which scans a bucket or builds a large reply, within the budget of the
+   * connection and the server. The work must not block.
+   *
+   * @return its result, or an {@link io.holdfast.kv.OverloadedException} if it was not started
+   */
+  default <T> CompletionStage<T> bulk(Supplier<CompletionStage<T>> work) {
+    return work.get();
+  }
+
+  /**
+   * Counts this request as an unfinished write of its connection until {@code write} completes. The
+   * server stops reading from a connection that has too many.
+   *
+   * @return {@code write}
+   */
+  default <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
+    return write;
+  }
 }

@@ -3,6 +3,8 @@ package io.holdfast.net.connection;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.net.protocol.Message;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,5 +32,16 @@ record RoutedReply(Router router, Connection requester, Message request, boolean
     if (!reachedSubscribers) {
       requester.execute(() -> router.noResponders(requester, request));
     }
+  }
+
+  @Override
+  public <T> CompletionStage<T> bulk(Supplier<CompletionStage<T>> work) {
+    return router.bulkBudget().run(requester, requester::afterBacklog, work);
+  }
+
+  @Override
+  public <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
+    requester.input().track(request.size(), write);
+    return write;
   }
 }

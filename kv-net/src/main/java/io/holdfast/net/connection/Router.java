@@ -2,7 +2,9 @@ package io.holdfast.net.connection;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
+import io.holdfast.kv.time.Clock;
 import io.holdfast.net.access.Permissions;
+import io.holdfast.net.connection.internal.BulkBudget;
 import io.holdfast.net.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Router {
   private final SubjectIndex<Subscription> subscriptions = new SubjectIndex<>();
+  private final BulkBudget bulkBudget = new BulkBudget(Clock.SYSTEM);
   private final AtomicInteger subscribed = new AtomicInteger();
   private final List<InterestListener> listeners = new CopyOnWriteArrayList<>();
   private final List<RequestService> services = new CopyOnWriteArrayList<>();
@@ -37,6 +40,10 @@ public final class Router {
   /** How many subscriptions there are now. */
   public int subscriptions() {
     return subscribed.get();
+  }
+
+  BulkBudget bulkBudget() {
+    return bulkBudget;
   }
 
   void subscribe(Subscription subscription) {

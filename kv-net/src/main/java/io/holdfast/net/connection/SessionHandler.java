@@ -13,9 +13,6 @@ import org.slf4j.LoggerFactory;
  * The last inbound handler of a client's pipeline: frames go to the {@link Session}, the channel's
  * life to the {@link Connection}. Frames hold no buffers, so there is nothing to release. Confined
  * to the event loop.
- *
- * <p>While the client's backlog is high nothing more is read from it: who does not read answers may
- * not ask for more.
  */
 final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
   private static final Logger log = LoggerFactory.getLogger(SessionHandler.class);
@@ -58,6 +55,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
       violations.report(connection.id(), ctx.channel().remoteAddress(), violation.text());
     }
     session.accept(frame);
+    connection.input().afterFrame();
   }
 
   @Override
@@ -69,7 +67,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
     boolean backlog = !ctx.channel().isWritable();
-    ctx.channel().config().setAutoRead(!backlog);
+    connection.input().resumeIfPossible();
     if (backlog) {
       StalledWrites.watch(ctx.pipeline(), writeDeadline, connection::giveUpStalled);
     } else {

@@ -22,12 +22,13 @@ public record EntriesReply(long incarnation, long revision, List<Entry> entries)
 
   /** The JSON reply. */
   public Bytes toReply(boolean withValues) {
-    return JsonBody.of(
-        body ->
-            body.number("incarnation", incarnation)
-                .number("revision", revision)
-                .objects(
-                    "entries", entries, (each, entry) -> EntryJson.write(each, entry, withValues)));
+    return JsonBody.of(body -> write(body, withValues));
+  }
+
+  JsonBody write(JsonBody body, boolean withValues) {
+    return body.number("incarnation", incarnation)
+        .number("revision", revision)
+        .objects("entries", entries, (each, entry) -> EntryJson.write(each, entry, withValues));
   }
 
   /** About how many bytes {@link #toReply} gives, so that a reply too large need not be made. */

@@ -11,6 +11,7 @@ import io.holdfast.net.access.internal.ExtensionAuthorizer;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import io.holdfast.net.connection.RequestService;
+import io.holdfast.net.extension.internal.RangeJson;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.json.MalformedJsonException;
 import java.util.concurrent.CompletableFuture;
@@ -70,12 +71,12 @@ public final class ExtensionService implements RequestService {
       reply.noResponders();
       return;
     }
-    answer(subject.get(), request)
+    answer(subject.get(), request, reply)
         .whenComplete(
             (body, failure) -> reply.send(failure == null ? body : refusal(request, failure)));
   }
 
-  private CompletionStage<Bytes> answer(ExtensionSubject subject, Request request) {
+  private CompletionStage<Bytes> answer(ExtensionSubject subject, Request request, Reply reply) {
     try {
       var fields = JsonFields.parse(request.payload());
       if (!Version.understands(fields)) {
@@ -93,7 +94,7 @@ public final class ExtensionService implements RequestService {
           if (authorizer != null) {
             authorizer.checkTransaction(txn.transaction());
           }
-          yield writes.transact(bucket, txn);
+          yield reply.trackWrite(writes.transact(bucket, txn));
         }
         case STATUS -> {
           if (authorizer != null) {
@@ -106,14 +107,14 @@ public final class ExtensionService implements RequestService {
           if (authorizer != null) {
             authorizer.checkGet(get.key(), get.revision() != 0, servesDirectGets(bucket));
           }
-          yield reads.get(bucket, get);
+          yield reads.get(bucket, get, reply);
         }
         case LIST -> {
           var list = ListRequest.read(fields);
           if (authorizer != null) {
             authorizer.checkList(list.filters());
           }
-          yield reads.list(bucket, list);
+          yield reads.list(bucket, list, RangeJson.read(fields, list.filters()), reply);
         }
       };
     } catch (MalformedJsonException | InvalidArgumentException | UnauthorisedException e) {

@@ -1,7 +1,9 @@
 package io.holdfast.net.extension;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Names;
+import io.holdfast.net.extension.internal.RangeJson;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 import java.util.List;
@@ -23,12 +25,20 @@ public record ListRequest(List<String> filters, boolean values, boolean history)
 
   /** The JSON body. */
   public Bytes toBody() {
-    return JsonBody.of(
-        body ->
-            body.number("v", Version.CURRENT)
-                .texts("filters", filters)
-                .flag("values", values)
-                .optionalFlag("history", history));
+    return JsonBody.of(this::write);
+  }
+
+  /** Returns the JSON body of a range read. */
+  public static Bytes toBody(List<KeyRange> ranges) {
+    var listing = new ListRequest(ranges.stream().map(KeyRange::filter).toList(), true, false);
+    return JsonBody.of(body -> RangeJson.write(listing.write(body), ranges));
+  }
+
+  private JsonBody write(JsonBody body) {
+    return body.number("v", Version.CURRENT)
+        .texts("filters", filters)
+        .flag("values", values)
+        .optionalFlag("history", history);
   }
 
   /** Reads a body whose version has been checked. */

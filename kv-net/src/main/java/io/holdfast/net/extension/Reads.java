@@ -3,15 +3,22 @@ package io.holdfast.net.extension;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
+import io.holdfast.kv.watch.KeyFilter;
+import io.holdfast.net.connection.Reply;
+import io.holdfast.net.extension.internal.RangeJson;
+import io.holdfast.net.json.JsonBody;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Reads of the extension: past the fence, out of the lock-free view. Thread-safe: without state.
@@ -19,6 +26,9 @@ import java.util.concurrent.Executor;
  * loop copies values.
  */
 final class Reads {
+  /** Larger replies are encoded as {@linkplain Reply#bulk bulk work}. */
+  private static final int SMALL_REPLY_BYTES = 16 * 1024;
+
   private final LocalStore store;
   private final Executor readers;
   private final int maxReplyBytes;
@@ -46,9 +56,9 @@ final class Reads {
             readers);
   }
 
-  CompletionStage<Bytes> get(String bucket, GetRequest request) {
+  CompletionStage<Bytes> get(String bucket, GetRequest request, Reply reply) {
     return fence(bucket, request.consistency())
-        .thenApplyAsync(
+        .thenComposeAsync(
             fenced -> {
               BucketView view = bucket(bucket);
               checkFresh(view, request.consistency());
@@ -61,36 +71,67 @@ final class Reads {
               boolean wanted = found != null && found.key().equals(request.key());
               List<Entry> entries = wanted && found != null ? List.of(found) : List.of();
               // One entry was small enough to be written, so it is small enough to be read.
-              return new EntriesReply(view.id().incarnation(), revision, entries).toReply(true);
+              var result = new EntriesReply(view.id().incarnation(), revision, entries);
+              return encode(result.size(true), reply, () -> result.toReply(true));
             },
             readers);
   }
 
-  CompletionStage<Bytes> list(String bucket, ListRequest request) {
-    if (request.history()) {
+  CompletionStage<Bytes> list(
+      String bucket, ListRequest request, List<KeyRange> ranges, Reply reply) {
+    List<String> filters = request.filters();
+    boolean values = request.values();
+    if (!ranges.isEmpty()) {
       return store
-          .keptEntries(bucket, request.filters())
-          .thenApplyAsync(kept -> listed(bucket, request, kept), readers);
+          .ranges(bucket, ranges)
+          .thenComposeAsync(
+              found -> encode(bucket, RangeJson.union(found), values, found.items(), reply),
+              readers);
     }
-    return store
-        .liveEntries(bucket, request.filters())
-        .thenApplyAsync(listing -> listed(bucket, request, listing), readers);
+    if (request.history() || filters.stream().allMatch(KeyFilter::isLiteral)) {
+      var keys =
+          request.history()
+              ? store.keptEntries(bucket, filters)
+              : store.liveEntries(bucket, filters);
+      return keys.thenComposeAsync(
+          found -> encode(bucket, found, values, List.of(), reply), readers);
+    }
+    // A wildcard may scan the whole bucket, however small the reply is.
+    return reply.bulk(
+        () ->
+            store
+                .liveEntries(bucket, filters)
+                .thenApplyAsync(
+                    found -> body(bucket, listed(bucket, found), values, List.of()), readers));
   }
 
-  private Bytes listed(String bucket, ListRequest request, Listing<Entry> listing) {
+  private CompletionStage<Bytes> encode(
+      String bucket, Listing<Entry> found, boolean values, List<RangeResult> ranges, Reply reply) {
+    EntriesReply result = listed(bucket, found);
+    return encode(result.size(values), reply, () -> body(bucket, result, values, ranges));
+  }
+
+  private CompletionStage<Bytes> encode(long size, Reply reply, Supplier<Bytes> body) {
+    return size <= SMALL_REPLY_BYTES
+        ? CompletableFuture.completedFuture(body.get())
+        : reply.bulk(() -> CompletableFuture.supplyAsync(body, readers));
+  }
+
+  private EntriesReply listed(String bucket, Listing<Entry> listing) {
     long incarnation =
         listing.items().isEmpty()
             ? bucket(bucket).id().incarnation()
             : listing.items().get(0).bucket().incarnation();
-    return reply(
-        bucket,
-        new EntriesReply(incarnation, listing.revision(), listing.items()),
-        request.values());
+    return new EntriesReply(incarnation, listing.revision(), listing.items());
   }
 
-  private Bytes reply(String bucket, EntriesReply reply, boolean withValues) {
+  private Bytes body(
+      String bucket, EntriesReply reply, boolean withValues, List<RangeResult> ranges) {
     if (reply.size(withValues) <= maxReplyBytes) {
-      Bytes body = reply.toReply(withValues);
+      Bytes body =
+          ranges.isEmpty()
+              ? reply.toReply(withValues)
+              : JsonBody.of(json -> RangeJson.writeCounts(reply.write(json, withValues), ranges));
       if (body.length() <= maxReplyBytes) {
         return body;
       }

@@ -78,7 +78,7 @@ final class PublishService implements RequestService {
   }
 
   private void submit(StreamName name, Command.Write write, Reply reply) {
-    CompletionStage<Outcome> submitted = store.submit(write);
+    CompletionStage<Outcome> submitted = reply.trackWrite(store.submit(write));
     submitted.whenComplete(
         (outcome, failure) -> {
           if (failure != null) {

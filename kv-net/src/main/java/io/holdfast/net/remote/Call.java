@@ -17,19 +17,35 @@ import org.jspecify.annotations.Nullable;
  * @param message makes the message of each attempt
  * @param existence asked once nobody serves the request, which is then made again until somebody
  *     does; null: that nobody does is the answer
+ * @param writeBytes the size of a write to a bucket, or -1 for any other request
  */
 record Call(
     Supplier<String> subject,
     Lane lane,
     Effect effect,
     Attempt message,
-    @Nullable Existence existence) {
+    @Nullable Existence existence,
+    int writeBytes) {
+  Call(
+      Supplier<String> subject,
+      Lane lane,
+      Effect effect,
+      Attempt message,
+      @Nullable Existence existence) {
+    this(subject, lane, effect, message, existence, -1);
+  }
+
   Call(Supplier<String> subject, Lane lane, Effect effect, Attempt message) {
     this(subject, lane, effect, message, null);
   }
 
   Call(String subject, Lane lane, Effect effect, Attempt message) {
     this(() -> subject, lane, effect, message);
+  }
+
+  /** Returns this call marked as a write of {@code bytes}. */
+  Call writing(int bytes) {
+    return new Call(subject, lane, effect, message, existence, bytes);
   }
 
   /** For people: the operation and the thing it is done to. */

@@ -4,11 +4,13 @@ import io.holdfast.kv.CompactedException;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
+import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
@@ -26,6 +28,13 @@ import java.util.concurrent.atomic.AtomicLong;
  * with its newest entry. Thread-safe: each listing's state is confined to its watch.
  */
 final class ConsumerListing {
+  private static final int MAX_RUNNING_PER_BUCKET = 4;
+  private static final int MAX_RUNNING = 32;
+  private static final int MAX_WAITING_PER_BUCKET = 4096;
+
+  /** Each running listing holds its whole result in memory and shares the connection. */
+  private final FairLimiter running = new FairLimiter(MAX_RUNNING_PER_BUCKET, MAX_RUNNING);
+
   private final Watches watches;
   private final Scheduler scheduler;
   private final Duration longestSilence;
@@ -54,6 +63,32 @@ final class ConsumerListing {
   }
 
   private CompletionStage<Long> collect(String bucket, WatchOptions options, Sink sink) {
+    if (running.waiting(bucket) >= MAX_WAITING_PER_BUCKET) {
+      return CompletableFuture.failedFuture(overloaded(bucket));
+    }
+    var turn = new CompletableFuture<Void>();
+    var timeout =
+        scheduler.schedule(longestSilence, () -> turn.completeExceptionally(overloaded(bucket)));
+    var permit =
+        running.submit(
+            bucket,
+            started -> {
+              timeout.cancel();
+              turn.complete(null);
+            });
+    return turn.thenCompose(started -> stream(bucket, options, sink))
+        .whenComplete((revision, failure) -> permit.release());
+  }
+
+  private static OverloadedException overloaded(String bucket) {
+    return new OverloadedException(
+        "cannot list bucket '"
+            + bucket
+            + "': earlier listings of this client are still running; retry with fewer at a time",
+        MAX_RUNNING_PER_BUCKET);
+  }
+
+  private CompletionStage<Long> stream(String bucket, WatchOptions options, Sink sink) {
     var done = new CompletableFuture<Long>();
     var seen = new AtomicLong();
     Watch watch = watches.open(bucket, options, new Collector(sink, seen, done));

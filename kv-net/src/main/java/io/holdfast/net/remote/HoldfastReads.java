@@ -2,13 +2,17 @@ package io.holdfast.net.remote;
 
 import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.net.extension.EntriesReply;
 import io.holdfast.net.extension.ErrorCode;
 import io.holdfast.net.extension.ExtensionSubject;
 import io.holdfast.net.extension.ExtensionSubject.Verb;
 import io.holdfast.net.extension.GetRequest;
 import io.holdfast.net.extension.ListRequest;
+import io.holdfast.net.extension.internal.RangeJson;
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.remote.Link.Outgoing;
 import io.holdfast.net.remote.WireErrors.Subject;
 import java.util.List;
@@ -71,6 +75,34 @@ final class HoldfastReads implements Reads {
                     : consumers.history(bucket, key));
   }
 
+  @Override
+  public CompletionStage<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges) {
+    var message = new Outgoing(ExtensionSubject.of(Verb.LIST, bucket), ListRequest.toBody(ranges));
+    return requester
+        .make(Call.read("read ranges of bucket '" + bucket + "'", message))
+        .thenCompose(
+            reply -> {
+              if (isTooLarge(reply)) {
+                return Reads.super.ranges(bucket, ranges);
+              }
+              JsonFields fields = Streams.result(reply, bucket);
+              return CompletableFuture.completedFuture(
+                  RangeJson.results(fields, listing(fields, bucket), ranges));
+            });
+  }
+
+  private static boolean isTooLarge(Reply reply) {
+    return reply
+        .error()
+        .filter(error -> error.errCode() == ErrorCode.REPLY_TOO_LARGE.number())
+        .isPresent();
+  }
+
+  private static Listing<Entry> listing(JsonFields reply, String bucket) {
+    var entries = EntriesReply.read(reply, bucket);
+    return new Listing<>(entries.entries(), entries.revision());
+  }
+
   /** Empty when the listing does not fit into one reply. */
   private CompletionStage<Optional<Listing<Entry>>> list(String bucket, ListRequest request) {
     var message = new Outgoing(ExtensionSubject.of(Verb.LIST, bucket), request.toBody());
@@ -80,13 +112,9 @@ final class HoldfastReads implements Reads {
                 "list " + String.join(",", request.filters()) + " of bucket '" + bucket + "'",
                 message))
         .thenApply(
-            reply -> {
-              if (reply.error().isPresent()
-                  && reply.error().get().errCode() == ErrorCode.REPLY_TOO_LARGE.number()) {
-                return Optional.empty();
-              }
-              var entries = EntriesReply.read(Streams.result(reply, bucket), bucket);
-              return Optional.of(new Listing<>(entries.entries(), entries.revision()));
-            });
+            reply ->
+                isTooLarge(reply)
+                    ? Optional.empty()
+                    : Optional.of(listing(Streams.result(reply, bucket), bucket)));
   }
 }

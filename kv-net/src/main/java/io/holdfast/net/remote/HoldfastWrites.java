@@ -117,7 +117,7 @@ final class HoldfastWrites implements Writes {
             Effect.REPEATABLE,
             messages);
     return requester
-        .make(call)
+        .make(call.writing(messages.length()))
         .handle(
             (reply, failure) -> {
               numbers.settle(number);
@@ -209,7 +209,7 @@ final class HoldfastWrites implements Writes {
             Effect.REPEATABLE,
             left -> timed(bucket, put, headers, left));
     return requester
-        .make(call)
+        .make(call.writing(put.value().length()))
         .whenComplete((reply, failure) -> numbers.settle(number))
         .thenApply(reply -> acknowledged(reply, about));
   }

@@ -138,7 +138,7 @@ final class PlainWrites implements Writes {
             left -> message,
             () -> streams.standing(bucket, Lane.RESERVED));
     return requester
-        .make(call)
+        .make(call.writing(value.length()))
         .whenComplete((reply, failure) -> numbers.settle(number))
         .thenCompose(
             reply -> {

@@ -2,7 +2,9 @@ package io.holdfast.net.remote;
 
 import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.RangeResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -20,4 +22,10 @@ interface Reads {
 
   /** Everything kept of a key, oldest first. */
   CompletionStage<Listing<Entry>> history(String bucket, String key);
+
+  /** Reads ranges. A server without an index lists all matching keys. */
+  default CompletionStage<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges) {
+    return list(bucket, ranges.stream().map(KeyRange::filter).toList(), true)
+        .thenApply(live -> RangeResult.selectAll(ranges, live));
+  }
 }

@@ -6,9 +6,11 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.Operation;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
@@ -102,6 +104,11 @@ final class RemoteBucket implements Bucket {
   @Override
   public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
     return Edge.of(reads.list(name, checked(filters), true));
+  }
+
+  @Override
+  public CompletionStage<Listing<RangeResult>> rangesAsync(List<KeyRange> ranges) {
+    return Edge.of(reads.ranges(name, KeyRange.checkAll(ranges)));
   }
 
   @Override

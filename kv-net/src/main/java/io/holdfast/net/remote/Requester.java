@@ -12,6 +12,7 @@ import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 import java.util.Set;
@@ -40,6 +41,25 @@ final class Requester implements Caller, Link.Listener {
   /** Calls that a breaker lets through after its rest, to see how they fare. */
   private static final int PROBES = 3;
 
+  /**
+   * The bytes of ordinary writes on the connection, and so the most that a renewal waits behind.
+   */
+  private static final int WRITE_WINDOW_BYTES = 4 << 20;
+
+  /** The minimum charge for a write, which limits their number to 1,024. */
+  private static final int MIN_WRITE_BYTES = 4096;
+
+  /**
+   * The share of the connection that one kind of caller has.
+   *
+   * @param told completes their calls
+   */
+  private record Share(Executor told, AtomicInteger inFlight, FairLimiter writes) {
+    Share(Executor told) {
+      this(told, new AtomicInteger(), new FairLimiter(WRITE_WINDOW_BYTES));
+    }
+  }
+
   private final Link link;
   private final Scheduler scheduler;
   private final Callbacks callbacks;
@@ -50,7 +70,11 @@ final class Requester implements Caller, Link.Listener {
   private final CircuitBreaker breaker;
   private final RemoteListener events;
   private final Set<Exchange> exchanges = ConcurrentHashMap.newKeySet();
-  private final AtomicInteger inFlight = new AtomicInteger();
+  private final Share ordinary;
+
+  /** Separate, so that an application that saturates the connection can still use its locks. */
+  private final Share direct = new Share(Runnable::run);
+
   private final Alarm alarm;
   private volatile boolean closed;
 
@@ -58,6 +82,7 @@ final class Requester implements Caller, Link.Listener {
     this.link = link;
     this.scheduler = scheduler;
     this.callbacks = new Callbacks(scheduler);
+    this.ordinary = new Share(callbacks);
     this.timeout = options.requestTimeout();
     this.attemptTimeout = options.attemptTimeout();
     this.maxInFlight = options.maxInFlight();
@@ -103,19 +128,20 @@ final class Requester implements Caller, Link.Listener {
 
   @Override
   public CompletionStage<Reply> make(Call call) {
-    return make(call, callbacks);
+    return make(call, ordinary);
   }
 
   /**
    * Makes calls whose outcomes are told on the thread that brings them: nothing may block there.
    */
   Caller direct() {
-    return call -> make(call, Runnable::run);
+    return call -> make(call, direct);
   }
 
-  private CompletionStage<Reply> make(Call call, Executor told) {
+  private CompletionStage<Reply> make(Call call, Share share) {
     boolean reserved = call.lane() == Call.Lane.RESERVED;
-    HoldfastException refusal = closed ? closedError(call) : reserved ? null : localRefusal(call);
+    HoldfastException refusal =
+        closed ? closedError(call) : reserved ? null : localRefusal(call, share);
     if (refusal != null) {
       events.ended(call, 0, 0, refusal);
       return failedLater(refusal);
@@ -123,19 +149,51 @@ final class Requester implements Caller, Link.Listener {
     long started = scheduler.clock().nanos();
     long deadline = started + timeout.toNanos();
     var exchange =
-        new Exchange(call, link, scheduler.clock(), alarm, deadline, attemptTimeout, retry, told);
-    inFlight.incrementAndGet();
+        new Exchange(
+            call, link, scheduler.clock(), alarm, deadline, attemptTimeout, retry, share.told);
+    share.inFlight.incrementAndGet();
     CompletionStage<Reply> outcome = exchange.outcome();
     outcome.whenComplete(
         (reply, failure) -> {
           exchanges.remove(exchange);
-          inFlight.decrementAndGet();
+          share.inFlight.decrementAndGet();
           long took = scheduler.clock().nanos() - started;
           if (!reserved) {
             record(took, failure);
           }
           events.ended(call, took, exchange.attempts(), failure);
         });
+    if (reserved || call.writeBytes() < 0) {
+      start(exchange);
+    } else {
+      var permit =
+          share.writes.submit(
+              this,
+              Math.max(MIN_WRITE_BYTES, call.writeBytes()),
+              turn -> startWrite(exchange, started));
+      outcome.whenComplete((reply, failure) -> permit.release());
+    }
+    return outcome;
+  }
+
+  /** Refuses a write that has little time left, because sending it risks an unknown outcome. */
+  private void startWrite(Exchange exchange, long queuedNanos) {
+    if (closed) {
+      exchange.end("the store was closed");
+    } else if (scheduler.clock().nanos() - queuedNanos > timeout.toNanos() / 4 * 3
+        && link.connected()) {
+      exchange.fail(
+          new OverloadedException(
+              exchange.what()
+                  + ": not sent, because earlier writes to "
+                  + link.url()
+                  + " are still unanswered; retry with fewer at a time"));
+    } else {
+      start(exchange);
+    }
+  }
+
+  private void start(Exchange exchange) {
     exchange.start();
     exchanges.add(exchange);
     if (exchange.outcome().isDone()) {
@@ -146,11 +204,10 @@ final class Requester implements Caller, Link.Listener {
     if (closed) {
       exchange.end("the store was closed");
     }
-    return outcome;
   }
 
-  private @Nullable HoldfastException localRefusal(Call call) {
-    if (inFlight.get() >= maxInFlight) {
+  private @Nullable HoldfastException localRefusal(Call call, Share share) {
+    if (share.inFlight.get() >= maxInFlight) {
       return new OverloadedException(
           call.what()
               + ": "
@@ -238,7 +295,7 @@ final class Requester implements Caller, Link.Listener {
   }
 
   int inFlight() {
-    return inFlight.get();
+    return ordinary.inFlight.get() + direct.inFlight.get();
   }
 
   /** Whether the circuit breaker lets no call through. */

@@ -9,6 +9,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.LimitExceededException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.net.extension.WireError;
@@ -72,6 +73,7 @@ final class WireErrors {
           new LimitExceededException(told, error.limit(), error.found());
       case 20010, 10167 ->
           new OverloadedException(told + ": nothing was done, try again after a pause");
+      case 20014 -> new UnauthorisedException(told);
       case 20001, 20011, 20012, 20013 -> new InvalidArgumentException(told);
       default ->
           error.code() == 503 ? new UnavailableException(told) : new InvalidArgumentException(told);

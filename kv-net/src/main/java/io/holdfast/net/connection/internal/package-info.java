@@ -1,0 +1,5 @@
+/** Flow control of client connections. Not API. */
+@NullMarked
+package io.holdfast.net.connection.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,153 @@
+package io.holdfast.net.remote;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.KeyRange;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.WriteOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What a client sends and receives for long queues and bursts. */
+@Tag("G35")
+class RemoteLoadTest {
+  private static final List<KeyRange> RANGES =
+      List.of(KeyRange.oldest("q.", 1), KeyRange.newest("q.", 1).before(50));
+
+  private final ServedStore server = new ServedStore();
+  private final AtomicInteger requests = new AtomicInteger();
+  private final AtomicLong replyBytes = new AtomicLong();
+  private final CompletableFuture<String> publishesPass = new CompletableFuture<>();
+  private final KeyValueStore store;
+  private final Bucket local;
+  private final Bucket remote;
+  private volatile boolean serverKnowsRanges = true;
+
+  RemoteLoadTest() throws InterruptedException {
+    var options =
+        RemoteOptions.to(server.url())
+            .requestTimeout(Duration.ofSeconds(60))
+            .attemptTimeout(Duration.ofSeconds(60))
+            .maxInFlight(200)
+            .build();
+    store = RemoteStore.over(new ObservedLink(LastingLink.connect(options)), options);
+    local = server.local().createBucket(BucketConfig.of("b"));
+    remote = store.bucket("b");
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+    server.close();
+  }
+
+  @Test
+  void shouldReadTheEndsOfAQueueInConstantBytes() throws Exception {
+    long few = readRanges(100);
+    long many = readRanges(10_000);
+
+    assertTrue(many < 1.1 * few, few + " bytes grew to " + many);
+    assertEquals(1, requests.get());
+  }
+
+  @Test
+  void shouldReadRangesFromAServerThatIgnoresThem() throws Exception {
+    serverKnowsRanges = false;
+
+    assertTrue(readRanges(100) > 5_000, "the server listed everything");
+    readRanges(10_000);
+    assertTrue(requests.get() > 1, "the listing did not fit into one reply");
+  }
+
+  @Test
+  void shouldRenewAndReadALeaseBehindABurstOfWrites() throws Exception {
+    var lease = WriteOptions.DEFAULT.ttl(Duration.ofHours(1));
+    long revision = remote.create("lease", Bytes.EMPTY, lease);
+    var value = Bytes.wrap(new byte[64 << 10]);
+    requests.set(0);
+
+    var burst =
+        Stream.generate(() -> remote.putAsync("large", value).toCompletableFuture())
+            .limit(200)
+            .toList();
+
+    assertEquals(64, requests.get(), "4 MiB were sent");
+    assertThrows(OverloadedException.class, () -> remote.get("lease"));
+    long renewed = remote.direct().update("lease", Bytes.EMPTY, revision, lease);
+    assertEquals(renewed, remote.direct().get("lease").orElseThrow().revision());
+    publishesPass.complete("pass");
+    assertEquals(200, burst.stream().map(CompletableFuture::join).distinct().count());
+  }
+
+  @Test
+  void shouldAnswerLargeReadsThatTogetherExceedTheBacklogLimit() throws Exception {
+    local.put("large", Bytes.wrap(new byte[512 << 10]));
+
+    var reads =
+        Stream.generate(
+                () ->
+                    remote
+                        .getAsync("large")
+                        .thenApply(entry -> entry.orElseThrow().value().length())
+                        .toCompletableFuture())
+            .limit(150)
+            .toList();
+
+    reads.forEach(read -> assertEquals(512 << 10, read.join()));
+  }
+
+  /** Grows the queue to {@code length}, checks a range read and returns its size. */
+  private long readRanges(int length) throws InterruptedException {
+    for (long i = local.status().lastRevision(); i < length; i++) {
+      local.put("q." + i, "ticket");
+    }
+    requests.set(0);
+    replyBytes.set(0);
+    assertEquals(
+        List.of("q.0 of " + length, "q.48 of " + length),
+        remote.ranges(RANGES).items().stream()
+            .map(range -> range.first().orElseThrow().key() + " of " + range.count())
+            .toList());
+    return replyBytes.get();
+  }
+
+  private final class ObservedLink extends ForwardingLink {
+    ObservedLink(Link real) {
+      super(real);
+    }
+
+    @Override
+    public CompletionStage<Incoming> request(Outgoing message) {
+      requests.incrementAndGet();
+      if (message.subject().startsWith("$KV.")) {
+        return publishesPass.thenCompose(pass -> super.request(message));
+      }
+      Outgoing sent =
+          serverKnowsRanges
+              ? message
+              : new Outgoing(
+                  message.subject(),
+                  Bytes.utf8(message.payload().utf8().replace("ranges", "unknown")));
+      return super.request(sent)
+          .thenApply(
+              reply -> {
+                replyBytes.addAndGet(reply.payload().length());
+                return reply;
+              });
+    }
+  }
+}

@@ -115,8 +115,8 @@ final class LockElection implements Election {
   @Override
   public CompletableFuture<Optional<Leader>> leaderAsync() {
     return locks
-        .statusAsync(name())
-        .thenApply(status -> status.holder().filter(LockElection::leads).map(LockElection::leader));
+        .holderAsync(name())
+        .thenApply(holder -> holder.filter(LockElection::leads).map(LockElection::leader));
   }
 
   @Override

@@ -355,4 +355,25 @@ abstract class LocksContract {
       assertEquals(Set.of(0, 1, 2), places.collect(Collectors.toSet()));
     }
   }
+
+  @Test
+  @Tag("extended")
+  void shouldServeAThousandWaitersAndKeepAnUnrelatedLock() throws Exception {
+    var unrelated = bob.mutex(name + "-unrelated").acquire(LONG);
+    var first = alice.mutex(name).acquire(LONG);
+    var turns =
+        Stream.generate(
+                () ->
+                    bob.mutex(name)
+                        .acquireAsync(LONG.multipliedBy(2))
+                        .thenCompose(MutexHandle::releaseAsync))
+            .limit(1_000)
+            .toList();
+    awaitWaiters(ownsKeys() ? 1_000 : 8);
+
+    first.release();
+
+    assertFalse(turns.stream().map(CompletableFuture::join).anyMatch(ReleaseOutcome.LOST::equals));
+    assertTrue(unrelated.held());
+  }
 }

@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
@@ -65,6 +66,14 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
   private boolean over;
   private LockListener.Span wait = LockListener.Span.NONE;
   private @Nullable Pursuit attempt;
+  private FairLimiter.@Nullable Permit window;
+
+  /** Whether the store has shown that others hold the lock or wait ahead of this caller. */
+  private boolean contended;
+
+  /** Whether the timeout has expired and only the result of the first attempt is awaited. */
+  private boolean overdue;
+
   private @Nullable Throwable lastError;
   private Scheduler.Cancellation deadline = () -> {};
 
@@ -120,23 +129,44 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
     if (over) {
       return;
     }
-    if (client.register(this)) {
-      wait = session.events.waiting();
-      deadline = session.after(timeout, this::timedOut);
-      next();
-    } else {
+    if (!client.register(this)) {
       closed();
+      return;
     }
+    var overload = client.overload(wish.what());
+    if (overload != null) {
+      failed(overload);
+      return;
+    }
+    wait = session.events.waiting();
+    deadline = session.after(timeout, this::deadlinePassed);
+    next();
   }
 
   private void next() {
+    window = session.windows.acquires().submit(wish.name(), this::startAttempt);
+  }
+
+  private void startAttempt(FairLimiter.Permit permit) {
+    if (over) {
+      return;
+    }
+    window = permit;
     var started = wish.attempt(session, this);
     attempt = started;
     started.start();
   }
 
+  private void leaveWindow() {
+    if (window != null) {
+      // Queued behind the current step, so that the next attempt does not start in its middle.
+      session.run(window::release);
+    }
+  }
+
   @Override
   public void gone() {
+    leaveWindow();
     session.after(
         backoff.next(),
         () -> {
@@ -162,11 +192,21 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
   @Override
   public void hindered(Throwable error) {
     lastError = error;
+    endIfOverdue();
   }
 
   @Override
   public void queued() {
     lastError = null;
+    contended = true;
+    leaveWindow();
+    endIfOverdue();
+  }
+
+  private void endIfOverdue() {
+    if (overdue) {
+      session.run(this::timedOut);
+    }
   }
 
   @Override
@@ -200,9 +240,24 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
     }
   }
 
+  /** A short timeout must not report a free lock as taken, so the first attempt may finish. */
+  private void deadlinePassed() {
+    Duration left = Session.FIRST_ANSWER.minus(elapsed());
+    if (over || contended || lastError != null || left.compareTo(Duration.ZERO) <= 0) {
+      timedOut();
+    } else {
+      overdue = true;
+      deadline = session.after(left, this::timedOut);
+    }
+  }
+
+  private Duration elapsed() {
+    return Duration.ofNanos(session.clock.nanos() - began);
+  }
+
   private void timedOut() {
     if (!over) {
-      var error = session.trouble(lastError);
+      var error = contended ? session.trouble(lastError) : session.unanswered(lastError, elapsed());
       giveUp(LockListener.Ending.TIMED_OUT);
       deliver(() -> answer.notGranted(error), () -> {});
     }
@@ -220,7 +275,8 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
   private void end(LockListener.Ending ending) {
     over = true;
     wait.end();
-    session.events.acquired(ending, Duration.ofNanos(session.clock.nanos() - began));
+    session.events.acquired(ending, elapsed());
+    leaveWindow();
     deadline.cancel();
     client.unregister(this);
   }

@@ -1,7 +1,15 @@
 package io.holdfast.locks;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Condition;
 import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.Transaction;
+import io.holdfast.kv.Transaction.Result;
+import io.holdfast.locks.internal.LocalQueues;
+import java.util.ArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to get one hold, with one id and one lease. What leads to the grant is up to the kind
@@ -13,6 +21,7 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
   final LockRecord record;
   final AttemptEnding ending;
   final AttemptRequests requests;
+  private LocalQueues.@Nullable Place place;
 
   /** Nothing happens before {@link #start}; {@code value} is what others see of the hold. */
   Attempt(Session session, Lease lease, Asker asker, Bytes value, AttemptEnding ending) {
@@ -28,6 +37,59 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
 
   /** The attempt is over: nothing is waited for any more. */
   abstract void stopWaiting();
+
+  /** Registers the ticket among those of this lease, unless that was done before. */
+  final void joinLocalQueue(String queue, long ticketRevision, LocalQueues.Waiter waiter) {
+    if (place == null) {
+      place = lease.queues().join(queue, ticketRevision, waiter);
+    }
+  }
+
+  /** Returns whether an older waiter of this lease watches the queue instead of this one. */
+  final boolean isParked() {
+    return place != null && !place.isActive();
+  }
+
+  /** Returns whether this is a registered waiter that watches the queue. */
+  final boolean isActive() {
+    return place != null && place.isActive();
+  }
+
+  private void leaveLocalQueue(long servedAt) {
+    if (place != null && lease.term().ended() == null) {
+      place.leave(servedAt);
+    }
+  }
+
+  /** Writes a ticket, or fails the attempt if the queue under {@code queue} is full. */
+  final void enqueue(
+      String queue,
+      Transaction ticket,
+      Consumer<Result.Committed> committed,
+      Consumer<Result.Refused> refused,
+      Runnable retry) {
+    var conditions = new ArrayList<>(ticket.conditions());
+    conditions.add(new Condition.FewerUnder(queue, Locks.MAX_WAITERS));
+    requests.commit(
+        new Transaction(conditions, ticket.operations()),
+        committed,
+        why -> {
+          if (why.conditionIndex() < ticket.conditions().size()) {
+            refused.accept(why);
+          } else {
+            failed(
+                new OverloadedException(
+                    "cannot wait for '"
+                        + keys().name()
+                        + "': it already has "
+                        + Locks.MAX_WAITERS
+                        + " waiters; retry later or split the lock",
+                    Locks.MAX_WAITERS));
+          }
+        },
+        retry,
+        error -> requests.again(error, retry));
+  }
 
   final LockRecord record() {
     return record;
@@ -60,7 +122,8 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
   public final void giveUp() {
     if (!requests.over()) {
       finish();
-      Sealing.giveUp(session, keys(), record, lease.term());
+      // The next waiter is activated only then, or it would find this ticket ahead of it.
+      Sealing.giveUp(session, keys(), record, lease.term(), () -> leaveLocalQueue(0));
     }
   }
 
@@ -110,6 +173,7 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
     }
     finish();
     ending.granted(this, token, revision);
+    leaveLocalQueue(revision);
   }
 
   /** Others hold it or wait for it, and this attempt was not to queue. */
@@ -121,6 +185,8 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
   final void failed(Throwable error) {
     giveUp();
     ending.failed(error);
+    // The same error may prevent the ticket's removal, and the next waiter must see it too.
+    leaveLocalQueue(0);
   }
 
   private void finish() {

@@ -22,6 +22,6 @@ interface AttemptEnding {
   /** The store could not be asked; the attempt goes on. */
   void hindered(Throwable error);
 
-  /** The store has confirmed its place in line. */
+  /** The attempt is queued, and others hold the lock or wait ahead of it. */
   void queued();
 }

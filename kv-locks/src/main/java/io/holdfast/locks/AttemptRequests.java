@@ -5,6 +5,7 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
@@ -97,10 +98,15 @@ final class AttemptRequests {
 
   /** Makes {@code step} after a pause, in place of any other that was to be made. */
   void later(Runnable step) {
+    after(backoff.next(), step);
+  }
+
+  /** Runs {@code step} after {@code delay}, replacing any pending retry. */
+  void after(Duration delay, Runnable step) {
     pause.cancel();
     pause =
         session.after(
-            backoff.next(),
+            delay,
             () -> {
               if (!over) {
                 step.run();

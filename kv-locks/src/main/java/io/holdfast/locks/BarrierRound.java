@@ -5,8 +5,10 @@ import io.holdfast.kv.Condition;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Operation;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.WriteOptions;
 import java.util.ArrayList;
@@ -19,42 +21,74 @@ import org.jspecify.annotations.Nullable;
  * docs/lock-protocol.md} has them. Immutable.
  *
  * @param count the entry that says how many have come; null: nobody has
- * @param waiting those who are there, in the order in which they came
+ * @param mine the entry of the participant that read the round, or null
+ * @param previous the participant that arrived before it, or null
+ * @param present the number of waiting participants
+ * @param waiting their entries in arrival order, if these were requested
  * @param revision at which this was found
  */
 record BarrierRound(
-    NamedBarrier barrier, @Nullable Entry count, List<Entry> waiting, long revision) {
+    NamedBarrier barrier,
+    @Nullable Entry count,
+    @Nullable Entry mine,
+    @Nullable Entry previous,
+    int present,
+    List<Entry> waiting,
+    long revision) {
   private static final String ARRIVED = "Barrier-Arrived";
   private static final String PARTIES = "Barrier-Parties";
   private static final String PASSED = "Barrier-Passed";
   private static final String BROKEN = "Barrier-Broken";
 
-  /** Reads live entries, which come in revision order. */
-  static BarrierRound of(NamedBarrier barrier, Listing<Entry> found) {
-    Entry count = null;
-    var waiting = new ArrayList<Entry>();
-    for (var entry : found.items()) {
-      if (entry.key().equals(barrier.round())) {
-        count = entry;
-      } else {
-        waiting.add(entry);
-      }
-    }
-    return new BarrierRound(barrier, count, List.copyOf(waiting), found.revision());
+  /**
+   * Returns the ranges to read for the participant {@code key}, which arrived at {@code revision}.
+   *
+   * @param everybody whether to list all participants, which only ending the round requires
+   */
+  static List<KeyRange> ranges(NamedBarrier barrier, String key, long revision, boolean everybody) {
+    String prefix = barrier.waiting("");
+    var ranges = new ArrayList<>(Line.ranges(barrier.round(), key, prefix, revision));
+    ranges.add(KeyRange.oldest(prefix, everybody ? CyclicBarrier.MAX_PARTIES : 0));
+    return ranges;
+  }
+
+  /** Reads the result of {@link #ranges}. */
+  static BarrierRound of(NamedBarrier barrier, Listing<RangeResult> found) {
+    var line = Line.of(found);
+    RangeResult all = found.items().get(found.items().size() - 1);
+    return new BarrierRound(
+        barrier,
+        line.lock(),
+        line.mine(),
+        line.before(),
+        (int) all.count(),
+        all.entries(),
+        found.revision());
+  }
+
+  /**
+   * Returns whether the participants were listed, as {@link #pass} and {@link #breakUp} require.
+   */
+  boolean isListed() {
+    return present == 0 || !waiting.isEmpty();
+  }
+
+  /**
+   * Returns the key whose end this participant must detect. Each watches its predecessor, and the
+   * first watches the count, which the last one owns. So some survivor detects any expired lease.
+   */
+  String neighbour() {
+    return previous == null ? barrier.round() : previous.key();
   }
 
   /** Whether everybody who has come is still there. */
   boolean isWhole() {
-    return waiting.size() == number(ARRIVED, 0);
+    return present == number(ARRIVED, 0);
   }
 
   /** Whether nobody else is missing once one more has come. */
   boolean lacksOne() {
-    return waiting.size() == barrier.parties() - 1;
-  }
-
-  boolean has(String participant) {
-    return waiting.stream().anyMatch(entry -> entry.key().equals(participant));
+    return present == barrier.parties() - 1;
   }
 
   /** Refuses a round that others have begun for another number of participants. */
@@ -85,10 +119,7 @@ record BarrierRound(
   Transaction arrive(String key, LockRecord record) {
     var headers =
         Headers.of(
-            ARRIVED,
-            Integer.toString(waiting.size() + 1),
-            PARTIES,
-            Integer.toString(barrier.parties()));
+            ARRIVED, Integer.toString(present + 1), PARTIES, Integer.toString(barrier.parties()));
     return asFound()
         .and(new Condition.KeyUntraced(key))
         .then(record.put(key))

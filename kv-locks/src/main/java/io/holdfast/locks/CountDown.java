@@ -3,9 +3,12 @@ package io.holdfast.locks;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Transaction.Result;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.Backoff;
+import io.holdfast.locks.internal.ConflictBackoff;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,6 +23,7 @@ final class CountDown {
   private final String part;
   private final CompletableFuture<Void> counted;
   private final Backoff backoff;
+  private final ConflictBackoff conflicts;
   private final long began;
 
   /** Whether an earlier sending may have arrived. */
@@ -36,6 +40,7 @@ final class CountDown {
     this.part = part;
     this.counted = counted;
     this.backoff = session.backoff();
+    this.conflicts = new ConflictBackoff(session.options.random());
     this.began = session.clock.nanos();
   }
 
@@ -61,7 +66,7 @@ final class CountDown {
           if (result instanceof Result.Committed) {
             session.beside(() -> counted.complete(null));
           } else {
-            look();
+            retryAfter(conflicts.next());
           }
         },
         error -> {
@@ -70,9 +75,17 @@ final class CountDown {
         });
   }
 
+  /** Retries at once if the client closes, because its timers stop then. */
+  private void retryAfter(Duration delay) {
+    CompletableFuture<Void> due = session.promises.make();
+    session.after(delay, () -> due.complete(null));
+    var unused = due.whenComplete((nothing, closed) -> session.run(this::look));
+  }
+
   private void hindered(Throwable error) {
     boolean patient = session.clock.nanos() - began < session.options.leaseTtl().toNanos();
-    if (!Session.isPassing(error)) {
+    // The next request recreates a missing bucket.
+    if (!Session.isPassing(error) && !(error instanceof NotFoundException)) {
       fail(error);
     } else if (patient) {
       session.after(backoff.next(), this::look);

@@ -1,7 +1,9 @@
 package io.holdfast.locks;
 
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyRange;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +18,8 @@ import org.slf4j.LoggerFactory;
 final class ForeignEntries {
   /** Beyond this all is forgotten, which costs a repeated warning at most. */
   private static final int MOST = 1024;
+
+  private static final int TICKETS_PER_CHECK = 8;
 
   private static final Logger log = LoggerFactory.getLogger(ForeignEntries.class);
 
@@ -54,17 +58,15 @@ final class ForeignEntries {
     if (isDue(keys.lock())) {
       session.ask(
           bucket -> bucket.getAsync(keys.lock()),
-          lock -> lock.ifPresentOrElse(entry -> check(keys, entry), () -> clear(keys.tickets())),
+          lock -> lock.ifPresentOrElse(entry -> check(keys, entry), () -> clear(keys.queue())),
           error -> {});
     }
   }
 
-  /**
-   * The same for something whose {@code tickets}, a filter, are in the way of who does not queue.
-   */
-  void suspect(String tickets) {
-    if (isDue(tickets)) {
-      clear(tickets);
+  /** Does the same for the tickets under the prefix {@code queue}. */
+  void suspect(String queue) {
+    if (isDue(queue)) {
+      clear(queue);
     }
   }
 
@@ -79,11 +81,11 @@ final class ForeignEntries {
   }
 
   /** Removes tickets that no lease ends: who has one would wait for ever, and all behind it. */
-  private void clear(String filter) {
+  private void clear(String queue) {
     session.ask(
-        bucket -> bucket.entriesAsync(filter),
+        bucket -> bucket.rangesAsync(List.of(KeyRange.oldest(queue, TICKETS_PER_CHECK))),
         tickets ->
-            tickets.items().stream()
+            tickets.items().get(0).entries().stream()
                 .filter(LockRecord::isForeignTicket)
                 .forEach(this::removeTicket),
         error -> {});

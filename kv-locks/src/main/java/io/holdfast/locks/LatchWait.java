@@ -3,8 +3,11 @@ package io.holdfast.locks;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
+import io.holdfast.locks.internal.LocalQueues;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,15 @@ final class LatchWait extends TimedCall<Boolean> {
   private final Backoff backoff;
   private final Lookout lookout;
   private @Nullable Throwable lastError;
+
+  /** Null until the latch was found closed. The waiters of one client share one watch. */
+  private LocalQueues.@Nullable Place place;
+
+  private long closedAt;
+  private long openedAt;
+
+  /** Whether the timeout has expired and only the first read is awaited. */
+  private boolean overdue;
 
   LatchWait(LockClient client, NamedLatch latch, Duration timeout) {
     super(client, latch.toString(), timeout);
@@ -29,8 +41,14 @@ final class LatchWait extends TimedCall<Boolean> {
   }
 
   private void look() {
-    if (!over()) {
-      session.ask(bucket -> bucket.entriesAsync(latch.key()), this::decide, this::hindered);
+    session.windows.acquires().submit(latch.name(), this::read);
+  }
+
+  private void read(FairLimiter.Permit permit) {
+    if (over()) {
+      permit.release();
+    } else {
+      session.ask(permit, bucket -> bucket.entriesAsync(latch.key()), this::decide, this::hindered);
     }
   }
 
@@ -45,24 +63,50 @@ final class LatchWait extends TimedCall<Boolean> {
     lastError = null;
     try {
       if (LatchState.of(latch, found.items().isEmpty() ? null : found.items().get(0)).left() == 0) {
-        answer(true);
+        opened(found.revision());
+      } else if (overdue) {
+        answer(false);
       } else {
-        lookout.waitFor(List.of(latch.key()), found.revision());
+        waitFrom(found.revision());
       }
     } catch (HoldfastException otherLatch) {
       fail(otherLatch);
     }
   }
 
+  private void waitFrom(long revision) {
+    closedAt = revision;
+    if (place == null) {
+      // Through the mailbox, since each waiter that ends activates the next.
+      place = session.latchWaiters.joinLast(latch.key(), at -> session.run(() -> activate(at)));
+    }
+    if (place.isActive()) {
+      lookout.waitFor(List.of(latch.key()), revision);
+    }
+  }
+
+  private void activate(long openRevision) {
+    if (openRevision > closedAt) {
+      opened(openRevision);
+    } else {
+      look();
+    }
+  }
+
+  private void opened(long revision) {
+    openedAt = revision;
+    answer(true);
+  }
+
   private void changed(Entry entry) {
     if (LatchState.isOpen(entry)) {
-      answer(true);
+      opened(entry.revision());
     }
   }
 
   private void hindered(Throwable error) {
     lastError = error;
-    if (Session.isPassing(error)) {
+    if (Session.isPassing(error) || error instanceof NotFoundException) {
       lookLater();
     } else {
       fail(error);
@@ -71,7 +115,18 @@ final class LatchWait extends TimedCall<Boolean> {
 
   @Override
   void timedOut() {
-    var trouble = session.trouble(lastError);
+    if (place == null
+        && !overdue
+        && lastError == null
+        && timeout.compareTo(Session.FIRST_ANSWER) < 0) {
+      overdue = true;
+      extend(Session.FIRST_ANSWER.minus(timeout));
+      return;
+    }
+    var trouble =
+        place != null
+            ? session.trouble(lastError)
+            : session.unanswered(lastError, overdue ? Session.FIRST_ANSWER : timeout);
     if (trouble == null) {
       answer(false);
     } else {
@@ -84,5 +139,8 @@ final class LatchWait extends TimedCall<Boolean> {
   @Override
   void ended() {
     lookout.end();
+    if (place != null) {
+      place.leave(openedAt);
+    }
   }
 }

@@ -10,6 +10,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LeaseTerm.Moment;
+import io.holdfast.locks.internal.LocalQueues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -39,11 +40,13 @@ final class Lease {
   private final List<Pending> waiting = new ArrayList<>();
   private final CompletableFuture<Boolean> gone = new CompletableFuture<>();
 
+  private final LocalQueues queues = new LocalQueues();
   private @Nullable LeaseRef ref;
   private @Nullable LeaseTerm term;
   private @Nullable LeaseRenewal renewal;
   private volatile boolean atRisk;
   private boolean over;
+  private boolean bucketReopened;
   private Scheduler.Cancellation deadlineTimer = () -> {};
   private @Nullable TicketWatch tickets;
   private @Nullable HoldRounds rounds;
@@ -94,6 +97,10 @@ final class Lease {
       tickets = new TicketWatch(session, ref());
     }
     return tickets;
+  }
+
+  LocalQueues queues() {
+    return queues;
   }
 
   /** Looks after what this lease holds; only once ready. */
@@ -169,6 +176,10 @@ final class Lease {
     } else if (!over && Session.isPassing(error) && age < full().toNanos()) {
       waiting.forEach(each -> each.hindered.accept(error));
       session.after(createBackoff.next(), this::create);
+    } else if (!over && error instanceof NotFoundException && !bucketReopened) {
+      // The session has dropped its handle of the missing bucket, so this request recreates it.
+      bucketReopened = true;
+      create();
     } else {
       fail(error);
     }

@@ -3,7 +3,9 @@ package io.holdfast.locks;
 import static java.util.Comparator.comparingLong;
 
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.RangeResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,16 +14,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lock its entry; null: it is free
  * @param mine the ticket; null: it has gone
- * @param before the ticket before it, or the last one where it has gone; null: there is none
+ * @param before the preceding ticket, or the last one if the attempt has not queued; null: there is
+ *     none
  * @param revision at which this was found
  */
 record Line(@Nullable Entry lock, @Nullable Entry mine, @Nullable Entry before, long revision) {
-  /** Reads the live entries of a lock and its tickets, which come in revision order. */
-  static Line of(Listing<Entry> listing, LockKeys keys, String ticket) {
-    return of(listing.items(), listing.revision(), keys, ticket);
+  /** Returns the ranges that {@link #of(Listing)} needs: three entries at any queue length. */
+  static List<KeyRange> ranges(String lock, String ticket, String queue, long ticketRevision) {
+    return List.of(
+        KeyRange.key(lock), KeyRange.key(ticket), KeyRange.newest(queue, 1).before(ticketRevision));
   }
 
-  /** The same where tickets are their own leases, whose renewals keep their places. */
+  /** Reads a result that begins with {@link #ranges}. */
+  static Line of(Listing<RangeResult> found) {
+    List<RangeResult> ranges = found.items();
+    return new Line(
+        ranges.get(0).first().orElse(null),
+        ranges.get(1).first().orElse(null),
+        ranges.get(2).first().orElse(null),
+        found.revision());
+  }
+
+  /** Reads a full listing of a plain NATS server, where renewals change a ticket's revision. */
   static Line byPlace(Listing<Entry> listing, LockKeys keys, String ticket) {
     var byPlace =
         listing.items().stream().sorted(comparingLong(LockRecord::grantRevision)).toList();

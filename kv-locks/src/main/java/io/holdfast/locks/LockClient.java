@@ -4,6 +4,7 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -98,6 +99,19 @@ final class LockClient implements Locks {
     return !draining && !closing && calls.add(begun);
   }
 
+  /** Returns the error for a call to {@code what} that exceeds the limit, or null. */
+  @Nullable OverloadedException overload(String what) {
+    return calls.size() <= MAX_PENDING_CALLS
+        ? null
+        : new OverloadedException(
+            "cannot wait for "
+                + what
+                + ": this client already has "
+                + MAX_PENDING_CALLS
+                + " waiting calls; retry later or limit concurrency",
+            MAX_PENDING_CALLS);
+  }
+
   void unregister(PendingCall ended) {
     calls.remove(ended);
   }
@@ -152,6 +166,12 @@ final class LockClient implements Locks {
     return askAsync(
         bucket -> bucket.entriesAsync(keys.lock(), keys.tickets()),
         found -> new LockListing(found).status(keys));
+  }
+
+  @Override
+  public CompletableFuture<Optional<LockStatus.Holder>> holderAsync(String name) {
+    var keys = LockKeys.of(name);
+    return askAsync(bucket -> bucket.getAsync(keys.lock()), lock -> lock.map(LockRecord::holder));
   }
 
   @Override

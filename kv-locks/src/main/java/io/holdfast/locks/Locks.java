@@ -22,6 +22,18 @@ import java.util.function.UnaryOperator;
  * not certain, and a mutex has no shortest time; see {@code docs/locks.md}.
  */
 public interface Locks extends AutoCloseable {
+  /**
+   * The maximum number of waiters for one lock, across all clients. Further callers fail with
+   * {@link io.holdfast.kv.OverloadedException}.
+   */
+  int MAX_WAITERS = 50_000;
+
+  /**
+   * The maximum number of waiting calls of one client, across all locks. Further callers fail with
+   * {@link io.holdfast.kv.OverloadedException}.
+   */
+  int MAX_PENDING_CALLS = 100_000;
+
   /** The bucket that locks are in unless {@link LocksOptions#bucket} says otherwise. */
   String BUCKET = "locks";
 
@@ -112,6 +124,19 @@ public interface Locks extends AutoCloseable {
   /** See {@link #statusAsync}. */
   default LockStatus status(String name) throws InterruptedException {
     return Waiting.on(statusAsync(name));
+  }
+
+  /**
+   * Returns the current holder of a mutex, or empty if it is free. Unlike {@link #statusAsync}, the
+   * cost does not depend on the number of waiters. Fails as {@link #statusAsync} does.
+   */
+  default CompletableFuture<Optional<LockStatus.Holder>> holderAsync(String name) {
+    return statusAsync(name).thenApply(LockStatus::holder);
+  }
+
+  /** See {@link #holderAsync}. */
+  default Optional<LockStatus.Holder> holder(String name) throws InterruptedException {
+    return Waiting.on(holderAsync(name));
   }
 
   /**

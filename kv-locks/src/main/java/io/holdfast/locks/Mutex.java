@@ -43,7 +43,10 @@ public interface Mutex {
   /**
    * Waits for the lock.
    *
-   * @param timeout the longest wait, positive
+   * @param timeout the maximum time to wait for others, positive. The first attempt completes even
+   *     if the timeout is shorter, within 3 seconds of the call.
+   * @throws io.holdfast.kv.OverloadedException if {@link Locks#MAX_WAITERS} or {@link
+   *     Locks#MAX_PENDING_CALLS} is reached
    * @throws LockTimeoutException when it was not granted in time; nothing is left behind
    * @throws io.holdfast.kv.InvalidArgumentException when {@code timeout} is not positive
    * @throws UnavailableException when the {@link Locks} is closed

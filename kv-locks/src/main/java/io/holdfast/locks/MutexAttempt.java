@@ -2,7 +2,6 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.IndeterminateException;
-import io.holdfast.kv.Listing;
 import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
@@ -107,37 +106,67 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
    */
   private void queueBehind() {
     lease.tickets().add(ticketKey, this);
-    requests.commit(
+    enqueue(
+        keys.queue(),
         writes.queueBehind(),
         committed -> {
           ticketRevision = committed.firstRevision();
-          ending.queued();
-          patience.waitFor(keys.lock(), ticketRevision);
+          waitFor(keys.lock(), ticketRevision);
         },
         why -> {
           if (MutexWrites.isQueued(why)) {
-            look();
+            queuedAt(why.actualRevision());
           } else {
             takeAtOnce();
           }
         },
-        this::queueBehind,
-        error -> requests.again(error, this::queue));
+        this::queue);
   }
 
   /** Queues, whoever holds the lock or does not. */
   private void queue() {
     lease.tickets().add(ticketKey, this);
     // A refusal means that an earlier sending arrived.
-    requests.commit(
+    enqueue(
+        keys.queue(),
         writes.queue(),
-        committed -> {
-          ticketRevision = committed.firstRevision();
-          look();
-        },
-        why -> look(),
-        this::queue,
-        error -> requests.again(error, this::queue));
+        committed -> queuedAt(committed.firstRevision()),
+        why -> queuedAt(why.actualRevision()),
+        this::queue);
+  }
+
+  private void queuedAt(long revision) {
+    ticketRevision = revision;
+    look();
+  }
+
+  /** Waits behind {@code key}, the lock or a ticket, which was live at revision {@code seen}. */
+  private void waitFor(String key, long seen) {
+    joinLocalQueue(keys.queue(), ticketRevision, this::activate);
+    ending.queued();
+    if (!isParked()) {
+      patience.waitFor(key, seen);
+    }
+  }
+
+  private void activate(long servedAt) {
+    if (requests.over()) {
+      return;
+    }
+    if (servedAt > 0) {
+      // The lock is held, so the situation is the same as just after queueing behind a holder.
+      patience.waitFor(keys.lock(), servedAt);
+    } else {
+      patience.shorten();
+      look();
+    }
+  }
+
+  @Override
+  public void resync() {
+    if (!isParked()) {
+      look();
+    }
   }
 
   @Override
@@ -146,17 +175,18 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
     if (requests.over()) {
       return;
     }
+    long assumed = ticketRevision;
     session.ask(
-        bucket -> bucket.entriesAsync(keys.lock(), keys.tickets()),
-        this::decide,
+        bucket -> bucket.rangesAsync(Line.ranges(keys.lock(), ticketKey, keys.queue(), assumed)),
+        found -> decide(Line.of(found), assumed),
         error -> requests.again(error, this::look));
   }
 
-  private void decide(Listing<Entry> listing) {
+  private void decide(Line line, long assumedRevision) {
     if (requests.over()) {
       return;
     }
-    var line = Line.of(listing, keys, ticketKey);
+
     Entry lock = line.lock();
     Entry mine = line.mine();
     Entry before = line.before();
@@ -168,18 +198,21 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
       }
     } else if (mine == null) {
       vanished();
+    } else if (mine.revision() != assumedRevision) {
+      queuedAt(mine.revision());
     } else {
-      ticketRevision = mine.revision();
-      ending.queued();
       if (lock != null) {
         session.foreign.check(keys, lock);
+      } else if (before != null && isActive()) {
+        // No release will hand a free lock over.
+        patience.watchAtOnce();
       }
       if (before != null && LockRecord.isForeignTicket(before)) {
         remove(before);
       } else if (before != null) {
-        patience.waitFor(before.key(), line.revision());
+        waitFor(before.key(), line.revision());
       } else if (lock != null) {
-        patience.waitFor(keys.lock(), line.revision());
+        waitFor(keys.lock(), line.revision());
       } else {
         takeAsFirst();
       }

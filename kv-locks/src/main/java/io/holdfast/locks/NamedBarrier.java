@@ -29,11 +29,6 @@ record NamedBarrier(String name, String root, int parties) {
     return new NamedBarrier(name, root, parties);
   }
 
-  /** The filter that matches every key. */
-  String all() {
-    return root + '>';
-  }
-
   /** The key that says how many have come. */
   String round() {
     return root + "round";

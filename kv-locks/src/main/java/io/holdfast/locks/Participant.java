@@ -8,8 +8,10 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Operation;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.Transaction;
 import io.holdfast.locks.LeaseTerm.Moment;
+import io.holdfast.locks.internal.ConflictBackoff;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,10 @@ final class Participant implements LeaseListener {
   private final String key;
   private final AttemptRequests requests;
   private final Lookout lookout;
+  private final ConflictBackoff conflicts;
+
+  /** The revision of its entry, or 0 if that is not known. */
+  private long arrival;
 
   /** When it was last known not to have gone on; null: it has sent nothing yet. */
   private @Nullable Moment known;
@@ -63,6 +69,7 @@ final class Participant implements LeaseListener {
         new LockRecord(session.newId(), lease.ref(), session.options.owner(), Bytes.EMPTY);
     this.key = barrier.waiting(record.attempt());
     this.requests = new AttemptRequests(session, lease, this::hindered, this::failed);
+    this.conflicts = new ConflictBackoff(session.options.random());
     this.lookout = new Lookout(session, this::event, this::look, () -> requests.later(this::look));
   }
 
@@ -91,25 +98,36 @@ final class Participant implements LeaseListener {
   }
 
   private void look() {
+    look(false);
+  }
+
+  private void look(boolean everybody) {
     requests.goOn();
     if (!requests.over()) {
       var asked = Moment.now(session.clock);
+      long assumed = arrival;
       session.ask(
-          bucket -> bucket.entriesAsync(barrier.all()),
-          found -> decide(found, asked),
+          bucket -> bucket.rangesAsync(BarrierRound.ranges(barrier, key, assumed, everybody)),
+          found -> decide(found, asked, assumed),
           error -> requests.again(error, this::look));
     }
   }
 
-  private void decide(Listing<Entry> found, Moment asked) {
+  private void decide(Listing<RangeResult> found, Moment asked, long assumedArrival) {
     if (requests.over()) {
       return;
     }
     var round = BarrierRound.of(barrier, found);
-    if (round.has(key)) {
+    Entry mine = round.mine();
+    if (mine != null) {
       known = asked;
       waited = true;
-      stay(round);
+      arrival = mine.revision();
+      if (arrival == assumedArrival) {
+        stay(round);
+      } else {
+        look();
+      }
     } else if (known == null) {
       join(round);
     } else {
@@ -119,11 +137,11 @@ final class Participant implements LeaseListener {
 
   private void stay(BarrierRound round) {
     if (leaving != null) {
-      write(round.breakUp(leaving));
+      breakUp(round, leaving);
     } else if (round.isWhole()) {
-      lookout.waitFor(List.of(barrier.waiting("*")), round.revision());
+      lookout.waitFor(List.of(key, round.neighbour()), round.revision());
     } else {
-      write(round.breakUp(GONE));
+      breakUp(round, GONE);
     }
   }
 
@@ -131,7 +149,9 @@ final class Participant implements LeaseListener {
     if (leaving != null) {
       broken(leaving);
     } else if (!round.isWhole()) {
-      write(round.breakUp(GONE));
+      breakUp(round, GONE);
+    } else if (round.lacksOne() && !round.isListed()) {
+      look(true);
     } else {
       try {
         round.checkParties();
@@ -144,12 +164,24 @@ final class Participant implements LeaseListener {
     }
   }
 
+  private void breakUp(BarrierRound round, String why) {
+    if (round.isListed()) {
+      write(round.breakUp(why));
+    } else {
+      look(true);
+    }
+  }
+
   /** Whatever comes of it, the next look tells. */
   private void write(Transaction next) {
     requests.commit(
         next,
-        committed -> look(),
-        refused -> look(),
+        committed -> {
+          // If this write was the arrival, its first operation wrote the participant's entry.
+          arrival = committed.firstRevision();
+          look();
+        },
+        refused -> requests.after(conflicts.next(), this::look),
         this::look,
         error -> requests.again(error, this::look));
   }

@@ -31,6 +31,7 @@ final class Patience {
   private final Runnable gap;
 
   private Scheduler.Cancellation timer = () -> {};
+  private Duration longestShortWait = LONGEST_SHORT_WAIT;
   private boolean armed;
   private boolean worn;
   private boolean over;
@@ -78,9 +79,19 @@ final class Patience {
     }
   }
 
+  /** Shortens the wait before watching, for a waiter that replaces one that gave up. */
+  void shorten() {
+    longestShortWait = Glance.AFTER;
+  }
+
+  /** Makes the next {@link #waitFor} open the watch without a wait. */
+  void watchAtOnce() {
+    worn = true;
+  }
+
   private void beginShortWait() {
     Duration tenth = session.options.leaseTtl().dividedBy(SHORT_WAITS_PER_TTL);
-    Duration shortWait = tenth.compareTo(LONGEST_SHORT_WAIT) < 0 ? tenth : LONGEST_SHORT_WAIT;
+    Duration shortWait = tenth.compareTo(longestShortWait) < 0 ? tenth : longestShortWait;
     if (shortWait.compareTo(Glance.AFTER) <= 0) {
       timer = session.after(shortWait, this::wornOut);
       return;

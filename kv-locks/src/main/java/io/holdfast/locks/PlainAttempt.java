@@ -6,6 +6,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
 import java.util.Optional;
@@ -28,6 +29,7 @@ final class PlainAttempt implements Pursuit, LeaseListener {
   private final Vigil vigil;
   private final Backoff backoff;
 
+  private FairLimiter.@Nullable Permit slot;
   private @Nullable Lease ticket;
   private @Nullable Lease lock;
 
@@ -65,7 +67,22 @@ final class PlainAttempt implements Pursuit, LeaseListener {
 
   @Override
   public void start() {
-    if (wish.queueing() && session.busy.contains(keys)) {
+    if (!wish.queueing()) {
+      take();
+      return;
+    }
+    FairLimiter waiters = session.windows.plainWaiters();
+    slot = waiters.submit(keys.name(), permit -> begin());
+    if (waiters.waiting(keys.name()) > 0) {
+      ending.queued();
+    }
+  }
+
+  private void begin() {
+    if (over) {
+      return;
+    }
+    if (session.busy.contains(keys)) {
       queue();
     } else {
       take();
@@ -143,6 +160,7 @@ final class PlainAttempt implements Pursuit, LeaseListener {
     } else if (ticket == null) {
       queue();
     } else {
+      ending.queued();
       next.run();
     }
   }
@@ -182,7 +200,9 @@ final class PlainAttempt implements Pursuit, LeaseListener {
       later(this::look);
       return;
     }
-    ending.queued();
+    if (before != null || line.lock() != null) {
+      ending.queued();
+    }
     if (before != null) {
       vigil.over(before.key(), line.revision());
       return;
@@ -272,6 +292,9 @@ final class PlainAttempt implements Pursuit, LeaseListener {
     over = true;
     pause.cancel();
     vigil.end();
+    if (slot != null) {
+      session.run(slot::release);
+    }
     if (ticket != null) {
       ticket.remove(this);
       var unused = ticket.close();

@@ -7,6 +7,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
+import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -75,6 +76,10 @@ final class Release {
 
   /** One write: it goes to whoever waits first, or is free. */
   void begin() {
+    session.windows.releases().submit(keys.name(), this::send);
+  }
+
+  private void send(FairLimiter.Permit permit) {
     Operation operation = step.get();
     var handOver =
         Transaction.when(new Condition.KeyAt(keys.lock(), revision))
@@ -82,6 +87,7 @@ final class Release {
             .then(operation)
             .build();
     session.ask(
+        permit,
         bucket -> bucket.commitAsync(handOver),
         result -> {
           if (result instanceof Transaction.Result.Committed

@@ -2,8 +2,8 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
-import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,97 +23,65 @@ interface Room {
   /** What must be true for one more holder. */
   List<Condition> conditions();
 
-  /** The filter that matches the keys of all who may be in the way, and perhaps of more. */
-  String others();
+  /** Returns the prefixes of the keys that can block admission. */
+  List<String> blockers();
 
-  /** Whether who has {@code key} may be in the way. */
-  boolean isTakenBy(String key);
+  /** Returns whether one more holder is admitted while that many blocking keys are live. */
+  boolean admits(long blockers);
 
-  /** Whether there is room beside {@code holders}, of which each {@link #isTakenBy may be}. */
-  boolean isBeside(Collection<String> holders);
+  /**
+   * Returns the filters that the first waiter watches while {@code blocker} and others block it.
+   */
+  default List<String> toWatch(Entry blocker) {
+    return List.of(blocker.key());
+  }
+
+  /** Adds this rule's headers to a hold or ticket. */
+  default Operation.Put label(Operation.Put put) {
+    return put;
+  }
 
   /**
    * Learns how many may hold it.
    *
-   * @param size what the store says; null: nothing
    * @return what has to be written before anybody is admitted; null: nothing
    * @throws io.holdfast.kv.HoldfastException when the store says something else than the caller
    */
-  default @Nullable Transaction learn(@Nullable Entry size) {
+  default @Nullable Transaction learn(SharedLine line) {
     return null;
   }
 
   /** Room for a reader: nobody writes. */
   static Room toRead(SharedKeys keys) {
-    return without(keys.writers(), "a writer holds it, or others wait before");
+    return new Exclusion(List.of(keys.writers()), "a writer holds it, or others wait before");
   }
 
   /** Room for a reader that lets all writers pass who want that: none of them writes or waits. */
   static Room toReadAfterWriters(SharedKeys keys) {
-    var writer = toRead(keys);
-    return new Room() {
-      @Override
-      public String obstacle() {
-        return "a writer holds it or waits, or others wait before";
-      }
-
-      @Override
-      public List<Condition> conditions() {
-        return List.of(
-            new Condition.NewestUnder(keys.writers(), 0),
-            new Condition.NewestUnder(keys.passing(), 0));
-      }
-
-      @Override
-      public String others() {
-        return keys.allWriters();
-      }
-
-      @Override
-      public boolean isTakenBy(String key) {
-        return writer.isTakenBy(key) || key.startsWith(keys.passing());
-      }
-
-      @Override
-      public boolean isBeside(Collection<String> holders) {
-        return writer.isBeside(holders);
-      }
-    };
+    return new Exclusion(
+        List.of(keys.writers(), keys.passing()),
+        "a writer holds it or waits, or others wait before");
   }
 
   /** Room for a writer: nobody reads or writes. */
   static Room toWrite(SharedKeys keys) {
-    return without(
-        keys.held(),
+    return new Exclusion(
+        List.of(keys.held()),
         "others hold it or wait before; who reads, also in this process, has to release first");
   }
 
-  private static Room without(String prefix, String obstacle) {
-    return new Room() {
-      @Override
-      public String obstacle() {
-        return obstacle;
-      }
+  /** Admits a holder only while no key under {@code blockers} is live. */
+  record Exclusion(List<String> blockers, String obstacle) implements Room {
+    @Override
+    public List<Condition> conditions() {
+      return blockers.stream()
+          .<Condition>map(prefix -> new Condition.NewestUnder(prefix, 0))
+          .toList();
+    }
 
-      @Override
-      public List<Condition> conditions() {
-        return List.of(new Condition.NewestUnder(prefix, 0));
-      }
-
-      @Override
-      public String others() {
-        return prefix + '>';
-      }
-
-      @Override
-      public boolean isTakenBy(String key) {
-        return key.startsWith(prefix);
-      }
-
-      @Override
-      public boolean isBeside(Collection<String> holders) {
-        return holders.isEmpty();
-      }
-    };
+    @Override
+    public boolean admits(long live) {
+      return live == 0;
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.holdfast.kv.Headers;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
+import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -37,30 +38,48 @@ final class Sealing {
     this.backoff = session.backoff();
   }
 
-  /** Seals an attempt that was given up, and releases what it may have been granted. */
-  static void giveUp(Session session, HoldKeys keys, LockRecord attempt, LeaseTerm term) {
+  /**
+   * Seals an attempt that was given up, and releases what it may have been granted.
+   *
+   * @param sealed run when the ticket is gone or the lease has ended
+   */
+  static void giveUp(
+      Session session, HoldKeys keys, LockRecord attempt, LeaseTerm term, Runnable sealed) {
+    Consumer<Entry> release =
+        held ->
+            new Release(
+                    session,
+                    keys,
+                    attempt.attempt(),
+                    attempt.lease(),
+                    held.revision(),
+                    term::ended,
+                    outcome -> {})
+                .begin();
     new Sealing(
             session,
             keys,
             attempt,
             term,
-            lock ->
-                lock.ifPresent(
-                    held ->
-                        new Release(
-                                session,
-                                keys,
-                                attempt.attempt(),
-                                attempt.lease(),
-                                held.revision(),
-                                term::ended,
-                                outcome -> {})
-                            .begin()))
+            lock -> {
+              lock.ifPresent(release);
+              sealed.run();
+            })
         .seal();
   }
 
   /** By a marker that no bucket refuses, unlike a purge: a ticket left behind could be granted. */
   void seal() {
+    session.windows.cancellations().submit(keys.name(), this::send);
+  }
+
+  private void send(FairLimiter.Permit permit) {
+    if (term.ended() instanceof LossReason.Closed) {
+      // Closing removes all tickets of the lease in one write.
+      permit.release();
+      known.accept(Optional.empty());
+      return;
+    }
     var seal =
         Transaction.always()
             .then(
@@ -70,7 +89,10 @@ final class Sealing {
                     MarkerTimes.SETTLING))
             .build();
     session.ask(
-        bucket -> bucket.commitAsync(seal), done -> look(), error -> again(error, this::seal));
+        permit,
+        bucket -> bucket.commitAsync(seal),
+        done -> look(),
+        error -> again(error, this::seal));
   }
 
   private void look() {

@@ -10,9 +10,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>It limits how many do something at once, and protects no data: permits are held beside each
  * other, so a resource cannot take a smaller fencing token for a late one.
  *
- * <p>The number is kept in the store, since all have to go by the same: the first caller sets it. A
- * caller that names another one is refused with {@link io.holdfast.kv.InvalidArgumentException} at
- * its first acquisition. After {@link #resize} callers may go on naming the number from before.
+ * <p>All callers must name the same number of permits. While the semaphore is in use, a caller that
+ * names another number fails with {@link io.holdfast.kv.InvalidArgumentException}. An unused
+ * semaphore leaves nothing in the store, unless it was resized: {@link #resize} stores the new
+ * number permanently, and callers may continue to name the previous one.
  */
 public interface Semaphore extends Acquirable {
   /** The most permits that a semaphore may have. */

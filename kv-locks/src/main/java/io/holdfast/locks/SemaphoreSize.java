@@ -7,15 +7,21 @@ import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.WriteOptions;
+import java.time.Duration;
 
 /**
  * What the store says about the number of a semaphore's permits. Immutable.
  *
  * @param permits how many there are
  * @param named the number that callers may name besides
- * @param revision of the entry that says so
+ * @param anyNumber whether callers may name any number, because the earlier one is not known
+ * @param revision of the entry, or 0 if there is none
  */
-record SemaphoreSize(int permits, int named, long revision) {
+record SemaphoreSize(int permits, int named, boolean anyNumber, long revision) {
+  /** The life of the entry of a semaphore that was never resized. */
+  private static final Duration TEMPORARY = Duration.ofSeconds(15);
+
+  private static final String ANY_NUMBER = "Semaphore-Any-Number";
   private static final String NAMED = "Semaphore-Named";
 
   /**
@@ -27,7 +33,8 @@ record SemaphoreSize(int permits, int named, long revision) {
     try {
       int permits = Integer.parseInt(entry.value().utf8());
       int named = entry.headers().first(NAMED).map(Integer::parseInt).orElse(permits);
-      return new SemaphoreSize(permits, named, entry.revision());
+      return new SemaphoreSize(
+          permits, named, entry.headers().first(ANY_NUMBER).isPresent(), entry.revision());
     } catch (NumberFormatException damaged) {
       throw new InvalidArgumentException(
           "key '"
@@ -44,24 +51,34 @@ record SemaphoreSize(int permits, int named, long revision) {
    * too.
    */
   static Transaction create(String key, int permits, int known) {
-    return write(new Condition.KeyAbsent(key), key, permits, known);
+    // A caller that names the new number does not say which one the other callers name.
+    return write(new Condition.KeyAbsent(key), key, permits, options(known, known == permits));
+  }
+
+  /** Creates an entry that expires, so that an unused semaphore leaves nothing behind. */
+  static Transaction createTemporary(String key, int permits) {
+    return write(
+        new Condition.KeyAbsent(key), key, permits, options(permits, false).ttl(TEMPORARY));
   }
 
   /** Says that there are {@code permits} from now on; callers may name {@code known}, too. */
   Transaction change(String key, int permits, int known) {
-    return write(new Condition.KeyAt(key, revision), key, permits, known);
+    return write(new Condition.KeyAt(key, revision), key, permits, options(known, anyNumber));
   }
 
-  private static Transaction write(Condition condition, String key, int permits, int named) {
+  private static WriteOptions options(int named, boolean anyNumber) {
+    var headers = Headers.of(NAMED, Integer.toString(named));
+    return WriteOptions.DEFAULT.headers(anyNumber ? headers.plus(ANY_NUMBER, "1") : headers);
+  }
+
+  private static Transaction write(
+      Condition condition, String key, int permits, WriteOptions options) {
     return Transaction.when(condition)
-        .then(
-            WriteOptions.DEFAULT
-                .headers(Headers.of(NAMED, Integer.toString(named)))
-                .put(key, Bytes.utf8(Integer.toString(permits))))
+        .then(options.put(key, Bytes.utf8(Integer.toString(permits))))
         .build();
   }
 
   boolean isCalled(int number) {
-    return number == permits || number == named;
+    return anyNumber || number == permits || number == named;
   }
 }

@@ -9,10 +9,14 @@ import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Clock;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.internal.LocalQueues;
+import io.holdfast.locks.internal.RequestWindows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,6 +40,9 @@ final class Session {
   /** As good as never: beyond every process's life, and still a number of nanoseconds. */
   static final Duration NEVER = Duration.ofDays(36_500);
 
+  /** How long a call waits for the store's first answer, even if its own timeout is shorter. */
+  static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
+
   final LocksOptions options;
   final Scheduler scheduler;
   final Clock clock;
@@ -44,6 +51,8 @@ final class Session {
   final ForeignEntries foreign = new ForeignEntries(this);
   final LeaseReports reports;
   final Promises promises = new Promises();
+  final LocalQueues latchWaiters = new LocalQueues();
+  final RequestWindows windows = new RequestWindows();
 
   private final KeyValueStore store;
   private final Capabilities capabilities;
@@ -239,6 +248,24 @@ final class Session {
                     }));
   }
 
+  /** Sends a request, and releases {@code permit} when it has ended. */
+  <T> void ask(
+      FairLimiter.Permit permit,
+      Function<Bucket, CompletionStage<T>> request,
+      Consumer<T> onValue,
+      Consumer<Throwable> onError) {
+    ask(
+        request,
+        value -> {
+          permit.release();
+          onValue.accept(value);
+        },
+        error -> {
+          permit.release();
+          onError.accept(error);
+        });
+  }
+
   private Throwable noticed(Throwable error) {
     Throwable cause = Waiting.causeOf(error);
     if (isPassing(cause) || cause instanceof StoreClosedException) {
@@ -258,6 +285,17 @@ final class Session {
    */
   @Nullable Throwable trouble(@Nullable Throwable lastError) {
     return lastError == null ? silence.trouble() : lastError;
+  }
+
+  /** Like {@link #trouble}, for a call that the store has not answered at all in {@code waited}. */
+  Throwable unanswered(@Nullable Throwable lastError, Duration waited) {
+    Throwable known = trouble(lastError);
+    return known != null
+        ? known
+        : new UnavailableException(
+            "the store did not answer within "
+                + DurationText.of(waited)
+                + "; it is slow or overloaded, retry later");
   }
 
   /** See {@link Locks#silence}. Thread-safe. */

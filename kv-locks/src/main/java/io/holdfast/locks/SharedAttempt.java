@@ -4,12 +4,9 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
-import io.holdfast.kv.Listing;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * One attempt to get a hold that others may have at the same time: the steps of {@code
@@ -30,14 +27,11 @@ final class SharedAttempt extends Attempt {
 
   private long ticketRevision;
 
-  /** Whether nobody waits before this attempt, as far as is known. */
-  private boolean first;
+  /** Whether a request to take the hold may have succeeded without a reply. */
+  private boolean mayHold;
 
-  /** The ticket before this attempt's, where there is one. */
-  private String before = "";
-
-  /** Who is in the way of the first in line while it waits for room. */
-  private final Set<String> others = new HashSet<>();
+  /** Whether this is the first waiter, and one release is enough to admit it. */
+  private boolean nextToEnter;
 
   SharedAttempt(Session session, Lease lease, SharedWish wish, AttemptEnding ending) {
     super(session, lease, wish.asker(), Bytes.EMPTY, ending);
@@ -47,8 +41,7 @@ final class SharedAttempt extends Attempt {
     this.own = keys.of(record.attempt(), wish.holders());
     this.ticketKey = own.ticket(lease.ref(), record.attempt());
     this.writes = new SharedWrites(keys, record, own.lock(), ticketKey);
-    this.lookout =
-        new Lookout(session, this::event, this::remind, () -> requests.later(this::look));
+    this.lookout = new Lookout(session, this::event, this::look, () -> requests.later(this::look));
   }
 
   @Override
@@ -71,7 +64,7 @@ final class SharedAttempt extends Attempt {
   }
 
   private void takeAtOnce() {
-    var take = writes.takeAtOnce(room.conditions());
+    var take = writes.takeAtOnce(room);
     requests.commit(
         take, this::taken, why -> notTaken(take, why), this::begin, this::takeAtOnceFailed);
   }
@@ -92,6 +85,7 @@ final class SharedAttempt extends Attempt {
     if (!(error instanceof IndeterminateException)) {
       requests.again(error, this::begin);
     } else if (queueing) {
+      mayHold = true;
       queue();
     } else {
       sealAndTell();
@@ -102,7 +96,7 @@ final class SharedAttempt extends Attempt {
     if (queueing) {
       queue();
     } else {
-      session.foreign.suspect(keys.queue() + '>');
+      session.foreign.suspect(keys.queue());
       busy();
     }
   }
@@ -111,12 +105,33 @@ final class SharedAttempt extends Attempt {
   private void queue() {
     queued = true;
     // A refusal means that an earlier sending arrived.
-    requests.commit(
-        writes.queue(),
-        committed -> look(),
-        why -> look(),
-        this::queue,
-        error -> requests.again(error, this::queue));
+    enqueue(
+        keys.queue(),
+        writes.queue(room),
+        committed -> ticketWritten(committed.firstRevision()),
+        why -> queuedAt(why.actualRevision()),
+        this::queue);
+  }
+
+  private void ticketWritten(long revision) {
+    ticketRevision = revision;
+    if (mayHold || !park()) {
+      look();
+    }
+  }
+
+  private void queuedAt(long revision) {
+    ticketRevision = revision;
+    look();
+  }
+
+  /** Waits without requests if an older waiter of this lease is queued, and returns whether so. */
+  private boolean park() {
+    joinLocalQueue(keys.line(), ticketRevision, servedAt -> look());
+    if (isParked()) {
+      ending.queued();
+    }
+    return isParked();
   }
 
   private void look() {
@@ -124,32 +139,27 @@ final class SharedAttempt extends Attempt {
     if (requests.over()) {
       return;
     }
+    long assumed = ticketRevision;
     session.ask(
-        bucket ->
-            first
-                ? bucket.entriesAsync(room.others(), keys.size(), own.lock(), ticketKey)
-                : bucket.entriesAsync(keys.all()),
-        this::decide,
-        error -> {
-          if (!requests.over()) {
-            requests.again(error, this::look);
-          }
-        });
+        bucket -> bucket.rangesAsync(SharedLine.ranges(keys, own.lock(), ticketKey, assumed, room)),
+        found -> decide(SharedLine.of(found), assumed),
+        error -> requests.again(error, this::look));
   }
 
-  private void decide(Listing<Entry> listing) {
+  private void decide(SharedLine line, long assumedRevision) {
     if (requests.over()) {
       return;
     }
-    var line = SharedLine.of(listing, keys, own, ticketKey, room);
-    Entry held = line.held();
-    Entry mine = line.mine();
+    Entry held = line.own().lock();
+    Entry mine = line.own().mine();
     if (held != null && mine != null) {
       remove(mine);
     } else if (held != null) {
       granted(LockRecord.token(held), held.revision());
     } else if (queued && mine == null) {
       vanished();
+    } else if (mine != null && mine.revision() != assumedRevision) {
+      queuedAt(mine.revision());
     } else {
       goOnWith(line);
     }
@@ -158,18 +168,16 @@ final class SharedAttempt extends Attempt {
   private void goOnWith(SharedLine line) {
     Transaction missing;
     try {
-      missing = room.learn(line.size());
+      missing = room.learn(line);
     } catch (HoldfastException otherSize) {
       failed(otherSize);
       return;
     }
     if (missing != null) {
       write(missing);
-    } else if (line.mine() != null) {
-      ticketRevision = line.mine().revision();
-      ending.queued();
+    } else if (line.own().mine() != null) {
       waitIn(line);
-    } else if (line.before() == null && room.isBeside(line.others())) {
+    } else if (line.own().before() == null && room.admits(line.blockers())) {
       takeAtOnce();
     } else {
       queueIfWanted();
@@ -177,62 +185,48 @@ final class SharedAttempt extends Attempt {
   }
 
   private void waitIn(SharedLine line) {
-    Entry next = line.before();
-    first = next == null;
-    others.clear();
-    if (next != null && LockRecord.isForeignTicket(next)) {
-      remove(next);
-    } else if (next != null) {
-      before = next.key();
-      lookout.waitFor(List.of(before), line.revision());
-    } else if (room.isBeside(line.others())) {
+    Entry previous = line.own().before();
+    Entry blocker = line.blocker();
+    nextToEnter = previous == null && room.admits(line.blockers() - 1);
+    if (previous != null && LockRecord.isForeignTicket(previous)) {
+      remove(previous);
+    } else if (previous != null) {
+      waitFor(List.of(previous.key()), line);
+    } else if (room.admits(line.blockers())) {
+      takeAsFirst();
+    } else if (blocker == null) {
+      // The size entry was overwritten with zero.
+      waitFor(List.of(keys.size()), line);
+    } else if (blocker.key().startsWith(keys.queue()) && LockRecord.isForeignTicket(blocker)) {
+      remove(blocker);
+    } else {
+      waitFor(room.toWatch(blocker), line);
+    }
+  }
+
+  private void waitFor(List<String> filters, SharedLine line) {
+    if (!park()) {
+      ending.queued();
+      lookout.waitFor(filters, line.own().revision());
+    }
+  }
+
+  /** Handles a change of a key that blocks this attempt. */
+  private void event(Entry entry) {
+    if (nextToEnter && entry.isMarker() && entry.key().startsWith(keys.held())) {
       takeAsFirst();
     } else {
-      others.addAll(line.others());
-      lookout.waitFor(List.of(room.others(), keys.size()), line.revision());
-    }
-  }
-
-  /** Nothing was heard for long: where the line is as it was, two keys tell so. */
-  private void remind() {
-    if (first) {
+      lookout.end();
       look();
-      return;
-    }
-    session.ask(
-        bucket -> bucket.entriesAsync(before, ticketKey),
-        found -> {
-          if (!requests.over() && found.items().size() == 2) {
-            lookout.waitFor(List.of(before), found.revision());
-          } else {
-            look();
-          }
-        },
-        error -> look());
-  }
-
-  /** What is before this attempt in line has changed. */
-  private void event(Entry entry) {
-    if (!room.isTakenBy(entry.key())) {
-      // The one before goes as the first in line, or else there may be others before it.
-      first |= LockRecord.grantBefore(entry) > 0;
-      look();
-    } else if (!entry.isMarker()) {
-      others.add(entry.key());
-    } else if (others.remove(entry.key()) && room.isBeside(others)) {
-      takeAsFirst();
     }
   }
 
   private void takeAsFirst() {
     lookout.end();
     requests.commit(
-        writes.takeAsFirst(ticketRevision, room.conditions()),
+        writes.takeAsFirst(ticketRevision, room),
         this::taken,
-        why -> {
-          first = false;
-          look();
-        },
+        why -> look(),
         this::look,
         error -> requests.again(error, this::look));
   }

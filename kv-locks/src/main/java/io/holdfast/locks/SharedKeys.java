@@ -33,11 +33,6 @@ record SharedKeys(String kind, String name, String root, boolean passes) {
     return key.startsWith(READ_WRITE);
   }
 
-  /** The filter that matches every key. */
-  String all() {
-    return root + '>';
-  }
-
   /** What the keys of all holders begin with. */
   String held() {
     return root + "held.";
@@ -51,11 +46,6 @@ record SharedKeys(String kind, String name, String root, boolean passes) {
   /** What the keys of writers begin with. */
   String writers() {
     return held() + "writer.";
-  }
-
-  /** The filter that matches the keys of all who write or wait to write. */
-  String allWriters() {
-    return root + "*.writer.>";
   }
 
   /** What the keys of tickets begin with. */

@@ -1,61 +1,42 @@
 package io.holdfast.locks;
 
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
-import java.util.HashSet;
-import java.util.Set;
+import io.holdfast.kv.RangeResult;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is in an attempt's way, among holders and waiters, at one revision. Immutable.
+ * What blocks an attempt on a read-write lock or semaphore, at one revision. Immutable.
  *
- * @param held the attempt's own hold; null: it has none
- * @param mine its ticket; null: it has none
- * @param before the ticket before it, or the last one where it has none; null: there is none
- * @param others the keys of the holders who may be in its way
- * @param size what says how many may hold it; null: nothing does
- * @param revision at which this was found
+ * @param own the attempt's own hold and ticket, and the ticket before it
+ * @param size the entry with the number of permits, or null
+ * @param blocker a recent entry under {@link Room#blockers}, or null if there is none
+ * @param blockers the number of such entries
  */
-record SharedLine(
-    @Nullable Entry held,
-    @Nullable Entry mine,
-    @Nullable Entry before,
-    Set<String> others,
-    @Nullable Entry size,
-    long revision) {
-  SharedLine {
-    others = Set.copyOf(others);
+record SharedLine(Line own, @Nullable Entry size, @Nullable Entry blocker, long blockers) {
+  private static final int SIZE = 3;
+
+  /** Returns the ranges to read: at most six entries, however many hold or wait. */
+  static List<KeyRange> ranges(
+      SharedKeys keys, String hold, String ticket, long ticketRevision, Room room) {
+    var ranges = new ArrayList<>(Line.ranges(hold, ticket, keys.line(), ticketRevision));
+    ranges.add(SIZE, KeyRange.key(keys.size()));
+    room.blockers().forEach(prefix -> ranges.add(KeyRange.newest(prefix, 1)));
+    return ranges;
   }
 
-  /**
-   * Reads live entries, which come in revision order.
-   *
-   * @param own the keys of the attempt
-   * @param room that it needs
-   */
-  static SharedLine of(
-      Listing<Entry> listing, SharedKeys keys, HoldKeys own, String ticket, Room room) {
-    Entry held = null;
-    Entry mine = null;
-    Entry before = null;
-    Entry size = null;
-    var inTheWay = new HashSet<String>();
-    for (var entry : listing.items()) {
-      if (entry.key().equals(keys.size())) {
-        size = entry;
-      } else if (entry.key().equals(ticket)) {
-        mine = entry;
-      } else if (entry.key().equals(own.lock())) {
-        held = entry;
-      } else if (entry.key().startsWith(keys.passing()) && LockRecord.isForeignTicket(entry)) {
-        // Nobody could ever be admitted behind it, wherever it stands.
-        before = entry;
-      } else if (room.isTakenBy(entry.key())) {
-        inTheWay.add(entry.key());
-      } else if (entry.key().startsWith(keys.line()) && mine == null) {
-        before = entry;
-      }
+  /** Reads the result of {@link #ranges}. */
+  static SharedLine of(Listing<RangeResult> found) {
+    List<RangeResult> ranges = found.items();
+    Entry blocker = null;
+    long blockers = 0;
+    for (RangeResult range : ranges.subList(SIZE + 1, ranges.size())) {
+      blocker = range.first().orElse(blocker);
+      blockers += range.count();
     }
-    return new SharedLine(held, mine, before, inTheWay, size, listing.revision());
+    return new SharedLine(Line.of(found), ranges.get(SIZE).first().orElse(null), blocker, blockers);
   }
 }

@@ -3,7 +3,6 @@ package io.holdfast.locks;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
-import java.util.List;
 
 /**
  * The transactions of one attempt to get a hold that others may have at the same time, as {@code
@@ -15,12 +14,12 @@ import java.util.List;
  */
 record SharedWrites(SharedKeys keys, LockRecord record, String holder, String ticket) {
   /** Takes what there is {@code room} for, if nobody waits before. */
-  Transaction takeAtOnce(List<Condition> room) {
+  Transaction takeAtOnce(Room room) {
     var take =
         Transaction.when(new Condition.KeyUntraced(ticket))
             .and(new Condition.NewestUnder(keys.line(), 0));
-    room.forEach(take::and);
-    return take.then(record.put(holder)).build();
+    room.conditions().forEach(take::and);
+    return take.then(room.label(record.put(holder))).build();
   }
 
   /** Takes what {@code holding} is live for, whoever waits. */
@@ -32,15 +31,17 @@ record SharedWrites(SharedKeys keys, LockRecord record, String holder, String ti
   }
 
   /** Queues. */
-  Transaction queue() {
-    return Transaction.when(new Condition.KeyUntraced(ticket)).then(record.put(ticket)).build();
+  Transaction queue(Room room) {
+    return Transaction.when(new Condition.KeyUntraced(ticket))
+        .then(room.label(record.put(ticket)))
+        .build();
   }
 
   /** Takes what there is {@code room} for, as the first in line, at {@code ticketRevision}. */
-  Transaction takeAsFirst(long ticketRevision, List<Condition> room) {
+  Transaction takeAsFirst(long ticketRevision, Room room) {
     var take = Transaction.when(new Condition.OldestUnder(keys.line(), ticketRevision));
-    room.forEach(take::and);
-    return take.then(record.put(holder)).then(LockRecord.removeGranted(ticket)).build();
+    room.conditions().forEach(take::and);
+    return take.then(room.label(record.put(holder))).then(LockRecord.removeGranted(ticket)).build();
   }
 
   /** Whether {@code refused} tells nothing of the room, as its size is not what it was. */

@@ -21,8 +21,11 @@ final class TicketWatch {
     /** It was granted the lock, as written at {@code revision}. */
     void granted(FencingToken token, long revision);
 
-    /** The ticket has gone without a grant, or events may have been missed. */
+    /** The ticket has gone without a grant. */
     void look();
+
+    /** Events may have been missed. */
+    void resync();
   }
 
   private final Session session;
@@ -68,7 +71,7 @@ final class TicketWatch {
     backoff = session.backoff();
     if (missed) {
       missed = false;
-      List.copyOf(waiters.values()).forEach(Waiter::look);
+      List.copyOf(waiters.values()).forEach(Waiter::resync);
     }
   }
 

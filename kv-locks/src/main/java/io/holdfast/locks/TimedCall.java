@@ -51,12 +51,17 @@ abstract class TimedCall<T> implements PendingCall {
   final CompletableFuture<T> start() {
     session.post(
         () -> {
-          if (client.register(this)) {
-            deadline = session.after(timeout, this::timeIsUp);
-            begin();
-          } else {
+          if (!client.register(this)) {
             closed();
+            return;
           }
+          var overload = client.overload(what);
+          if (overload != null) {
+            fail(overload);
+            return;
+          }
+          deadline = session.after(timeout, this::timeIsUp);
+          begin();
         });
     var unused =
         result.whenComplete(
@@ -66,6 +71,11 @@ abstract class TimedCall<T> implements PendingCall {
               }
             });
     return result;
+  }
+
+  /** Calls {@link #timedOut} again after {@code delay}. */
+  final void extend(Duration delay) {
+    deadline = session.after(delay, this::timeIsUp);
   }
 
   private void timeIsUp() {

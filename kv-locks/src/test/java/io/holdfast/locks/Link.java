@@ -6,6 +6,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Operation;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.time.Scheduler;
@@ -48,6 +49,7 @@ final class Link {
   private final List<String> events = new ArrayList<>();
   private int entriesListed;
   private int watches;
+  private long bytes;
   private boolean cut;
   private boolean losingRenewals;
 
@@ -120,12 +122,32 @@ final class Link {
     return entriesListed;
   }
 
+  /** Returns the number of requests, watches and events so far. */
+  int messages() {
+    return reads.size() + writes.size() + watches + events.size();
+  }
+
+  /** Returns the size of all entries that listings and watches have delivered. */
+  long bytes() {
+    return bytes;
+  }
+
+  private void count(Object item) {
+    if (item instanceof RangeResult range) {
+      range.entries().forEach(this::count);
+    } else {
+      entriesListed++;
+      bytes += item instanceof Entry entry ? entry.size() : 0;
+    }
+  }
+
   private @Nullable Object deliver(WatchListener listener, Method event, Object[] parts)
       throws Throwable {
     if (cut) {
       return null;
     }
     if (parts.length > 0 && parts[0] instanceof Entry entry) {
+      bytes += entry.size();
       String[] key = entry.key().split("\\.", -1);
       events.add(key[0] + "." + key[1]);
     }
@@ -183,7 +205,7 @@ final class Link {
           .thenCompose(
               answer -> {
                 if (answer instanceof Listing<?> listing) {
-                  entriesListed += listing.items().size();
+                  listing.items().forEach(this::count);
                 }
                 return cut ? timeOut() : CompletableFuture.completedStage(answer);
               });

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What a mutex does on a store of single writes, in virtual time. */
@@ -90,6 +91,23 @@ class PlainMutexTest {
     world.time().advance(TTL);
 
     assertTrue(released.isDone());
+  }
+
+  @Test
+  void shouldServeALongQueueWithAFewTickets() {
+    var locks = locksOn(bob.plainStore(TtlPrecision.NONE));
+    var held = get(locks.mutex("a").acquireAsync(LONG));
+    var turns =
+        Stream.generate(
+                () -> locks.mutex("a").acquireAsync(LONG).thenCompose(MutexHandle::releaseAsync))
+            .limit(500)
+            .toList();
+    world.time().advance(TTL);
+    assertEquals(8, get(locks.statusAsync("a")).waiters().size());
+
+    get(held.releaseAsync());
+
+    turns.forEach(turn -> assertEquals(ReleaseOutcome.RELEASED, get(turn)));
   }
 
   private <T> T get(CompletionStage<T> stage) {

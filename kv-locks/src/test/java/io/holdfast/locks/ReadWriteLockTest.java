@@ -90,7 +90,8 @@ class ReadWriteLockTest {
 
     assertTrue(world.get(writer).held());
     assertEquals(List.of("commitAsync"), bob.link.writes());
-    assertEquals(List.of(), bob.link.reads());
+    assertEquals(List.of("rangesAsync"), bob.link.reads());
+    assertEquals(1, bob.link.events().size(), "only the newest reader is watched");
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.WriteOptions;
 import java.time.Duration;
@@ -213,7 +214,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldLeaveNothingButItsSizeBehind() {
+  void shouldLeaveNothingBehindAfterClose() {
     acquire(two(alice));
     var waiting = two(bob).acquireAsync(Duration.ofSeconds(1));
     world.get(waiting);
@@ -221,8 +222,8 @@ class SemaphoreTest {
     world.get(bob.locks.closeAsync());
     world.time.advance(Duration.ofSeconds(40));
 
-    assertEquals(List.of("semaphore.a.size"), world.get(world.bucket().keysAsync()).items());
-    assertEquals(1, world.retained());
+    assertEquals(List.of(), world.get(world.bucket().keysAsync()).items());
+    assertEquals(0, world.retained());
   }
 
   @Test
@@ -244,5 +245,54 @@ class SemaphoreTest {
     assertTrue(world.get(third).held());
     assertEquals(new LossReason.Forced("bob on " + HostLabel.HERE), world.get(first.lost()));
     assertFalse(world.get(two(bob).evictAsync(loser)), "it has none any more");
+  }
+
+  @Test
+  void shouldLeaveNothingOnceUnused() {
+    world.get(acquire(two(alice)).releaseAsync());
+    acquire(bob.locks.semaphore("crashed", 3));
+    bob.link.cut();
+
+    world.time.advance(Duration.ofSeconds(25));
+
+    assertEquals(1, world.retained(), "only the lease of the running client");
+    assertTrue(acquire(alice.locks.semaphore("a", 7)).held());
+  }
+
+  @Test
+  void shouldEnforceItsSizeDuringLongHolds() {
+    var first = acquire(two(alice));
+    acquire(two(alice));
+    var waiting = queue(two(bob));
+    world.time.advance(Duration.ofMinutes(1));
+
+    var error = assertThrows(CompletionException.class, () -> acquire(bob.locks.semaphore("a", 3)));
+    assertInstanceOf(InvalidArgumentException.class, error.getCause());
+    assertFalse(waiting.isDone());
+    world.get(first.releaseAsync());
+    assertTrue(world.get(waiting).held());
+    assertTrue(world.get(two(bob).tryAcquireAsync()).isEmpty());
+  }
+
+  @Test
+  void shouldKeepAResizeThatWasMadeWhileIdle() {
+    world.get(acquire(two(alice)).releaseAsync());
+    world.time.advance(Duration.ofMinutes(1));
+    world.get(bob.locks.semaphore("a", 1).resizeAsync(1));
+    world.time.advance(Duration.ofMinutes(1));
+
+    assertTrue(acquire(two(alice)).held());
+    assertTrue(world.get(two(alice).tryAcquireAsync()).isEmpty());
+  }
+
+  @Test
+  void shouldObeyThePermanentSizeOfAnEarlierVersion() {
+    alice.acquire("creates the bucket");
+    var named = WriteOptions.DEFAULT.headers(Headers.of("Semaphore-Named", "1"));
+    world.get(world.bucket().putAsync("semaphore.a.size", Bytes.utf8("1"), named));
+    world.time.advance(Duration.ofMinutes(1));
+
+    assertThrows(CompletionException.class, () -> acquire(two(bob)));
+    assertTrue(acquire(bob.locks.semaphore("a", 1)).held());
   }
 }

@@ -185,8 +185,7 @@ public final class LockCommand implements Callable<Integer> {
   private String holder(Locks locks) throws InterruptedException {
     try {
       return locks
-          .status(name())
-          .holder()
+          .holder(name())
           .map(now -> ": " + TerminalText.line(Holders.text(now)))
           .orElse("");
     } catch (HoldfastException unanswered) {

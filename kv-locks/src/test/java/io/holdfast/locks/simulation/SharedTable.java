@@ -128,7 +128,12 @@ final class SharedTable implements LogObserver {
     }
     var standing = standings.computeIfAbsent(key[0] + "." + key[1], unused -> new Standing(key[1]));
     switch (key[2]) {
-      case "size" -> standing.permits = Integer.parseInt(entry.value().utf8());
+      case "size" -> {
+        // The limit still applies after a temporary entry has expired.
+        if (!entry.isMarker()) {
+          standing.permits = Integer.parseInt(entry.value().utf8());
+        }
+      }
       case "queue" -> place(standing.tickets, entry);
       case "held" -> held(standing, entry);
       default -> throw new IllegalStateException("not a key of the lock protocol: " + entry);

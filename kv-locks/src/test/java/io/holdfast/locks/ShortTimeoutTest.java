@@ -1,0 +1,96 @@
+package io.holdfast.locks;
+
+import static io.holdfast.locks.LockWorld.LONG;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.Capabilities.TtlPrecision;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.testkit.simulation.FaultPlan;
+import io.holdfast.testkit.simulation.SimulatedClient;
+import io.holdfast.testkit.simulation.SimulatedWorld;
+import java.time.Duration;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Timeouts that are shorter than a round trip to the store. */
+class ShortTimeoutTest {
+  private static final Duration SHORT = Duration.ofNanos(1);
+
+  private final SimulatedWorld world = SimulatedWorld.of(1);
+  private final SimulatedClient client = world.client("client");
+  private final Locks locks = Locks.on(client.store(), LocksOptions.on(client.scheduler()));
+
+  ShortTimeoutTest() {
+    // Delays only.
+    world.faults(FaultPlan.HARSH.scaledBy(0));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldGrantAFreeLock(Recipe recipe) {
+    assertTrue(get(recipe.tryAcquire(locks, SHORT)).isPresent());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldReportAHeldLockAfterOneAttempt(Recipe recipe) {
+    var release = get(recipe.blocker().tryAcquire(locks, LONG)).orElseThrow();
+
+    var attempt = recipe.tryAcquire(locks, SHORT);
+    world.time().advance(Duration.ofMillis(500));
+
+    assertTrue(attempt.isDone() && attempt.join().isEmpty());
+    release.run();
+    world.time().advance(Duration.ofMillis(500));
+    assertTrue(get(recipe.tryAcquire(locks, SHORT)).isPresent());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldReportAnUnreachableStoreWithinThreeSeconds(Recipe recipe) {
+    var silent = new LockWorld(1);
+    var peer = silent.peer("cut off");
+    peer.link.cut();
+
+    var attempt = recipe.tryAcquire(peer.locks, SHORT);
+    silent.time.advance(Duration.ofMillis(3_001));
+
+    assertTrue(attempt.isDone());
+    assertInstanceOf(
+        UnavailableException.class,
+        assertThrows(CompletionException.class, attempt::join).getCause());
+  }
+
+  @Test
+  void shouldReadALatchOnce() {
+    var latch = locks.latch("a", 1);
+    assertFalse(get(latch.awaitAsync(SHORT)));
+    get(latch.countDownAsync());
+    assertTrue(get(latch.awaitAsync(SHORT)));
+  }
+
+  @Test
+  void shouldDoTheSameOnAPlainServer() {
+    var mutex =
+        Locks.on(client.plainStore(TtlPrecision.NONE), LocksOptions.on(client.scheduler()))
+            .mutex("a");
+
+    var held = get(mutex.tryAcquireAsync(SHORT)).orElseThrow();
+    assertTrue(get(mutex.tryAcquireAsync(SHORT)).isEmpty());
+    get(held.releaseAsync());
+    world.time().advance(Duration.ofSeconds(1));
+    assertTrue(get(mutex.tryAcquireAsync(SHORT)).isPresent());
+  }
+
+  private <T> T get(CompletionStage<T> stage) {
+    var future = stage.toCompletableFuture();
+    assertTrue(world.time().runUntil(future::isDone, LONG));
+    return future.join();
+  }
+}

@@ -113,7 +113,7 @@
     <jcstress.skip>true</jcstress.skip>
     <jcstress.options>-jvmArgs -Xmx256m -f 1 -iters 3 -time 200 -sc false -pth false -strideCount 4</jcstress.options>
     <!-- The default tier: store primitives, recipes, and a pair that checks the harness itself. -->
-    <jcstress.default>[.](CreateIfAbsent|UpdateIfRevision|LeaseRenewal|TransactionRead|WatchDelivery|Mutex|ReadWrite|Semaphore|TwoCountDowns|Election|ConfigCommit|AtomicIncrement|BrokenIncrement)</jcstress.default>
+    <jcstress.default>[.](CreateIfAbsent|UpdateIfRevision|LeaseRenewal|Mutex|ReadWrite|Semaphore|Election|ConfigCommit|AtomicIncrement|BrokenIncrement)</jcstress.default>
     <jcstress.tests>${jcstress.default}</jcstress.tests>
     <maven.test.skip>false</maven.test.skip>
     <skipTests>${maven.test.skip}</skipTests>

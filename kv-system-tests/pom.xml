@@ -63,7 +63,7 @@
         <configuration>
           <systemPropertyVariables>
             <holdfast.packaged.classpath>${cli.classpath}</holdfast.packaged.classpath>
-            <holdfast.packaged.options>${cli.options}</holdfast.packaged.options>
+            <holdfast.packaged.archive>${project.build.directory}/holdfast.jsa</holdfast.packaged.archive>
           </systemPropertyVariables>
           <!-- For the short-lived processes that the command itself starts. -->
           <environmentVariables>
@@ -112,6 +112,7 @@
               <classpathScope>test</classpathScope>
               <workingDirectory>${project.build.directory}</workingDirectory>
               <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-classpath</argument>
                 <classpath/>
                 <argument>${maven.multiModuleProjectDirectory}/build/JcstressGate.java</argument>

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ class ConfigTroublesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @Test
+  @Tag("extended")
   void shouldStillTellOfEachChangeAfterAWeekOnABadNetwork() {
     var world = SimulatedWorld.of(8);
     // Messages take a moment, or clients would ask without end in no time.

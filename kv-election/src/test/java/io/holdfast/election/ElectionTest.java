@@ -385,6 +385,7 @@ class ElectionTest {
   }
 
   @Test
+  @Tag("extended")
   void shouldRefuseACampaignAfterTheEnd() {
     alice.elections.close();
     time.advance(Duration.ofSeconds(1));

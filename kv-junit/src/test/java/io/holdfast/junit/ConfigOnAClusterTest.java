@@ -15,12 +15,14 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Live configuration on three nodes, of which one goes. */
 @HoldfastTest
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class ConfigOnAClusterTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final int CHANGES = 20;

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** A hold is released or lost, once and for all, in whatever way threads interleave. */
 @Tag("G29")
+@Tag("extended")
 public class HoldPhaseLincheckTest {
   private static final long TTL = 100;
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * had come one after another: so nobody is told "held" after somebody was told that it is over.
  */
 @Tag("G29")
+@Tag("extended")
 public class LeaseTermLincheckTest {
   private static final long TTL = 100;
 

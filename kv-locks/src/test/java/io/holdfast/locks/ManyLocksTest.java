@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a process pays for ten thousand locks that it holds. */
@@ -52,6 +53,7 @@ class ManyLocksTest {
 
   /** The name alone would take more, in the store or in its client. */
   @Test
+  @Tag("extended")
   void shouldKeepNothingOfLocksThatAreFree() {
     takeInTurn("first", 2_000);
     long before = heap();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("G18")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class BoundedDiskTest {
   private static final int KEYS = 16;
   private static final int VALUE_BYTES = 64 << 10;

@@ -150,6 +150,7 @@ class ClusterStoreTest {
   /** What it missed is in nobody's log any more. */
   @Test
   @Tag("G18")
+  @Tag("extended")
   void shouldCatchUpByASnapshotANodeThatWasAwayForLongerThanTheLogReachesBack() throws Exception {
     once(() -> store(1).createBucket(BucketConfig.of("B")));
     store(1).bucket("B").put("before", "v");

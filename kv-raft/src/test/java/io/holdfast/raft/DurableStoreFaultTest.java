@@ -93,6 +93,7 @@ class DurableStoreFaultTest {
 
   /** The snapshot finds the files closed when its disk answers at last. */
   @Test
+  @Tag("extended")
   void shouldNotTakeACloseDuringASnapshotForAFault() throws InterruptedException {
     var threads = Executors.newCachedThreadPool();
     var release = new CountDownLatch(1);

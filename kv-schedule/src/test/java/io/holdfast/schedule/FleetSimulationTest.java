@@ -68,6 +68,7 @@ class FleetSimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void shouldRepeatAScheduleExactly() {
     for (long seed = 1; seed <= 5; seed++) {
       assertEquals(replay(seed).trace(), replay(seed).trace(), "seed " + seed);

@@ -114,8 +114,8 @@ public final class ServerProcess implements AutoCloseable {
     if (packaged == null) {
       command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     } else {
-      command.addAll(List.of(System.getProperty("holdfast.packaged.options").split(" ", -1)));
-      command.addAll(List.of("-cp", packaged));
+      command.add("-XX:SharedArchiveFile=" + System.getProperty("holdfast.packaged.archive"));
+      command.addAll(List.of("-Xlog:cds*=off", "-cp", packaged));
     }
     command.add(Holdfast.class.getName());
     command.addAll(List.of(arguments));

@@ -41,6 +41,7 @@ class ElectionSimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void shouldRepeatAScheduleExactly() {
     for (long seed = 1; seed <= 10; seed++) {
       assertEquals(replay(seed).trace(), replay(seed).trace(), "trace of seed " + seed);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -108,6 +109,7 @@ class CoordinationSimulationTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void shouldRepeatAScheduleExactly(Recipe recipe) {
     for (long seed = 1; seed <= 5; seed++) {
       assertEquals(replay(recipe, seed).trace(), replay(recipe, seed).trace(), "seed " + seed);

@@ -62,6 +62,7 @@ class MutexSimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void shouldRepeatAScheduleExactly() {
     for (long seed = 1; seed <= 20; seed++) {
       assertEquals(trace(seed), trace(seed), "trace of seed " + seed);

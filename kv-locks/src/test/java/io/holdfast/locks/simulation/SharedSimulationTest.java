@@ -52,6 +52,7 @@ class SharedSimulationTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void shouldRepeatAScheduleExactly(Discipline discipline) {
     for (long seed = 1; seed <= 10; seed++) {
       assertEquals(

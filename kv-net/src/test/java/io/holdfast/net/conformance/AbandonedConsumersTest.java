@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * listing of keys. Their number is given by {@code -Dholdfast.consumers}.
  */
 @Timeout(120)
+@Tag("extended")
 class AbandonedConsumersTest {
   private static final int CONSUMERS = Integer.getInteger("holdfast.consumers", 1_000);
 

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("G12")
 @Tag("G18")
 @Timeout(60)
+@Tag("extended")
 class SnapshotCopyTest {
   private static final Member LEADER = new Member(1, 0);
   private static final long INDEX = 500;

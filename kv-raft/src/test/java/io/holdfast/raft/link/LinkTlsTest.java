@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("G41")
 @Tag("G42")
+@Tag("extended")
 class LinkTlsTest {
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final Endpoint ONE = new Endpoint("node-1", 0);

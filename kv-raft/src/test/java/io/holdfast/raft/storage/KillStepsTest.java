@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("G9")
 @Tag("G18")
+@Tag("extended")
 class KillStepsTest {
   private static final int POWER_SEEDS = 10;
 

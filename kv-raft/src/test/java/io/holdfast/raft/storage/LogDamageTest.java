@@ -26,6 +26,7 @@ class LogDamageTest {
    * G12: every byte of every segment: header, records, padding, seals, marks and the empty rest.
    */
   @Test
+  @Tag("extended")
   void shouldFindOneFlippedBitInAnyByte() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 45);

@@ -21,7 +21,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G11")
 @Tag("G18")
 class PowerCutTest {
-  private static final int SEEDS = Integer.getInteger("holdfast.powercut.seeds", 500);
+  private static final int SEEDS =
+      Integer.getInteger(
+          "holdfast.powercut.seeds", Boolean.getBoolean("holdfast.soak") ? 500 : 150);
 
   @TempDir Path root;
 
@@ -57,6 +59,7 @@ class PowerCutTest {
   }
 
   @Test
+  @Tag("extended")
   void shouldReachTheInterestingPlaces() {
     var reached = PowerCutRun.Reached.NOTHING;
     for (long seed = 1; seed <= 300; seed++) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * -Dholdfast.fault.seeds=50}.
  */
 @Tag("G16")
+@Tag("extended")
 class StorageFaultTest {
   private static final int CALLS = 200;
   private static final int SEEDS = Integer.getInteger("holdfast.fault.seeds", 3);

@@ -15,8 +15,6 @@
   <properties>
     <java.module.name>io.holdfast.cli</java.module.name>
     <test.forks>2</test.forks>
-    <!-- The launcher rebuilds if any source is newer than this jar, which must not happen during tests. -->
-    <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
   <dependencies>

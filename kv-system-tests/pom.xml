@@ -76,6 +76,22 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <!-- An unchanged jar keeps its old date. The launcher would then rebuild the jars while tests use them. -->
+          <execution>
+            <id>mark-jar-current</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <executable>touch</executable>
+              <arguments>
+                <argument>-c</argument>
+                <argument>${cli.target}/kv-cli-${project.version}.jar</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <execution>
             <id>class-data-archive</id>
             <phase>pre-integration-test</phase>

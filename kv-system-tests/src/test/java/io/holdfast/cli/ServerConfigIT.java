@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.net.access.Secret;
 import io.holdfast.net.tls.ClientTls;
+import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.TestAuthority;
 import io.nats.client.Connection;
+import io.nats.client.KeyValueOptions;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.io.IOException;
@@ -100,7 +102,7 @@ class ServerConfigIT {
     long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
     while (!log().contains(words)) {
       assertTrue(System.nanoTime() < end, "the log never says: " + words + "\n" + log());
-      Thread.onSpinWait();
+      Eventually.pass(Duration.ofMillis(10));
     }
   }
 
@@ -210,8 +212,10 @@ class ServerConfigIT {
       try {
         var settings = reader.keyValue("settings");
         assertEquals("1", settings.get("a").getValueAsString());
-        assertThrows(
-            Exception.class, () -> reader.keyValueManagement().delete("settings"), "not permitted");
+        // A forbidden request gets no reply. The read below shows that the bucket still exists.
+        var shortWait = KeyValueOptions.builder().jsRequestTimeout(Duration.ofSeconds(2)).build();
+        var management = reader.keyValueManagement(shortWait);
+        assertThrows(Exception.class, () -> management.delete("settings"), "not permitted");
 
         Files.writeString(config, Files.readString(config).replace("reader", "READER: {"));
         server.signal("HUP");

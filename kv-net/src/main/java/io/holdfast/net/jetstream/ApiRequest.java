@@ -1,14 +1,16 @@
 package io.holdfast.net.jetstream;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.net.connection.Reply;
 
 /**
  * One request to the JetStream API.
  *
  * @param arguments what follows the verb in the subject; empty: nothing
  * @param payload the body as sent
+ * @param reply the connection's side of the request, whose budget bulk work uses
  */
-record ApiRequest(String arguments, Bytes payload) {
+record ApiRequest(String arguments, Bytes payload, Reply reply) {
   /** The body as JSON. */
   RequestBody body() {
     return RequestBody.parse(payload);

@@ -78,7 +78,8 @@ final class ApiService implements RequestService {
       if (wantsHigherLevel(request.headers())) {
         throw ApiError.apiLevel();
       }
-      answer = route.action().answer(new ApiRequest(route.arguments(rest), request.payload()));
+      answer =
+          route.action().answer(new ApiRequest(route.arguments(rest), request.payload(), reply));
     } catch (RuntimeException e) {
       fail(route, reply, e);
       return;

@@ -3,6 +3,7 @@ package io.holdfast.net.jetstream;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.watch.BucketView;
+import io.holdfast.kv.watch.KeyFilter;
 import io.holdfast.net.connection.Router;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,10 +23,14 @@ final class ConsumerApi {
   private static final int LIST_PAGE = 256;
   private static final int MAX_NAME = 255;
 
+  /** The most entries that a new consumer may scan on an event loop. */
+  private static final int MAX_LOOP_SCAN = 10_000;
+
   private final StoreReads reads;
   private final Consumers consumers;
   private final Router router;
   private final Supplier<ScheduledExecutorService> homes;
+  private final ScheduledExecutorService listings;
   private final IntSupplier maxReplicas;
 
   ConsumerApi(
@@ -33,11 +38,13 @@ final class ConsumerApi {
       Consumers consumers,
       Router router,
       Supplier<ScheduledExecutorService> homes,
+      ScheduledExecutorService listings,
       IntSupplier maxReplicas) {
     this.reads = reads;
     this.consumers = consumers;
     this.router = router;
     this.homes = homes;
+    this.listings = listings;
     this.maxReplicas = maxReplicas;
   }
 
@@ -57,7 +64,26 @@ final class ConsumerApi {
     checkReplicas(config.number("num_replicas", 0));
     return reads
         .bucket(stream, bucket -> bucket)
-        .thenCompose(bucket -> create(stream, bucket, wanted, body.text("action")));
+        .thenCompose(
+            bucket -> {
+              String action = body.text("action");
+              // A long scan on an event loop would delay the lease renewals of other connections.
+              return scansMany(stream, bucket, wanted)
+                  ? request.reply().bulk(() -> create(stream, bucket, wanted, action, listings))
+                  : create(stream, bucket, wanted, action, homes.get());
+            });
+  }
+
+  private static boolean scansMany(StreamName stream, BucketView bucket, ConsumerConfig config) {
+    long revisions =
+        switch (config.deliverPolicy()) {
+          case "new" -> 0;
+          case ConsumerConfig.BY_START_SEQUENCE -> bucket.lastRevision() - config.startSequence();
+          default -> bucket.lastRevision();
+        };
+    return revisions > MAX_LOOP_SCAN
+        && bucket.status().entries() > MAX_LOOP_SCAN
+        && !config.keyFilters(stream).stream().allMatch(KeyFilter::isLiteral);
   }
 
   private void checkReplicas(long replicas) {
@@ -107,12 +133,16 @@ final class ConsumerApi {
   }
 
   private CompletionStage<Map<String, Object>> create(
-      StreamName stream, BucketView bucket, ConsumerConfig wanted, String action) {
+      StreamName stream,
+      BucketView bucket,
+      ConsumerConfig wanted,
+      String action,
+      ScheduledExecutorService home) {
     if (action.equals("update") && consumers.find(stream, wanted.name()) == null) {
       throw new ApiError(400, 10149, "consumer does not exist");
     }
     ServedConsumer consumer =
-        ServedConsumer.of(stream, wanted, Instant.now(), router, homes.get(), consumers);
+        ServedConsumer.of(stream, wanted, Instant.now(), router, home, consumers);
     ServedConsumer existing = consumers.add(consumer);
     if (existing != null) {
       if (!existing.config().echo().equalTo(wanted.echo())) {

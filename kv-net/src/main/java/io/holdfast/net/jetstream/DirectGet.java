@@ -33,7 +33,7 @@ final class DirectGet implements RequestService {
   @Override
   public void handle(Request request, Reply reply) {
     String arguments = request.subject().substring(PREFIX.length());
-    var call = new ApiRequest(arguments, request.payload());
+    var call = new ApiRequest(arguments, request.payload(), reply);
     StreamName name = StreamName.ofStream(call.firstArgument());
     if (name == null) {
       reply.noResponders();

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -26,6 +27,7 @@ public final class JetStream implements AutoCloseable {
   private final Consumers consumers;
   private final @Nullable ConsumerMemory memory;
   private final ThreadPoolExecutor scans;
+  private final ThreadPoolExecutor listings;
   private final Runnable endFollowing;
 
   private JetStream(
@@ -33,11 +35,13 @@ public final class JetStream implements AutoCloseable {
       Consumers consumers,
       @Nullable ConsumerMemory memory,
       ThreadPoolExecutor scans,
+      ThreadPoolExecutor listings,
       Runnable endFollowing) {
     this.services = services;
     this.consumers = consumers;
     this.memory = memory;
     this.scans = scans;
+    this.listings = listings;
     this.endFollowing = endFollowing;
   }
 
@@ -78,13 +82,21 @@ public final class JetStream implements AutoCloseable {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_WAITING_SCANS),
-            task -> daemon(task));
+            task -> daemon(task, "holdfast-net-scans"));
     scans.allowCoreThreadTimeOut(true);
+    var listings =
+        new ScheduledThreadPoolExecutor(
+            1,
+            task -> daemon(task, "holdfast-net-listings"),
+            new ThreadPoolExecutor.DiscardPolicy());
+    listings.setRemoveOnCancelPolicy(true);
+    listings.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     var sourcing = new Sourcing(store, loops.next());
     sourcing.start();
     var streams = new StreamApi(store, reads, consumers, sourcing, scans, maxReplicas);
     var messages = new MessageApi(store, reads);
-    var consumerApi = new ConsumerApi(reads, consumers, router, () -> home(loops), maxReplicas);
+    var consumerApi =
+        new ConsumerApi(reads, consumers, router, () -> home(loops), listings, maxReplicas);
     var counts = new ApiCounts();
     var account = new AccountApi(reads, consumers, counts);
     var api =
@@ -128,6 +140,7 @@ public final class JetStream implements AutoCloseable {
         consumers,
         memory,
         scans,
+        listings,
         () -> {
           store.view().removeListener(republisher);
           sourcing.close();
@@ -156,6 +169,7 @@ public final class JetStream implements AutoCloseable {
     }
     consumers.endAll();
     scans.shutdownNow();
+    listings.shutdown();
   }
 
   /**
@@ -171,8 +185,8 @@ public final class JetStream implements AutoCloseable {
     return loops.next();
   }
 
-  private static Thread daemon(Runnable task) {
-    var thread = new Thread(task, "holdfast-net-scans");
+  private static Thread daemon(Runnable task, String name) {
+    var thread = new Thread(task, name);
     thread.setDaemon(true);
     return thread;
   }

@@ -28,7 +28,8 @@ final class PullService implements RequestService {
     if (replyTo == null) {
       return;
     }
-    var call = new ApiRequest(request.subject().substring(PREFIX.length()), request.payload());
+    var call =
+        new ApiRequest(request.subject().substring(PREFIX.length()), request.payload(), reply);
     StreamName stream = StreamName.ofStream(call.firstArgument());
     ServedConsumer consumer =
         stream == null ? null : consumers.find(stream, call.furtherArguments());

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * and has confirmed enough, by flow control or by acknowledgements. Nothing is queued here
  * (guarantee G24).
  *
- * <p>Confined to its home, one event loop; {@link #wake}, {@link #end}, {@link #take}, {@link
+ * <p>Confined to its home, one thread; {@link #wake}, {@link #end}, {@link #take}, {@link
  * #flowAnswered} and {@link #info} may be called from any thread and hand over to it. A turn
  * delivers a small slice and then lets others run.
  */

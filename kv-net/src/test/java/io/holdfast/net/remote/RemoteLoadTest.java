@@ -10,11 +10,14 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WriteOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -108,6 +111,23 @@ class RemoteLoadTest {
             .toList();
 
     reads.forEach(read -> assertEquals(512 << 10, read.join()));
+  }
+
+  @Test
+  void shouldStreamALargeBucketOutsideTheEventLoops() throws Exception {
+    readRanges(12_000);
+    var seen = new CountDownLatch(12_001);
+
+    var watch = remote.watch(WatchOptions.all(), entry -> seen.countDown());
+    assertEquals(12_000, remote.keys().items().size());
+    local.put("later", "value");
+
+    assertTrue(seen.await(60, TimeUnit.SECONDS));
+    assertTrue(
+        Thread.getAllStackTraces().keySet().stream()
+            .map(Thread::getName)
+            .anyMatch("holdfast-net-listings"::equals));
+    watch.close();
   }
 
   /** Grows the queue to {@code length}, checks a range read and returns its size. */

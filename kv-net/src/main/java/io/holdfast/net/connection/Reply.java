@@ -30,12 +30,17 @@ public interface Reply {
   void noResponders();
 
   /**
-   * Runs {@code work}, which scans a bucket or builds a large reply, within the budget of the
-   * connection and the server. The work must not block.
+   * Runs {@code work}, which scans a bucket, within the budget of the connection and the server.
+   * The work must not block.
    *
    * @return its result, or an {@link io.holdfast.kv.OverloadedException} if it was not started
    */
-  default <T> CompletionStage<T> bulk(Supplier<CompletionStage<T>> work) {
+  default <T> CompletionStage<T> scan(Supplier<CompletionStage<T>> work) {
+    return work.get();
+  }
+
+  /** Like {@link #scan}, for work that builds a reply of about {@code bytes}. */
+  default <T> CompletionStage<T> large(long bytes, Supplier<CompletionStage<T>> work) {
     return work.get();
   }
 

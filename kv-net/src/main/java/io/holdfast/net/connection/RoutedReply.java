@@ -35,8 +35,13 @@ record RoutedReply(Router router, Connection requester, Message request, boolean
   }
 
   @Override
-  public <T> CompletionStage<T> bulk(Supplier<CompletionStage<T>> work) {
-    return router.bulkBudget().run(requester, requester::afterBacklog, work);
+  public <T> CompletionStage<T> scan(Supplier<CompletionStage<T>> work) {
+    return router.bulkBudget().scan(requester, work);
+  }
+
+  @Override
+  public <T> CompletionStage<T> large(long bytes, Supplier<CompletionStage<T>> work) {
+    return router.bulkBudget().reply(requester, bytes, requester::afterBacklog, work);
   }
 
   @Override

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * loop copies values.
  */
 final class Reads {
-  /** Larger replies are encoded as {@linkplain Reply#bulk bulk work}. */
+  /** Larger replies count against a {@linkplain Reply#large budget}. */
   private static final int SMALL_REPLY_BYTES = 16 * 1024;
 
   private final LocalStore store;
@@ -88,33 +88,32 @@ final class Reads {
               found -> encode(bucket, RangeJson.union(found), values, found.items(), reply),
               readers);
     }
-    if (request.history() || filters.stream().allMatch(KeyFilter::isLiteral)) {
-      var keys =
-          request.history()
-              ? store.keptEntries(bucket, filters)
-              : store.liveEntries(bucket, filters);
-      return keys.thenComposeAsync(
-          found -> encode(bucket, found, values, List.of(), reply), readers);
+    CompletionStage<Listing<Entry>> listing;
+    if (request.history()) {
+      listing = store.keptEntries(bucket, filters);
+    } else if (filters.stream().allMatch(KeyFilter::isLiteral)) {
+      listing = store.liveEntries(bucket, filters);
+    } else {
+      // A wildcard may scan the whole bucket, however small the reply is.
+      listing = reply.scan(() -> store.liveEntries(bucket, filters));
     }
-    // A wildcard may scan the whole bucket, however small the reply is.
-    return reply.bulk(
-        () ->
-            store
-                .liveEntries(bucket, filters)
-                .thenApplyAsync(
-                    found -> body(bucket, listed(bucket, found), values, List.of()), readers));
+    return listing.thenComposeAsync(
+        found -> encode(bucket, found, values, List.of(), reply), readers);
   }
 
   private CompletionStage<Bytes> encode(
       String bucket, Listing<Entry> found, boolean values, List<RangeResult> ranges, Reply reply) {
     EntriesReply result = listed(bucket, found);
-    return encode(result.size(values), reply, () -> body(bucket, result, values, ranges));
+    long size = result.size(values);
+    // A result that does not fit is answered with a short error.
+    return encode(
+        size > maxReplyBytes ? 0 : size, reply, () -> body(bucket, result, values, ranges));
   }
 
   private CompletionStage<Bytes> encode(long size, Reply reply, Supplier<Bytes> body) {
     return size <= SMALL_REPLY_BYTES
         ? CompletableFuture.completedFuture(body.get())
-        : reply.bulk(() -> CompletableFuture.supplyAsync(body, readers));
+        : reply.large(size, () -> CompletableFuture.supplyAsync(body, readers));
   }
 
   private EntriesReply listed(String bucket, Listing<Entry> listing) {

@@ -69,7 +69,7 @@ final class ConsumerApi {
               String action = body.text("action");
               // A long scan on an event loop would delay the lease renewals of other connections.
               return scansMany(stream, bucket, wanted)
-                  ? request.reply().bulk(() -> create(stream, bucket, wanted, action, listings))
+                  ? request.reply().scan(() -> create(stream, bucket, wanted, action, listings))
                   : create(stream, bucket, wanted, action, homes.get());
             });
   }

@@ -24,7 +24,8 @@ class BulkBudgetTest {
 
   private CompletableFuture<String> list(Object connection) {
     return budget
-        .run(connection, unread::add, () -> CompletableFuture.completedFuture("listing"))
+        .reply(
+            connection, 512 << 10, unread::add, () -> CompletableFuture.completedFuture("listing"))
         .toCompletableFuture();
   }
 
@@ -52,8 +53,10 @@ class BulkBudgetTest {
 
   @Test
   void shouldBoundUnreadRepliesAcrossConnections() {
-    var replies = IntStream.range(0, 100).mapToObj(this::list).toList();
-    assertEquals(32, unread.size());
+    var replies = IntStream.range(0, 200).mapToObj(this::list).toList();
+    assertEquals(128, unread.size());
+    var scan = budget.scan("healthy", () -> CompletableFuture.completedFuture("few keys"));
+    assertEquals("few keys", scan.toCompletableFuture().getNow("waiting"));
 
     while (!unread.isEmpty()) {
       unread.remove().run();

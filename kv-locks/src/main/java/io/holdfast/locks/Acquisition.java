@@ -45,6 +45,11 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
       return "others hold it or wait before";
     }
 
+    /** Distinguishes the ways to request one lock, such as reading and writing. */
+    default String mode() {
+      return "";
+    }
+
     /** How long the hold lasts at least and at most. */
     default HoldTimes times() {
       return HoldTimes.ANY;
@@ -152,6 +157,11 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
       return;
     }
     window = permit;
+    if (overdue && session.contention.since(request(), began)) {
+      contended = true;
+      timedOut();
+      return;
+    }
     var started = wish.attempt(session, this);
     attempt = started;
     started.start();
@@ -199,6 +209,7 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
   public void queued() {
     lastError = null;
     contended = true;
+    session.contention.record(request(), session.clock.nanos());
     leaveWindow();
     endIfOverdue();
   }
@@ -242,6 +253,7 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
 
   /** A short timeout must not report a free lock as taken, so the first attempt may finish. */
   private void deadlinePassed() {
+    contended |= attempt == null && session.contention.since(request(), began);
     Duration left = Session.FIRST_ANSWER.minus(elapsed());
     if (over || contended || lastError != null || left.compareTo(Duration.ZERO) <= 0) {
       timedOut();
@@ -249,6 +261,11 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
       overdue = true;
       deadline = session.after(left, this::timedOut);
     }
+  }
+
+  /** Identifies the lock and the mode in which it is requested. */
+  private String request() {
+    return wish.what() + wish.mode();
   }
 
   private Duration elapsed() {

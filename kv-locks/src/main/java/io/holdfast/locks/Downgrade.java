@@ -37,6 +37,11 @@ final class Downgrade extends Attempt {
     }
 
     @Override
+    public String mode() {
+      return "downgrade";
+    }
+
+    @Override
     public Pursuit attempt(Session session, AttemptEnding ending) {
       return new LeasedPursuit(
           session, ending, lease -> new Downgrade(session, lease, this, ending));

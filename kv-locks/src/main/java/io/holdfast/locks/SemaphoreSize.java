@@ -46,13 +46,10 @@ record SemaphoreSize(int permits, int named, boolean anyNumber, long revision) {
     }
   }
 
-  /**
-   * Says that there are {@code permits}, where nothing is said yet; callers may name {@code known},
-   * too.
-   */
+  /** Creates the permanent entry of a resized semaphore. */
   static Transaction create(String key, int permits, int known) {
-    // A caller that names the new number does not say which one the other callers name.
-    return write(new Condition.KeyAbsent(key), key, permits, options(known, known == permits));
+    // Without an entry, the number that other callers name is not known.
+    return write(new Condition.KeyAbsent(key), key, permits, options(known, true));
   }
 
   /** Creates an entry that expires, so that an unused semaphore leaves nothing behind. */

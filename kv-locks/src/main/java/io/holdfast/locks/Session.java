@@ -12,10 +12,10 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.internal.LocalQueues;
+import io.holdfast.locks.internal.RecentContention;
 import io.holdfast.locks.internal.RequestWindows;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +51,7 @@ final class Session {
   final ForeignEntries foreign = new ForeignEntries(this);
   final LeaseReports reports;
   final Promises promises = new Promises();
+  final RecentContention contention = new RecentContention();
   final LocalQueues latchWaiters = new LocalQueues();
   final RequestWindows windows = new RequestWindows();
 
@@ -294,8 +295,8 @@ final class Session {
         ? known
         : new UnavailableException(
             "the store did not answer within "
-                + DurationText.of(waited)
-                + "; it is slow or overloaded, retry later");
+                + waited.toMillis()
+                + " ms; it is slow or overloaded, retry later");
   }
 
   /** See {@link Locks#silence}. Thread-safe. */

@@ -25,6 +25,11 @@ record SharedWish(SharedKeys keys, String holders, Room room, boolean queueing, 
   }
 
   @Override
+  public String mode() {
+    return keys.line() + room.blockers();
+  }
+
+  @Override
   public String obstacle() {
     return room.obstacle();
   }

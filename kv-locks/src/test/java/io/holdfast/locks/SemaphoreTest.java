@@ -278,7 +278,7 @@ class SemaphoreTest {
   void shouldKeepAResizeThatWasMadeWhileIdle() {
     world.get(acquire(two(alice)).releaseAsync());
     world.time.advance(Duration.ofMinutes(1));
-    world.get(bob.locks.semaphore("a", 1).resizeAsync(1));
+    world.get(bob.locks.semaphore("a", 7).resizeAsync(1));
     world.time.advance(Duration.ofMinutes(1));
 
     assertTrue(acquire(two(alice)).held());

@@ -14,6 +14,7 @@ import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -65,6 +66,16 @@ class ShortTimeoutTest {
     assertInstanceOf(
         UnavailableException.class,
         assertThrows(CompletionException.class, attempt::join).getCause());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldReportAHeldLockToABurstOfCallers(Recipe recipe) {
+    assertTrue(get(recipe.blocker().tryAcquire(locks, LONG)).isPresent());
+
+    var burst = Stream.generate(() -> recipe.tryAcquire(locks, SHORT)).limit(3_000).toList();
+
+    burst.forEach(attempt -> assertTrue(get(attempt).isEmpty()));
   }
 
   @Test

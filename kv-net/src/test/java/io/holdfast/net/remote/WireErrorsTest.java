@@ -12,6 +12,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.LimitExceededException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.net.extension.ErrorCode;
@@ -40,6 +41,7 @@ class WireErrorsTest {
               Map.entry(ErrorCode.UNAVAILABLE, UnavailableException.class),
               Map.entry(ErrorCode.INDETERMINATE, IndeterminateException.class),
               Map.entry(ErrorCode.OVERLOADED, OverloadedException.class),
+              Map.entry(ErrorCode.FORBIDDEN, UnauthorisedException.class),
               Map.entry(ErrorCode.NOT_ALLOWED, InvalidArgumentException.class),
               Map.entry(ErrorCode.UNKNOWN_VERSION, InvalidArgumentException.class),
               Map.entry(ErrorCode.REPLY_TOO_LARGE, InvalidArgumentException.class)));

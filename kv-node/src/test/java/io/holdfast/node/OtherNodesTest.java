@@ -1,7 +1,6 @@
 package io.holdfast.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.holdfast.kv.InvalidArgumentException;
@@ -73,7 +72,7 @@ class OtherNodesTest {
               .listen(0);
       // As where clients come through something that stands before the nodes.
       nodes.put(
-          name, (name.equals("n3") ? builder.clientAdvertise("outside:4222") : builder).start());
+          name, (name.equals("n3") ? builder.clientAdvertise("127.0.0.1:1") : builder).start());
     }
     String first = node("n1").url().orElseThrow();
     Connection client =
@@ -84,7 +83,7 @@ class OtherNodesTest {
                 .reconnectWait(Duration.ofMillis(20))
                 .build());
     try {
-      Set<String> all = new TreeSet<>(Set.of(at("n1"), at("n2"), "outside:4222"));
+      Set<String> all = new TreeSet<>(Set.of(at("n1"), at("n2"), "127.0.0.1:1"));
       Eventually.until(LONG, "not all nodes are known", () -> known(client).equals(all));
       Eventually.until(LONG, "the leader is not told", () -> namesTheLeader(client));
 
@@ -94,7 +93,11 @@ class OtherNodesTest {
           LONG,
           "the client did not find another node",
           () -> String.valueOf(client.getConnectedUrl()).endsWith(at("n2")));
-      assertEquals(Connection.Status.CONNECTED, client.getStatus());
+      // The client reports the new URL before it changes its status.
+      Eventually.until(
+          LONG,
+          "the client did not connect",
+          () -> client.getStatus() == Connection.Status.CONNECTED);
     } finally {
       client.close();
     }

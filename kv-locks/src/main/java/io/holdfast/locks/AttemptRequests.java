@@ -104,6 +104,10 @@ final class AttemptRequests {
   /** Runs {@code step} after {@code delay}, replacing any pending retry. */
   void after(Duration delay, Runnable step) {
     pause.cancel();
+    if (delay.isZero()) {
+      step.run();
+      return;
+    }
     pause =
         session.after(
             delay,

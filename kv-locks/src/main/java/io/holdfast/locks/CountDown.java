@@ -77,6 +77,10 @@ final class CountDown {
 
   /** Retries at once if the client closes, because its timers stop then. */
   private void retryAfter(Duration delay) {
+    if (delay.isZero()) {
+      look();
+      return;
+    }
     CompletableFuture<Void> due = session.promises.make();
     session.after(delay, () -> due.complete(null));
     var unused = due.whenComplete((nothing, closed) -> session.run(this::look));

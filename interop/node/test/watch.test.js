@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { jetstreamManager } from "@nats-io/jetstream";
 import { KvWatchInclude } from "@nats-io/kv";
-import { able, bucket, client, lines, take } from "../support.js";
+import { able, bucket, client, lines, take, within } from "../support.js";
 
 test("a watch begins with the newest of each key, then tells changes", async (t) => {
   const { kv } = await bucket(t, { history: 10 });
@@ -31,10 +31,12 @@ test("a watch begins with the newest of each key, then tells changes", async (t)
 test("a watch goes on from the beginning to the changes", async (t) => {
   const { kv } = await bucket(t, { history: 2 });
   await kv.put("a", "1");
-  const watch = await kv.watch();
+  const watch = (await kv.watch())[Symbol.asyncIterator]();
+  // Read the initial value first: the server may skip one that is overwritten before its delivery.
+  const initial = await within(watch.next(), 10_000, () => "no initial value");
   await kv.put("a", "2");
   await kv.put("b", "1");
-  assert.deepEqual(lines(await take(watch, 3)), ["a=1", "a=2", "b=1"]);
+  assert.deepEqual(lines([initial.value, ...(await take(watch, 2))]), ["a=1", "a=2", "b=1"]);
 });
 
 test("a watch of an empty bucket hears the first entry as a change", async (t) => {

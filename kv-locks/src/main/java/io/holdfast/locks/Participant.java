@@ -54,6 +54,9 @@ final class Participant implements LeaseListener {
   /** Whether it was ever seen to wait. */
   private boolean waited;
 
+  /** Whether the marker with its outcome may have expired unseen. */
+  private boolean untraceable;
+
   /** Why it wants to leave. */
   private @Nullable String leaving;
 
@@ -122,6 +125,7 @@ final class Participant implements LeaseListener {
     if (mine != null) {
       known = asked;
       waited = true;
+      untraceable = false;
       arrival = mine.revision();
       if (arrival == assumedArrival) {
         stay(round);
@@ -197,9 +201,14 @@ final class Participant implements LeaseListener {
           if (!history.items().isEmpty()) {
             read(history.items().get(history.items().size() - 1));
           } else if (isTooOld(since)) {
-            failed(
-                new IndeterminateException(
-                    "it is not known whether all have come to " + barrier + ": too long ago"));
+            untraceable = true;
+            // An arrival may still be in flight, and would count as a participant that nobody
+            // awaits.
+            if (waited) {
+              gone();
+            } else {
+              seal();
+            }
           } else if (waited) {
             gone();
           } else if (leaving == null) {
@@ -252,6 +261,12 @@ final class Participant implements LeaseListener {
   }
 
   private void gone() {
+    if (untraceable) {
+      failed(
+          new IndeterminateException(
+              "it is not known whether all have come to " + barrier + ": too long ago"));
+      return;
+    }
     broken(leaving == null ? "the lease of " + record.owner() + " has ended" : leaving);
   }
 

@@ -13,6 +13,7 @@ import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
 import io.holdfast.testkit.TestAuthority;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,8 +105,13 @@ class EncryptedClusterTest {
   }
 
   @Test
-  void shouldListenBeyondThisMachineOnlyWithCertificatesOrWhenToldThatThisIsInsecure() {
-    var everywhere = Map.of("n1", InetSocketAddress.createUnresolved("0.0.0.0", 1));
+  void shouldListenBeyondThisMachineOnlyWithCertificatesOrWhenToldThatThisIsInsecure()
+      throws Exception {
+    int port;
+    try (var free = new ServerSocket(0)) {
+      port = free.getLocalPort();
+    }
+    var everywhere = Map.of("n1", InetSocketAddress.createUnresolved("0.0.0.0", port));
     var clear = Objects.requireNonNull(ClusterSetting.of("n1", everywhere, true, null, null, null));
     var encrypted =
         Objects.requireNonNull(ClusterSetting.of("n1", everywhere, true, null, tls("n1"), null));

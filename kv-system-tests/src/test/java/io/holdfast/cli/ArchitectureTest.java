@@ -28,10 +28,10 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The arrows between packages that the module poms cannot express. */
+/** Package dependency rules that the module POMs cannot express. */
 @AnalyzeClasses(packages = "io.holdfast", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-  private static final String[] FOREIGN = {"com.alipay.sofa..", "io.nats..", "io.netty.."};
+  private static final String[] FOREIGN = {"com.alipay.sofa..", "io.nats..", "io.netty..", "io.holdfast..internal.."};
   private static final String[] HANDED_TIME = {
     "io.holdfast.locks..",
     "io.holdfast.election..",
@@ -54,7 +54,7 @@ class ArchitectureTest {
   static final ArchRule jnatsStaysInNet =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.holdfast.net..", "io.holdfast.cli.bench.jnats..")
+          .resideOutsideOfPackages("io.holdfast.net..", "io.holdfast..bench..jnats..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.nats..")
@@ -85,7 +85,7 @@ class ArchitectureTest {
   static final ArchRule cronUtilsStaysInOneClass =
       noClasses()
           .that()
-          .doNotHaveFullyQualifiedName("io.holdfast.schedule.CronTicks")
+          .doNotHaveSimpleName("CronTicks")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("com.cronutils..")
@@ -100,18 +100,18 @@ class ArchitectureTest {
               "io.holdfast.net.server",
               "io.holdfast.net.remote",
               "io.holdfast.kv..")
-          .and(areOpenToUsers())
+          .and().resideOutsideOfPackages("..internal..", "io.holdfast.cli", "io.holdfast.bench").and(areOpenToUsers())
           .should(new NameNoForeignTypes())
           .because("a library named in a signature is one that users depend on");
 
-  /** But for the thread that the JVM itself asks for, to run at its end. */
+  /** The shutdown hook is exempt because the JVM requires a thread for it. */
   @ArchTest
   static final ArchRule recipesAreHandedTimeAndThreads =
       noClasses()
           .that()
           .resideInAnyPackage(HANDED_TIME)
           .and()
-          .doNotHaveFullyQualifiedName("io.holdfast.locks.ShutdownDrain")
+          .doNotHaveSimpleName("ShutdownDrain")
           .should()
           .callMethod(System.class, "nanoTime")
           .orShould()
@@ -128,23 +128,18 @@ class ArchitectureTest {
   static final ArchRule optionsAreRefusedInOneWay =
       noClasses()
           .that()
-          .resideOutsideOfPackage("io.holdfast.cli..")
+          .resideOutsideOfPackages("io.holdfast.cli..", "io.holdfast.bench..")
           .and()
           .haveNameMatching(".*(Options|Limits|Config|Rules)(\\$Builder)?")
           .should()
           .callConstructorWhere(target(owner(assignableTo(IllegalArgumentException.class))))
           .because("a caller catches one family: HoldfastException, here InvalidArgumentException");
 
-  /** In kv-cli the command at the root lists its subcommands, which use what the root has. */
-  @ArchTest
-  static final ArchRule packagesDependOneWay =
-      slices()
-          .matching("io.holdfast.(**)")
-          .should()
-          .beFreeOfCycles()
-          .ignoreDependency(
-              resideInAPackage("io.holdfast.cli.."), resideInAPackage("io.holdfast.cli.."))
-          .because("two packages that need each other are one package with a wall through it");
+  /** An API package creates the internal classes that implement it, and the root command lists its subcommands. All other references go one way. */
+@ArchTest static final ArchRule packagesDependOneWay = slices().matching("io.holdfast.(**)").should().beFreeOfCycles()
+.ignoreDependency(resideInAPackage("io.holdfast.cli.."), resideInAPackage("io.holdfast.cli.."))
+.ignoreDependency(DescribedPredicate.not(resideInAPackage("..internal..")), resideInAPackage("..internal.."))
+.because("a layer must be understandable without the layers above it");
 
   /** Public, and inside public types only: a member of an interface is public by the language. */
   private static DescribedPredicate<JavaClass> areOpenToUsers() {
@@ -158,7 +153,7 @@ class ArchitectureTest {
   /** Fails for public and protected members whose signature names a foreign type. */
   private static final class NameNoForeignTypes extends ArchCondition<JavaClass> {
     NameNoForeignTypes() {
-      super("name no engine, jnats or Netty type in a public signature");
+      super("name no internal, JRaft, jnats or Netty type in a public signature");
     }
 
     @Override

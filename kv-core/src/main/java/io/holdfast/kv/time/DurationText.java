@@ -1,20 +1,49 @@
 package io.holdfast.kv.time;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Duration;
 
-/** Durations as people write them, for messages. */
+/** Formats durations for messages and configuration files. */
 public final class DurationText {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private DurationText() {}
 
   /**
-   * {@code duration} in the largest unit that says it exactly, such as {@code 7d}, {@code 90s},
-   * {@code 250ms} or {@code 0s}.
+   * Formats a duration for a message, rounded to at most one decimal place.
+   *
+   * @param duration the duration, which may be negative
+   * @return text such as {@code 250 ms}, {@code 16.1 s}, {@code 5 min} or {@code 7 d}; use {@link
+   *     #of} for text that will be parsed
+   */
+  public static String display(Duration duration) {
+    double seconds = duration.getSeconds() + duration.getNano() / 1e9;
+    double magnitude = Math.abs(seconds);
+    if (magnitude >= 2 * 86_400) {
+      return rounded(seconds / 86_400, "d");
+    }
+    if (magnitude >= 3600) {
+      return rounded(seconds / 3600, "h");
+    }
+    if (magnitude >= 120) {
+      return rounded(seconds / 60, "min");
+    }
+    if (magnitude >= 1 || duration.isZero()) {
+      return rounded(seconds, "s");
+    }
+    return magnitude >= 1e-4 ? rounded(seconds * 1000, "ms") : duration.toNanos() + " ns";
+  }
+
+  /**
+   * Formats a duration in the largest unit that represents it exactly, as options accept it.
+   *
+   * @param duration the duration
+   * @return text such as {@code 7d}, {@code 90s}, {@code 250ms} or {@code 0s}
    */
   public static String of(Duration duration) {
     if (duration.toNanosPart() % NANOS_PER_MILLI != 0) {
-      return fine(duration);
+      return inNanos(duration);
     }
     if (duration.toNanosPart() != 0) {
       return duration.toSeconds() == 0 || Math.abs(duration.toSeconds()) < Long.MAX_VALUE / 1000
@@ -31,8 +60,13 @@ public final class DurationText {
     return seconds % 86_400 != 0 ? seconds / 3600 + "h" : seconds / 86_400 + "d";
   }
 
-  /** Below a millisecond; what no count of nanoseconds can hold is told in seconds. */
-  private static String fine(Duration duration) {
+  private static String rounded(double amount, String unit) {
+    BigDecimal number = BigDecimal.valueOf(amount).setScale(1, RoundingMode.HALF_UP);
+    return number.stripTrailingZeros().toPlainString() + " " + unit;
+  }
+
+  /** Falls back to seconds if the number of nanoseconds would overflow a long. */
+  private static String inNanos(Duration duration) {
     return Math.abs(duration.toSeconds()) < Long.MAX_VALUE / 1_000_000_000
         ? duration.toNanos() + "ns"
         : duration.toSeconds() + "s";

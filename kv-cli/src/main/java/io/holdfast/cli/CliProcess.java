@@ -8,21 +8,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The holdfast command as a process of its own, on the JVM and jars of this one. */
+/** Launches {@code holdfast} as a child process, using this process's JVM and class path. */
 public final class CliProcess {
-  /** What the first line of a server says before its URL. */
+  /** The prefix of the line in which a server prints its URL. */
   public static final String LISTENING = "listening on ";
 
   private CliProcess() {}
 
   /**
-   * {@code holdfast arguments…} with this process's own JVM options; its errors go to {@code log}.
+   * Builds a {@code holdfast} command with this process's JVM options; stderr goes to {@code log}.
    */
   public static ProcessBuilder like(Path log, List<String> arguments) {
     return command("HOLDFAST_JVM", "-XX:+UseSerialGC -Xmx256m", log, arguments);
   }
 
-  /** {@code holdfast server arguments…} with the JVM options that the launcher gives a server. */
+  /** Builds a {@code holdfast server} command with the launcher's JVM options for servers. */
   public static ProcessBuilder server(Path log, List<String> arguments) {
     var all = new ArrayList<>(List.of("server"));
     all.addAll(arguments);
@@ -30,11 +30,11 @@ public final class CliProcess {
   }
 
   /**
-   * Waits until a server serves; where it does.
+   * Waits for a server to start and returns its URL.
    *
    * @param output the server's standard output
-   * @param log where its errors go
-   * @throws UnavailableException when it ends instead, with what it said
+   * @param log the file that receives its standard error
+   * @throws UnavailableException if the server exits instead; the message includes its log
    */
   public static String url(BufferedReader output, Path log) throws IOException {
     String line = output.readLine();

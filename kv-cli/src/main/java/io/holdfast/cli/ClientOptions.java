@@ -9,15 +9,15 @@ import java.time.Duration;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** How a command reaches its server. */
+/** Connection options shared by all client commands. */
 public final class ClientOptions {
   @Option(
       names = "--url",
       paramLabel = "URL",
       defaultValue = "${env:HOLDFAST_URL:-nats://127.0.0.1:4222}",
       description =
-          "Server to use, or several of one cluster, separated by commas; without it HOLDFAST_URL in the"
-              + " environment, else nats://127.0.0.1:4222.")
+          "Server URL, or comma-separated URLs of one cluster (default: HOLDFAST_URL, or"
+              + " nats://127.0.0.1:4222).")
   private String url = "";
 
   @Option(
@@ -26,17 +26,17 @@ public final class ClientOptions {
       converter = DurationConverter.class,
       defaultValue = "5s",
       description =
-          "Longest wait for one answer, such as 500ms or 5s, at most 1m (default: ${DEFAULT-VALUE}).")
+          "Timeout for each request, such as 500ms or 5s, at most 1m (default: ${DEFAULT-VALUE}).")
   private Duration timeout = Duration.ofSeconds(5);
 
   @Mixin private LoginOptions login = new LoginOptions();
 
-  /** The server's URL. */
+  /** Returns the server's URL. */
   public String url() {
     return url;
   }
 
-  /** A store at the server, whose callbacks run on {@code scheduler}. */
+  /** Connects to the store; callbacks run on {@code scheduler}. */
   public KeyValueStore connect(ThreadScheduler scheduler) throws InterruptedException {
     return RemoteStore.connect(options(scheduler));
   }
@@ -52,19 +52,19 @@ public final class ClientOptions {
     return options.build();
   }
 
-  /** The cluster that the server is one node of. */
+  /** Connects to the server's cluster administration API. */
   public RemoteCluster cluster(ThreadScheduler scheduler) throws InterruptedException {
     return RemoteCluster.connect(options(scheduler), scheduler);
   }
 
-  /** Work that needs a store. */
+  /** An action that needs a store. */
   @FunctionalInterface
   public interface StoreWork {
-    /** Does it; the result is the exit code. */
+    /** Runs the action and returns the exit code. */
     int with(KeyValueStore store) throws Exception;
   }
 
-  /** Connects, does the work, and closes everything. */
+  /** Connects, runs the action and disconnects. */
   public int call(StoreWork work) throws Exception {
     try (var scheduler = ThreadScheduler.create("holdfast-client");
         var store = connect(scheduler)) {

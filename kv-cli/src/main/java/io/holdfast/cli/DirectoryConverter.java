@@ -5,17 +5,19 @@ import java.nio.file.Path;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads the name of a directory; an empty one, which would mean the current directory, is none. */
+/**
+ * Parses a directory path. Rejects an empty path, which would silently mean the current directory.
+ */
 public final class DirectoryConverter implements ITypeConverter<Path> {
   @Override
   public Path convert(String text) {
     if (text.isBlank()) {
-      throw new TypeConversionException("the name is empty; write . for the current directory");
+      throw new TypeConversionException("the path is empty; use . for the current directory");
     }
     try {
       return Path.of(text);
     } catch (InvalidPathException e) {
-      throw new TypeConversionException("'" + text + "' is no file name: " + e.getReason());
+      throw new TypeConversionException("'" + text + "' is not a valid path: " + e.getReason());
     }
   }
 }

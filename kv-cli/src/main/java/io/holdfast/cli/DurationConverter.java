@@ -6,10 +6,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/**
- * Reads durations as people write them: {@code 250ms}, {@code 5s}, {@code 2m}, {@code 1h}, {@code
- * 7d}.
- */
+/** Parses durations such as {@code 250ms}, {@code 5s}, {@code 2m}, {@code 1h} and {@code 7d}. */
 public final class DurationConverter implements ITypeConverter<Duration> {
   private static final Pattern FORM = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
 
@@ -18,7 +15,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
       throw new TypeConversionException(
-          "'" + text + "' is not a duration: write 250ms, 5s, 2m, 1h or 7d");
+          "'" + text + "' is not a duration: use a value such as 250ms, 5s, 2m, 1h or 7d");
     }
     long amount = Long.parseLong(parts.group(1));
     return switch (parts.group(2)) {

@@ -19,30 +19,30 @@ import java.util.Map;
 
 /** The exit codes that scripts may rely on. */
 public final class ExitCode {
-  /** Done. */
+  /** Success. */
   public static final int DONE = 0;
 
   /** The operation was refused: not found, exists, wrong revision, not acquired. */
   public static final int REFUSED = 1;
 
-  /** The command line was wrong. */
+  /** The command line or configuration is invalid. */
   public static final int USAGE = 2;
 
-  /** No server, or no leader in time. */
+  /** The server is unreachable, or no leader was elected in time. */
   public static final int UNREACHABLE = 3;
 
-  /** Credentials missing, wrong or not sufficient. */
+  /** The credentials are missing, wrong or insufficient. */
   public static final int UNAUTHORISED = 4;
 
   /** The lock or leadership was lost while the command ran. */
   public static final int LOST = 5;
 
-  /** It is not known whether the operation happened. */
+  /** The operation may or may not have been applied. */
   public static final int INDETERMINATE = 6;
 
   /**
-   * A fault of this machine: port in use, data directory locked, damaged or of a newer format, disk
-   * full.
+   * A local failure: port in use, disk full, or data directory locked, damaged or in a newer
+   * format.
    */
   public static final int LOCAL_FAULT = 7;
 
@@ -67,7 +67,7 @@ public final class ExitCode {
 
   private ExitCode() {}
 
-  /** The exit code that tells of {@code failure}; anything unknown is a local fault. */
+  /** Maps a failure to an exit code. Unrecognized failures count as local faults. */
   static int of(Throwable failure) {
     return BY_ERROR.entrySet().stream()
         .filter(known -> known.getKey().isInstance(failure))

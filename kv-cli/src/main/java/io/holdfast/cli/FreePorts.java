@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports for servers that have to be told of each other before they start. Stateless.
+ * Finds free ports for servers that must know each other's addresses before they start.
  *
- * <p>They come from below the ranges from which systems give ports to outgoing connections (Linux:
- * from 32768, others: from 49152), so that no connection has one of them while its server is down.
+ * <p>The ports are below the ephemeral range (from 32768 on Linux, 49152 elsewhere), so an outgoing
+ * connection cannot take one while its server is down.
  */
 public final class FreePorts {
   private static final int FIRST = 12_000;
@@ -23,7 +23,7 @@ public final class FreePorts {
 
   private FreePorts() {}
 
-  /** So many ports, each another one, that are free at 127.0.0.1 now. */
+  /** Returns {@code count} distinct ports that are currently free on 127.0.0.1. */
   public static List<Integer> find(int count) throws IOException {
     InetAddress loopback = InetAddress.getByAddress("127.0.0.1", new byte[] {127, 0, 0, 1});
     var held = new ArrayList<ServerSocket>();
@@ -31,10 +31,10 @@ public final class FreePorts {
       for (int tries = 0; held.size() < count; tries++) {
         if (tries == MOST_TRIES) {
           throw new UnavailableException(
-              "no %d free ports from %d to %d were found; stop what uses them"
+              "cannot find %d free ports between %d and %d; stop the programs that use them"
                   .formatted(count, FIRST, END - 1));
         }
-        // All are held until the last is found, so that none is found twice.
+        // Keep the sockets open until the end, so that no port is chosen twice.
         take(ThreadLocalRandom.current().nextInt(FIRST, END), loopback).ifPresent(held::add);
       }
       return held.stream().map(ServerSocket::getLocalPort).toList();

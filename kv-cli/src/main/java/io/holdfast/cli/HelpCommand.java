@@ -9,11 +9,14 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Shows the help of a command at any depth, as in {@code holdfast help kv put}. */
-@Command(name = "help", helpCommand = true, description = "Show the help of a command.")
+@Command(name = "help", helpCommand = true, description = "Show help for a command.")
 public final class HelpCommand implements Runnable {
   @Spec private CommandSpec spec;
 
-  @Parameters(arity = "0..*", paramLabel = "COMMAND", description = "Such as: kv put.")
+  @Parameters(
+      arity = "0..*",
+      paramLabel = "COMMAND",
+      description = "Command name, such as 'kv put'.")
   private List<String> path = List.of();
 
   @Override

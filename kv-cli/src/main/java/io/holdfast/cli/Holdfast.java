@@ -26,13 +26,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
 /**
- * The {@code holdfast} command: dispatches, and turns every failure into one line and an exit code.
+ * The entry point of {@code holdfast}. Runs a subcommand and reports any failure as one line and an
+ * exit code.
  */
 @Command(
     name = "holdfast",
     mixinStandardHelpOptions = true,
     versionProvider = VersionText.class,
-    description = "Distributed locks, leader election and watched configuration.",
+    description = "Distributed locks, leader election and live configuration.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ServerCommand.class,
@@ -53,19 +54,19 @@ import picocli.CommandLine.ScopeType;
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:done",
+      "0:success",
       "1:refused: not found, exists, wrong revision, lock not acquired",
-      "2:the command line or an argument is wrong",
-      "3:no server, or no leader in time",
+      "2:invalid command line or argument",
+      "3:server unreachable, or no leader elected in time",
       "4:unauthorised",
       "5:the lock was lost while the command ran",
-      "6:indeterminate: it is not known whether it happened",
-      "7:a fault of this machine: port in use, data directory locked or damaged, disk full",
+      "6:indeterminate: the operation may or may not have been applied",
+      "7:local failure: port in use, data directory locked or damaged, disk full",
     },
     footer = {
-      "%nCommands of kv, config, elect, cluster, doctor and bench take --json: one JSON object a line, for scripts; an error, too,"
-          + " on standard error.",
-      "Durations are written 250ms, 5s, 2m, 1h, 7d; sizes 500, 64k, 256m, 1g.",
+      "%nMost commands accept --json, which prints one JSON object per line. Errors go to"
+          + " standard error in the same format.",
+      "Duration format: 250ms, 5s, 2m, 1h, 7d. Size format: 500, 64k, 256m, 1g.",
       "%n'holdfast help COMMAND' shows every option, as in 'holdfast help kv put'."
     })
 public final class Holdfast implements Runnable {
@@ -79,7 +80,7 @@ public final class Holdfast implements Runnable {
 
   private Holdfast() {}
 
-  /** Runs the command and ends the process with its exit code. */
+  /** Runs the command and exits with its exit code. */
   public static void main(String[] args) {
     StandardOutput output = StandardOutput.install();
     int code = run(args);
@@ -90,7 +91,7 @@ public final class Holdfast implements Runnable {
   private static int written(StandardOutput output) {
     Optional<String> wrong = output.failure();
     wrong.ifPresent(
-        what -> System.err.println("holdfast: " + what + "; the command itself did its work"));
+        what -> System.err.println("holdfast: " + what + "; the operation itself succeeded"));
     return wrong.isPresent() ? ExitCode.LOCAL_FAULT : ExitCode.DONE;
   }
 
@@ -109,7 +110,7 @@ public final class Holdfast implements Runnable {
     return line.execute(args);
   }
 
-  /** Without a subcommand there is nothing to do but to say what there is. */
+  /** Reports that a subcommand is required. */
   @Override
   public void run() {
     throw new CommandLine.ParameterException(spec.commandLine(), "holdfast needs a command");
@@ -137,9 +138,9 @@ public final class Holdfast implements Runnable {
   private static String missingBucket(String bucket) {
     return "bucket '"
         + bucket
-        + "' does not exist: 'holdfast kv add "
+        + "' does not exist: create it with 'holdfast kv add "
         + bucket
-        + " --history 20' creates it, with 20 values of each key to go back to";
+        + " --history 20', which keeps 20 values per key";
   }
 
   private static String text(Exception failure) {
@@ -150,7 +151,7 @@ public final class Holdfast implements Runnable {
       return missingBucket(missing.bucket());
     }
     return failure.getMessage() == null
-        ? "unexpected: " + failure + "; --stacktrace shows where"
+        ? "unexpected error: " + failure + "; rerun with --stacktrace for details"
         : failure.getMessage();
   }
 }

@@ -7,11 +7,11 @@ import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.Map;
 
-/** One JSON object a line, for scripts. */
+/** Formats the output of {@code --json}, one object per line. */
 public final class Json {
   private Json() {}
 
-  /** Adds {@code value} as text, or in Base64 where it is none. */
+  /** Adds {@code value} as text, or as Base64 if it is not valid UTF-8. */
   public static void putValue(Map<String, Object> fields, Bytes value) {
     byte[] bytes = value.toArray();
     if (Utf8.isValid(bytes)) {
@@ -21,12 +21,12 @@ public final class Json {
     }
   }
 
-  /** {@code fields} as one line, in the map's order. */
+  /** Formats {@code fields} as one line, in iteration order. */
   public static String line(Map<String, ?> fields) {
     try {
       return JSON.std.asString(fields);
     } catch (IOException e) {
-      throw new UncheckedIOException("plain values always have a JSON form", e);
+      throw new UncheckedIOException("cannot format the output as JSON", e);
     }
   }
 }

@@ -4,11 +4,11 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 
-/** Refuses what an option cannot be, by the option's own name. */
+/** Validates option values, with errors that name the option. */
 public final class Limits {
   private Limits() {}
 
-  /** {@code found} must be {@code least} to {@code most}. */
+  /** Checks that a number is within an inclusive range. */
   public static void check(String option, long found, long least, long most) {
     if (found < least || found > most) {
       throw new InvalidArgumentException(
@@ -16,7 +16,7 @@ public final class Limits {
     }
   }
 
-  /** {@code found} must be {@code least} to {@code most}. */
+  /** Checks that a duration is within an inclusive range. */
   public static void check(String option, Duration found, Duration least, Duration most) {
     if (found.compareTo(least) < 0 || found.compareTo(most) > 0) {
       throw new InvalidArgumentException(
@@ -30,14 +30,14 @@ public final class Limits {
     }
   }
 
-  /** {@code found} must be at least {@code least}. */
+  /** Checks a number's lower bound. */
   public static void check(String option, long found, long least) {
     if (found < least) {
       throw new InvalidArgumentException(option + " must be at least " + least + ", got " + found);
     }
   }
 
-  /** {@code found} must be at least {@code least}. */
+  /** Checks a duration's lower bound. */
   public static void check(String option, Duration found, Duration least) {
     if (found.compareTo(least) < 0) {
       throw new InvalidArgumentException(
@@ -49,10 +49,10 @@ public final class Limits {
     }
   }
 
-  /** {@code found} must name something. */
+  /** Checks that a value is not blank. */
   public static void checkNamed(String option, String found, String what) {
     if (found.isBlank()) {
-      throw new InvalidArgumentException(option + " is empty: name " + what);
+      throw new InvalidArgumentException(option + " is empty: specify " + what);
     }
   }
 }

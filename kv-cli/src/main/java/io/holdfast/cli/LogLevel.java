@@ -4,7 +4,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import java.util.Locale;
 import java.util.Set;
 
-/** The level of a server's log. */
+/** Configures the log level of this process. */
 public final class LogLevel {
   private static final String PROPERTY = "org.slf4j.simpleLogger.defaultLogLevel";
   private static final Set<String> LEVELS = Set.of("debug", "info", "warn", "error");
@@ -12,11 +12,10 @@ public final class LogLevel {
   private LogLevel() {}
 
   /**
-   * Sets it for this process, before anything logs: a server's log reads as a story, a client's
-   * speaks only when something is wrong. {@code HOLDFAST_LOG} in the environment beats {@code
-   * otherwise}.
+   * Sets the level to {@code HOLDFAST_LOG}, or to {@code otherwise} if that is unset. Must be
+   * called before any logger is created. Commands that do not call it log only problems.
    *
-   * @throws InvalidArgumentException when the environment asks for a level that there is not
+   * @throws InvalidArgumentException if {@code HOLDFAST_LOG} is not a valid level
    */
   public static void set(String otherwise) {
     String asked = System.getenv().getOrDefault("HOLDFAST_LOG", "");

@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * How a command shows its server who it is, and how it encrypts. A secret comes from a file or the
- * environment, never from an argument, which every user of the machine could see.
+ * Authentication and TLS options for client commands. Secrets come from files or the environment,
+ * because other users of the machine can see arguments.
  */
 final class LoginOptions {
   @Option(
       names = "--user",
       paramLabel = "NAME",
       description =
-          "Log in as this user (HOLDFAST_USER), with the password in HOLDFAST_PASSWORD or --password-file.")
+          "Log in as this user (HOLDFAST_USER), with the password in HOLDFAST_PASSWORD or"
+              + " --password-file.")
   private @Nullable String user;
 
   @Option(
@@ -47,35 +48,36 @@ final class LoginOptions {
   @Option(
       names = "--creds",
       paramLabel = "FILE",
-      description = "Log in to a NATS server with this file of credentials (HOLDFAST_CREDS).")
+      description = "Log in to a NATS server with this credentials file (HOLDFAST_CREDS).")
   private @Nullable Path credentials;
 
   @Option(
       names = "--tls-ca",
       paramLabel = "FILE",
       description =
-          "Encrypt, and trust servers whose certificate one of these has signed, PEM"
-              + " (HOLDFAST_TLS_CA); a tls:// URL alone trusts whom Java does.")
+          "Use TLS and trust the CA certificates in this PEM file (HOLDFAST_TLS_CA)."
+              + " Without it, a tls:// URL uses the JVM's trust store.")
   private @Nullable Path authorities;
 
   @Option(
       names = "--tls-cert",
       paramLabel = "FILE",
-      description = "Show this certificate, PEM (HOLDFAST_TLS_CERT); needs --tls-key.")
+      description = "Client certificate in PEM format (HOLDFAST_TLS_CERT); requires --tls-key.")
   private @Nullable Path certificate;
 
   @Option(
       names = "--tls-key",
       paramLabel = "FILE",
-      description = "Its private key, PKCS #8 in PEM (HOLDFAST_TLS_KEY).")
+      description =
+          "Private key of the client certificate, PKCS #8 in PEM format (HOLDFAST_TLS_KEY).")
   private @Nullable Path key;
 
   @Option(
       names = "--tls-first",
-      description = "Begin TLS at once, for a server that is set to handshake first.")
+      description = "Start with the TLS handshake, for servers configured with handshake_first.")
   private boolean first;
 
-  /** Has {@code options} log in and encrypt so. A flag beats the whole of the environment. */
+  /** Applies these options. A login flag overrides every login method set in the environment. */
   void at(RemoteOptions.Builder options) {
     login(options);
     encrypt(options);
@@ -95,11 +97,11 @@ final class LoginOptions {
     add(ways, "credentials", file);
     if (ways.size() > 1) {
       throw new InvalidArgumentException(
-          "there are several ways to log in, " + String.join(" and ", ways) + ": choose one");
+          "conflicting login methods, " + String.join(" and ", ways) + ": choose one");
     }
     if (passwordFile != null && name == null) {
       throw new InvalidArgumentException(
-          "--password-file needs a user: give --user or HOLDFAST_USER");
+          "--password-file needs a user: set --user or HOLDFAST_USER");
     }
     if (name != null) {
       options.user(name, password(name));
@@ -123,7 +125,7 @@ final class LoginOptions {
         passwordFile == null ? unless(false, "HOLDFAST_PASSWORD") : firstLine(passwordFile);
     if (found == null) {
       throw new InvalidArgumentException(
-          "user '" + name + "' has no password: set HOLDFAST_PASSWORD, or give --password-file");
+          "user '" + name + "' has no password: set HOLDFAST_PASSWORD or --password-file");
     }
     return found;
   }
@@ -142,7 +144,7 @@ final class LoginOptions {
     return flag == null ? unless(false, variable) : flag;
   }
 
-  /** The variable of the environment, unless something beats it; an empty one is none. */
+  /** Returns an environment variable, or null if it is overridden, unset or empty. */
   private static @Nullable String unless(boolean beaten, String variable) {
     String value = beaten ? null : System.getenv(variable);
     return value == null || value.isEmpty() ? null : value;
@@ -157,12 +159,12 @@ final class LoginOptions {
       String line = reader.readLine();
       if (line == null || line.isEmpty()) {
         throw new InvalidArgumentException(
-            file + " begins with an empty line, expected a password or token there");
+            file + " has an empty first line; expected a password or token");
       }
       return line;
     } catch (IOException e) {
       throw new InvalidArgumentException(
-          file + " cannot be read: name a file whose first line is the password or token", e);
+          file + " cannot be read: specify a file whose first line is the password or token", e);
     }
   }
 }

@@ -7,8 +7,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Reads sizes as people write them, in bytes or powers of 1024: {@code 500}, {@code 64k}, {@code
- * 256m}, {@code 1g}.
+ * Parses sizes in bytes with binary suffixes: {@code 500}, {@code 64k}, {@code 256m}, {@code 1g}.
  */
 public final class SizeConverter implements ITypeConverter<Long> {
   private static final Pattern FORM = Pattern.compile("(\\d{1,12})([kmgKMG]?)");
@@ -17,7 +16,8 @@ public final class SizeConverter implements ITypeConverter<Long> {
   public Long convert(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
-      throw new TypeConversionException("'" + text + "' is not a size: write 500, 64k, 256m or 1g");
+      throw new TypeConversionException(
+          "'" + text + "' is not a size: use a value such as 500, 64k, 256m or 1g");
     }
     long amount = Long.parseLong(parts.group(1));
     return switch (parts.group(2).toLowerCase(Locale.ROOT)) {

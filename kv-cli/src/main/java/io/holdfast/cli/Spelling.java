@@ -4,11 +4,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds what a mistyped word was to be. Stateless. */
+/** Suggests corrections for mistyped commands and options. */
 final class Spelling {
   private Spelling() {}
 
-  /** The one of {@code words} that is one slip away from {@code typed}, or two in a long word. */
+  /** Returns the closest word within one edit of {@code typed}, or two edits for a long word. */
   static Optional<String> closest(String typed, Collection<String> words) {
     int most = typed.length() < 5 ? 1 : 2;
     return words.stream()
@@ -19,8 +19,8 @@ final class Spelling {
   }
 
   /**
-   * Letters left out, added, mistaken or swapped with their neighbour: the optimal string alignment
-   * distance.
+   * Returns the optimal string alignment distance: insertions, deletions, substitutions and
+   * adjacent transpositions.
    */
   static int slips(String typed, String meant) {
     int[][] slips = new int[typed.length() + 1][meant.length() + 1];

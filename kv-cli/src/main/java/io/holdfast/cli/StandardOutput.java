@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Standard output that remembers why it could not be written, which a {@link PrintStream} keeps to
- * itself: a script that sends keys to a full disk must not be told that all is well. Thread-safe.
+ * Records write errors on standard output, which {@link PrintStream} swallows, so that redirecting
+ * to a full disk does not exit successfully. Thread-safe.
  */
 final class StandardOutput extends OutputStream {
   private final OutputStream sink;
@@ -24,7 +24,7 @@ final class StandardOutput extends OutputStream {
     this.sink = sink;
   }
 
-  /** Puts one in the place of {@link System#out}. */
+  /** Replaces {@link System#out} with a stream that records errors. */
   static StandardOutput install() {
     var output = new StandardOutput(new FileOutputStream(FileDescriptor.out));
     System.setOut(
@@ -32,7 +32,7 @@ final class StandardOutput extends OutputStream {
     return output;
   }
 
-  /** What went wrong; empty where all is written, or its reader has ended, as {@code head} does. */
+  /** Returns the first write error. A closed pipe, as with {@code | head}, is not an error. */
   Optional<String> failure() {
     IOException first = failure.get();
     return first == null || String.valueOf(first.getMessage()).contains("Broken pipe")

@@ -1,28 +1,28 @@
 package io.holdfast.cli;
 
 /**
- * Text that others wrote, as a terminal may show it: what moves its cursor, changes its title or
- * turns the direction of writing is shown as an escape such as {@code \\u001b}.
+ * Escapes untrusted text for terminals. Characters that could move the cursor, set the title or
+ * change the text direction are shown as escapes such as {@code \\u001b}.
  */
 public final class TerminalText {
   private TerminalText() {}
 
-  /** Whether standard output is a terminal; the launcher says so. */
+  /** Returns whether standard output is a terminal, as detected by the launcher script. */
   public static boolean isShown() {
     return System.getenv("HOLDFAST_TERMINAL") != null;
   }
 
-  /** {@code text} on one line where standard output is a terminal, and as it is elsewhere. */
+  /** Escapes {@code text} as one line on a terminal, and returns it unchanged otherwise. */
   public static String shown(String text) {
     return isShown() ? line(text) : text;
   }
 
-  /** {@code text} on one line. */
+  /** Escapes all control characters, including line breaks. */
   public static String line(String text) {
     return escaped(text, false);
   }
 
-  /** {@code text} with the lines and tabulators that it has. */
+  /** Escapes control characters except newlines and tabs. */
   public static String lines(String text) {
     return escaped(text, true);
   }
@@ -46,7 +46,7 @@ public final class TerminalText {
     return shown.toString();
   }
 
-  /** Neither a control character nor one of those that embed or override a direction. */
+  /** Returns false for control characters and bidirectional formatting characters. */
   private static boolean isHarmless(char character) {
     return !Character.isISOControl(character)
         && !(character >= '\u202a' && character <= '\u202e')

@@ -8,7 +8,7 @@ import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** A wrong command line as two lines: what is wrong, and which help to read. */
+/** Prints a usage error as two lines: the problem and the relevant help command. */
 final class UsageErrors implements IParameterExceptionHandler {
   @Override
   public int handleParseException(ParameterException wrong, String[] args) {
@@ -25,15 +25,15 @@ final class UsageErrors implements IParameterExceptionHandler {
       CommandLine command = wrong.getCommandLine();
       if (unmatched.isUnknownOption()) {
         String option = first.split("=", 2)[0];
-        return "there is no option '"
+        return "unknown option '"
             + option
             + "'"
             + Spelling.closest(option, command.getCommandSpec().optionsMap().keySet())
                 .map(UsageErrors::meant)
-                .orElse("; if it is an argument, write '--' before the arguments");
+                .orElse("; if it is an argument, put '--' before the arguments");
       }
       return command.getSubcommands().isEmpty()
-          ? "argument '" + first + "' is one too many"
+          ? "unexpected argument '" + first + "'"
           : command.getCommandSpec().qualifiedName()
               + " has no command '"
               + first
@@ -42,8 +42,9 @@ final class UsageErrors implements IParameterExceptionHandler {
     }
     String message = wrong.getMessage();
     return message == null
-        ? "the command line is wrong"
-        : firstToLower(message.replace("option option", "option")); // of options that are maps
+        ? "invalid command line"
+        : firstToLower(
+            message.replace("option option", "option")); // picocli repeats the word for map options
   }
 
   private static List<String> visible(CommandLine command) {
@@ -57,7 +58,7 @@ final class UsageErrors implements IParameterExceptionHandler {
     return ": did you mean '" + like + "'?";
   }
 
-  /** The parser's sentences begin with a capital letter; ours follow a colon. */
+  /** Lowercases the start of a picocli message, which follows a colon in our output. */
   private static String firstToLower(String sentence) {
     return Character.toLowerCase(sentence.charAt(0)) + sentence.substring(1);
   }

@@ -4,9 +4,9 @@ import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.IVersionProvider;
 
-/** What {@code --version} prints: the version that the jar was built as. */
+/** Supplies the output of {@code --version} from the jar's manifest. */
 final class VersionText implements IVersionProvider {
-  /** Has every command below {@code line} know it, too: each of them has {@code --version}. */
+  /** Installs the provider on every subcommand, since each accepts {@code --version}. */
   static void showAt(CommandLine line) {
     for (CommandLine each : line.getSubcommands().values()) {
       each.getCommandSpec().versionProvider(new VersionText());
@@ -18,7 +18,7 @@ final class VersionText implements IVersionProvider {
   public String[] getVersion() {
     String built =
         Optional.ofNullable(VersionText.class.getPackage().getImplementationVersion())
-            .orElse("of a development build");
+            .orElse("(development build)");
     return new String[] {"holdfast " + built};
   }
 }

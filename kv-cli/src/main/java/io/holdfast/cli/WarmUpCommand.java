@@ -13,15 +13,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * Loads the classes that a server and a client need, so that the launcher can archive them for fast
- * starts. Not for people, hence hidden.
+ * A hidden command that loads the server and client classes, so that the launcher can build a class
+ * data sharing archive.
  */
 @Command(
     name = "warm-up",
     hidden = true,
     description = "Load the classes that the launcher archives.")
 final class WarmUpCommand implements Callable<Integer> {
-  @Parameters(description = "An empty directory to use and leave behind.")
+  @Parameters(description = "An empty scratch directory, which is not deleted.")
   private Path directory = Path.of("");
 
   @Override

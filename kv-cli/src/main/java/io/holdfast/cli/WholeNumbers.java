@@ -4,11 +4,11 @@ import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads whole numbers, and says in plain words when something is none or too large. */
+/** Parses integers, with clear errors for malformed and out-of-range input. */
 final class WholeNumbers {
   private WholeNumbers() {}
 
-  /** Has {@code line} and its subcommands read numbers this way. */
+  /** Registers the converters with {@code line} and its subcommands. */
   static void registerAt(CommandLine line) {
     line.registerConverter(int.class, text -> read(text, Integer::valueOf, Integer.MAX_VALUE));
     line.registerConverter(Integer.class, text -> read(text, Integer::valueOf, Integer.MAX_VALUE));
@@ -25,7 +25,7 @@ final class WholeNumbers {
           "'"
               + text
               + "' is "
-              + (number ? "out of range: the largest is " + largest : "not a whole number"));
+              + (number ? "out of range: the maximum is " + largest : "not a whole number"));
     }
   }
 }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A temporary directory and the processes started in it. All of it goes at {@link #close}, and on
- * Ctrl-C too; of the directory that can be undone by {@link #keep}. Guarded by its own monitor.
+ * A temporary directory and the child processes that use it. Closing it, or Ctrl-C, stops the
+ * processes and deletes the directory unless {@link #keep} was called. Thread-safe.
  */
 public final class Workplace implements AutoCloseable {
   private static final long ORDERLY_END_SECONDS = 10;
@@ -33,36 +33,36 @@ public final class Workplace implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(atShutdown);
   }
 
-  /** A new one below {@code parent}; {@code name} is what its own begins with. */
+  /** Creates a directory under {@code parent} whose name starts with {@code name}. */
   public static Workplace in(Path parent, String name) throws IOException {
     return new Workplace(Files.createTempDirectory(parent, name));
   }
 
-  /** Where it is. */
+  /** Returns the temporary directory. */
   public Path directory() {
     return directory;
   }
 
-  /** A new, empty folder. */
+  /** Creates an empty, uniquely named subdirectory. */
   public synchronized Path folder(String name) {
     try {
       return Files.createDirectory(directory.resolve(name + "-" + ++folders));
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make a folder in " + directory, e);
+      throw new UncheckedIOException("cannot create a directory in " + directory, e);
     }
   }
 
-  /** Starts a process that ends with this workplace at the latest. */
+  /** Starts a process that is stopped on close. */
   public synchronized Process launch(ProcessBuilder command) throws IOException {
     if (closed) {
-      throw new UnavailableException("no process is started any more: this one is ending");
+      throw new UnavailableException("cannot start a process during shutdown");
     }
     Process process = command.start();
     processes.push(process);
     return process;
   }
 
-  /** Ends {@code process}: asks, waits, and kills it when that does not help. */
+  /** Stops a process with SIGTERM, then with SIGKILL if it does not exit in time. */
   public void end(Process process) {
     process.destroy();
     try {
@@ -76,7 +76,7 @@ public final class Workplace implements AutoCloseable {
     forget(process);
   }
 
-  /** SIGKILL, waited for. */
+  /** Sends SIGKILL and waits for the process to exit. */
   public void kill(Process process) throws InterruptedException {
     process.destroyForcibly().waitFor();
     forget(process);
@@ -86,10 +86,7 @@ public final class Workplace implements AutoCloseable {
     processes.remove(process);
   }
 
-  /**
-   * Leaves the directory where it is. False when it is going already, since this process was told
-   * to end.
-   */
+  /** Preserves the directory. Returns false if shutdown has already begun deleting it. */
   public synchronized boolean keep() {
     kept = !closed;
     return kept;
@@ -108,8 +105,8 @@ public final class Workplace implements AutoCloseable {
   }
 
   /**
-   * One thread at a time: on Ctrl-C the hook and whoever closes meet here. What somebody still
-   * writes meanwhile goes with the next try.
+   * Deletes the directory, retrying in case files are still being written. Synchronized because the
+   * shutdown hook can race with {@link #close}.
    */
   private synchronized void remove() {
     if (kept) {
@@ -133,7 +130,7 @@ public final class Workplace implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(atShutdown);
     } catch (IllegalStateException shuttingDown) {
-      // The hook does the same at this moment.
+      // The shutdown hook is already cleaning up.
     }
   }
 
@@ -146,7 +143,7 @@ public final class Workplace implements AutoCloseable {
         Files.deleteIfExists(file);
       }
     } catch (UncheckedIOException e) {
-      throw e.getCause(); // Something went while it was being listed.
+      throw e.getCause(); // A file disappeared during the walk.
     }
   }
 }

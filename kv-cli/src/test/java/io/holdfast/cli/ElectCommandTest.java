@@ -101,7 +101,7 @@ class ElectCommandTest {
     String line = printed("observe", "work", "--count", "1");
     assertTrue(line.contains("leads in epoch " + term.epoch()), line);
     assertTrue(line.contains("as host-1:8080"), line);
-    assertEquals("nobody leads\n", printed("observe", "other", "--count", "1"));
+    assertEquals("no leader\n", printed("observe", "other", "--count", "1"));
     waiting.cancel(false);
     assertTrue(printed("ls").startsWith("work "), out::toString);
   }

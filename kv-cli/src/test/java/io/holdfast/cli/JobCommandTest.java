@@ -35,13 +35,13 @@ class JobCommandTest {
 
     assertEquals("job 'report' is paused\n", job.done("pause", "report"));
     assertTrue(job.done("status", "report").startsWith("report: paused\n"), job.printed());
-    assertEquals("job 'report' is to run once more\n", job.done("trigger", "report"));
+    assertEquals("job 'report' was triggered\n", job.done("trigger", "report"));
     Eventually.until(LONG, "a run", () -> job.done("status", "report").contains("succeeded"));
     assertTrue(job.done("ls").contains(" paused, run "), job.printed());
     assertTrue(job.printed().contains(", triggered at ") && job.printed().contains("by shop-1"));
     assertTrue(job.printed().matches("(?s).* took \\d+(ms|s|m)\\b.*"), job.printed());
 
-    assertEquals("job 'report' runs again from its next tick on\n", job.done("resume", "report"));
+    assertEquals("job 'report' resumes at its next tick\n", job.done("resume", "report"));
     assertTrue(job.done("status", "report").startsWith("report: not paused\n"), job.printed());
   }
 

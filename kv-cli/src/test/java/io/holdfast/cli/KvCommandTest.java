@@ -66,14 +66,14 @@ class KvCommandTest {
   void shouldSayThatNothingIsKeptOfAKey() {
     done("add", "b");
 
-    refused(ExitCode.REFUSED, "nothing is kept of key 'k' in bucket 'b'", "history", "b", "k");
+    refused(ExitCode.REFUSED, "no history for key 'k' in bucket 'b'", "history", "b", "k");
   }
 
   @Test
   void shouldSayInTheSameWordsThatThereIsNoBucket() {
     String said =
-        "bucket 'b' does not exist: 'holdfast kv add b --history 20' creates it, with 20 values of"
-            + " each key to go back to\n";
+        "bucket 'b' does not exist: create it with 'holdfast kv add b --history 20',"
+            + " which keeps 20 values per key\n";
     refused(ExitCode.REFUSED, said, "put", "b", "k", "v");
     refused(ExitCode.REFUSED, said, "get", "b", "k");
     refused(ExitCode.REFUSED, said, "ls", "b");
@@ -135,8 +135,8 @@ class KvCommandTest {
 
     refused(
         ExitCode.REFUSED,
-        "bucket 'b' is there already with other settings: history is 1, not 5; ttl is 1h, not none;"
-            + " max-bytes is none, not 4096; description is 'first', not ''",
+        "bucket 'b' already exists with different settings: history is 1, not 5; ttl is"
+            + " 1h, not none; max-bytes is none, not 4096; description is 'first', not ''",
         "add",
         "b",
         "--history",
@@ -157,7 +157,7 @@ class KvCommandTest {
 
     assertEquals(1, done("history", "b", "k").lines().count());
     done("add", "b", "--description", "mine");
-    assertEquals("bucket b was so already\n", done("edit", "b", "--history", "1"));
+    assertEquals("bucket b is unchanged\n", done("edit", "b", "--history", "1"));
     assertEquals(2, json(done("edit", "b", "--ttl", "1h", "--json")).get("last_revision"));
   }
 
@@ -174,7 +174,7 @@ class KvCommandTest {
 
     assertEquals(ExitCode.DONE, Holdfast.run("help", "kv", "put"));
     assertTrue(
-        said().replaceAll("\\s+", " ").contains("the one before it counts again"), this::said);
+        said().replaceAll("\\s+", " ").contains("the previous value then reappears"), this::said);
   }
 
   @Test

@@ -36,7 +36,7 @@ class LockCommandTest {
     assertTrue(line.contains("shop-1 on ") && line.contains(held.token().toString()), line);
     assertTrue(line.endsWith(", 0 waiting\n"), line);
 
-    assertEquals("shop-1 does not hold 'orders' any more\n", lock.done("evict", "orders"));
+    assertEquals("shop-1 no longer holds 'orders'\n", lock.done("evict", "orders"));
     held.lost().toCompletableFuture().get();
     assertEquals("", lock.done("ls"));
     lock.refused(ExitCode.REFUSED, "nobody holds lock 'orders'", "evict", "orders");
@@ -49,7 +49,7 @@ class LockCommandTest {
     try {
       thread.submit(() -> locks.mutex("orders").acquire(LONG)).get();
       String alone = lock.done("why", "orders");
-      assertTrue(alone.endsWith("\nand waits for no other lock, as far as can be told\n"), alone);
+      assertTrue(alone.endsWith("\nand is not known to be waiting for another lock\n"), alone);
 
       // A handle may be released by another thread, so this is a wait like any other.
       var unused = thread.submit(() -> locks.mutex("orders").acquire(LONG));

@@ -47,21 +47,21 @@ class UsageTest {
         "lock a ls | after '--': holdfast lock NAME -- ls | holdfast help lock ls",
         "elect | elect needs the name of an election | holdfast help elect",
         "elect work | elect needs the name of an election | holdfast help elect",
-        "elect --url nats://127.0.0.1 ls | option '--url' comes after 'ls' | holdfast help elect ls",
+        "elect --url nats://127.0.0.1 ls | option '--url' must come after 'ls' | holdfast help elect ls",
         "elect resign | missing required parameter: 'NAME' | holdfast help elect resign",
         "frobnicate | holdfast has no command 'frobnicate' | holdfast help",
         "kv frobnicate | holdfast kv has no command 'frobnicate' | holdfast help kv",
-        "kv get b k surplus | argument 'surplus' is one too many | holdfast help kv get",
-        "kv put b k v --tll 5s | there is no option '--tll': did you mean '--ttl'? | holdfast help kv put",
-        "kv put b k v --tll=5s | there is no option '--tll': did you mean '--ttl'? | holdfast help kv put",
-        "kv put b k v --- | there is no option '---'; if it is an argument, write '--' | holdfast help kv put",
+        "kv get b k surplus | unexpected argument 'surplus' | holdfast help kv get",
+        "kv put b k v --tll 5s | unknown option '--tll': did you mean '--ttl'? | holdfast help kv put",
+        "kv put b k v --tll=5s | unknown option '--tll': did you mean '--ttl'? | holdfast help kv put",
+        "kv put b k v --- | unknown option '---'; if it is an argument, put '--' | holdfast help kv put",
         "dmeo | holdfast has no command 'dmeo': did you mean 'demo'? | holdfast help",
         "config stauts | holdfast config has no command 'stauts': did you mean 'status'? | holdfast help config",
         "kv wach | holdfast kv has no command 'wach': did you mean 'watch'? | holdfast help kv",
         "server --port x | '--port': 'x' is not a whole number | holdfast help server",
-        "server --port 99999999999 | is out of range: the largest is 2147483647 | holdfast help server",
-        "kv add b --max-bytes 9999999999999999999 | is not a size: write 500, 64k | holdfast help kv add",
-        "kv add b --max-value -1 | is not a size: write 500, 64k | holdfast help kv add",
+        "server --port 99999999999 | is out of range: the maximum is 2147483647 | holdfast help server",
+        "kv add b --max-bytes 9999999999999999999 | is not a size: use a value such as 500, 64k | holdfast help kv add",
+        "kv add b --max-value -1 | is not a size: use a value such as 500, 64k | holdfast help kv add",
         "kv update b k v many | 'many' is not a whole number | holdfast help kv update",
         "kv put b k v --ttl 5 | '5' is not a duration | holdfast help kv put",
         "doctor no/such/directory | no/such/directory is not a directory | holdfast help doctor",
@@ -90,14 +90,14 @@ class UsageTest {
         "lock a --url nats:// -- true | names no host",
         "bench put --url nats://h:x | port 'x' is not",
         "bench nonsense | 'nonsense' is not a workload",
-        "bench start --url nats://127.0.0.1:1 | leave out --url",
+        "bench start --url nats://127.0.0.1:1 | omit --url",
         "bench put --callers 0 | --callers must be 1 to 1024, got 0",
         "bench put --rate -1 | --rate must be 0 to",
-        "bench fan-out --rate 100 | 'fan-out' has no rate",
-        "bench put --json --markdown | exclude each other",
-        "bench put --server-pid 1 | belongs to --url",
+        "bench fan-out --rate 100 | 'fan-out' does not support a fixed rate",
+        "bench put --json --markdown | cannot be used together",
+        "bench put --server-pid 1 | requires --url",
         "bench put --data /no/such/directory | is not a directory",
-        "server --cluster n1 --node n1 | --cluster has 'n1' in it, expected NAME=HOST:PORT",
+        "server --cluster n1 --node n1 | invalid --cluster entry 'n1', expected NAME=HOST:PORT",
         "server --cluster n1=h:0 --node n1 | node n1 is at 'h:0', expected HOST:PORT",
         "server --cluster n1=h:1,n1=h:2 --node n1 | names node 'n1' twice",
         "server --cluster n1=h:1,n2=h:2 | say which of them this node is",
@@ -114,7 +114,7 @@ class UsageTest {
         "cluster start --dir d --local 0 | --local must be 1 to 9, got 0",
         "cluster start --dir d --port 61536 --local 1 | --port must be 1 to 61535, got 61536",
         "cluster stop --dir no/such | there is no cluster in ",
-        "cluster restart --dir d --join t | --join is for one node",
+        "cluster restart --dir d --join t | --join requires exactly one node name",
         "server --memory --data d | choose one",
         "server --port 65536 --memory | --port must be 0 to 65535, got 65536",
         "server --memory --port 0 --http -1 | --http must be 0 to 65535, got -1",
@@ -124,20 +124,20 @@ class UsageTest {
         "server --memory --port 0 --http 0 --http-host 0.0.0.0 | --insecure",
         "server --memory --port 0 --scrub-every 0s | --scrub-every must be at least 1ms, got 0s",
         "server --memory --port 0 --hung-disk-after 9ms | --hung-disk-after must be at least 10ms, got 9ms",
-        "server --memory --port 0 --quota 1 | --quota 1 leaves no room for a bucket with a key in it: give at least 4k",
+        "server --memory --port 0 --quota 1 | --quota 1 is too small for one bucket with one key: use at least 4k",
         "server --memory --port 0 --quota 4095 | at least 4k",
         "lock a --try --wait 5s -- true | choose one",
         "lock a --wait 0s -- true | --wait must be 1ms to 365d, got 0s",
         "lock a --ttl 99ms -- true | --ttl must be 100ms to 1d, got 99ms",
-        "lock  -- true | NAME is empty: name the lock, such as deploy",
+        "lock  -- true | NAME is empty: specify the lock, such as deploy",
         "lock a --wait 999999999d -- true | got 999999999d",
         "kv watch b --history --updates | choose one",
         "kv get b k --raw --json | choose one",
         "kv get b k --revision 0 | --revision must be at least 1, got 0",
         "kv del b k --revision 0 | --revision must be at least 1, got 0",
-        "kv ls b emp* | filter 'emp*' has a wildcard in 'emp*': '*' stands for one whole part",
+        "kv ls b emp* | filter 'emp*' has a wildcard in 'emp*': '*' matches one whole dot-separated token",
         "kv watch b a.>.b | has a wildcard in '>'",
-        "kv edit b | nothing to change: name a setting",
+        "kv edit b | nothing to change: specify a setting",
         "kv edit b --history 65 | --history must be 1 to 64, got 65",
         "lock a --conflict-exit-code 256 -- true | --conflict-exit-code must be 0 to 255, got 256",
         "kv add b --history 65 | --history must be 1 to 64, got 65",
@@ -165,7 +165,7 @@ class UsageTest {
     arguments.add("");
 
     assertEquals(ExitCode.USAGE, Holdfast.run(arguments.toArray(String[]::new)));
-    assertTrue(errors().contains("the name is empty"), errors());
+    assertTrue(errors().contains("the path is empty"), errors());
   }
 
   @Test
@@ -240,7 +240,7 @@ class UsageTest {
   void shouldSayThatAMarkerIsWrittenEvenForNothing(String line) {
     assertEquals(ExitCode.DONE, run(line));
 
-    assertTrue(shown().replaceAll("\\s+", " ").contains("even if the key is not there"), shown());
+    assertTrue(shown().replaceAll("\\s+", " ").contains("even if the key does not exist"), shown());
   }
 
   @Test

@@ -7,44 +7,69 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Which instances see a staged change: those that have all of the labels and whose {@link
- * Instance#share} is less than the percentage. So a greater percentage adds instances, and none
- * leaves. Immutable; start from {@link #percent}.
+ * Selects the instances that see a staged change: those that have all the labels and whose {@link
+ * Instance#share} is below the percentage. Raising the percentage only adds instances. Immutable;
+ * start from {@link #percent(int)}.
  *
- * @param percent of all instances, 0 to 100; about, where there are few
- * @param labels that an instance must have, with these values
- * @param mostRefusals how many instances may refuse the change before it is withdrawn from all;
- *     {@link Integer#MAX_VALUE}: any number
+ * @param percent the percentage of instances, 0 to 100; approximate in a small fleet
+ * @param labels the labels and values that an instance must have
+ * @param mostRefusals how many instances may reject the change before it is withdrawn, or {@link
+ *     Integer#MAX_VALUE} for no limit
  */
 public record Audience(int percent, SortedMap<String, String> labels, int mostRefusals) {
-  /** Copies the labels and checks the numbers. */
+  /**
+   * Creates an audience with a copy of the labels.
+   *
+   * @throws InvalidArgumentException if a number is out of range
+   */
   public Audience {
     if (percent < 0 || percent > 100) {
-      throw new InvalidArgumentException("a percentage must be 0 to 100, got " + percent);
+      throw new InvalidArgumentException("percent must be 0 to 100, got " + percent);
     }
     if (mostRefusals < 0) {
-      throw new InvalidArgumentException(
-          "the most refusals must be 0 or more, got " + mostRefusals);
+      throw new InvalidArgumentException("mostRefusals must be 0 or more, got " + mostRefusals);
     }
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
   }
 
-  /** {@code percent} of all instances, however many refuse. */
+  /**
+   * Selects a percentage of all instances, with no limit on rejections.
+   *
+   * @param percent the percentage, 0 to 100
+   * @return the audience
+   * @throws InvalidArgumentException if the percentage is out of range
+   */
   public static Audience percent(int percent) {
     return new Audience(percent, new TreeMap<>(), Integer.MAX_VALUE);
   }
 
-  /** Of these only those with all of {@code required}. */
+  /**
+   * Restricts the audience to instances with the given labels.
+   *
+   * @param required the labels and values that an instance must have
+   * @return a copy with this setting
+   */
   public Audience labels(Map<String, String> required) {
     return new Audience(percent, new TreeMap<>(required), mostRefusals);
   }
 
-  /** The same until more than {@code most} instances refuse the change. */
+  /**
+   * Withdraws the change automatically when too many instances reject it.
+   *
+   * @param most the number of rejections to tolerate
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if {@code most} is negative
+   */
   public Audience mostRefusals(int most) {
     return new Audience(percent, labels, most);
   }
 
-  /** Whether {@code instance} is one of them. */
+  /**
+   * Tests whether an instance belongs to this audience.
+   *
+   * @param instance the instance to test
+   * @return true if its share and labels match
+   */
   public boolean includes(Instance instance) {
     return instance.share() < percent
         && instance.labels().entrySet().containsAll(labels.entrySet());

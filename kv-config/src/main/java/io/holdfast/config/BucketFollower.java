@@ -20,28 +20,28 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows some keys of a bucket: a listing, and from there on what a watch tells, a transaction as
- * a whole ({@link FollowedEntries}). It revalidates the listing periodically ({@link
- * CachedListing}), which shows whether the store still answers and finds changes that no watch
- * reports. It also lists when changes come so fast that the watch never catches up.
+ * Mirrors some keys of a bucket: lists them, then applies watch events, one whole transaction at a
+ * time ({@link FollowedEntries}). It revalidates the listing periodically ({@link CachedListing})
+ * to detect outages and changes that no watch reports. It also lists when changes arrive so fast
+ * that the watch never catches up.
  *
- * <p>One listing is under way at a time. While changes keep coming, as much time passes between two
- * as the last one took.
+ * <p>At most one listing is in flight. Under continuous writes, the gap between listings equals the
+ * duration of the last one.
  *
- * <p>Confined to the mailbox, but for {@link #close}.
+ * <p>Confined to the mailbox, except for {@link #close}.
  */
 final class BucketFollower {
-  /** Before the first attempt after a failure; doubled with each one that follows. */
+  /** The delay before the first retry; it doubles after each failure. */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
 
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
-  /** For the watch to tell all that there is. */
+  /** How long the watch may take to catch up before the keys are listed again. */
   private static final Duration PATIENCE = Duration.ofMillis(100);
 
   /**
-   * So many answers in a row that are older than what is known come of no replica that lags, but of
-   * a store that has lost what came later. With the pauses between them that is about a minute.
+   * After this many consecutive outdated listings (about a minute, with backoff), the store is
+   * assumed to have lost recent data. A lagging replica would have caught up by then.
    */
   private static final int MOST_OUTDATED = 12;
 
@@ -60,40 +60,40 @@ final class BucketFollower {
   private @Nullable Bucket bucket;
   private @Nullable CachedListing cached;
 
-  /** Counts the watches, so that what an earlier one still says is not taken for the new one's. */
+  /** Identifies the current watch, so that late events from an earlier watch are ignored. */
   private int watches;
 
-  /** The newest revision known of; whatever is older is read again. */
+  /** The highest revision seen. A listing older than this is retried. */
   private long heard;
 
-  /** Something was told, and not yet that it was all. */
+  /** Whether the watch has delivered entries since it last caught up. */
   private boolean behind;
 
   private boolean reading;
 
-  /** How many answers in a row were older than what is known. */
+  /** The number of consecutive listings older than the highest revision seen. */
   private int outdated;
 
-  /** When the last listing came, on the monotonic clock. */
+  /** When the last listing arrived, on the monotonic clock. */
   private long listedNanos;
 
-  /** The timer reads again, and nothing else does before it. */
+  /** Whether listings are suspended until the timer fires. */
   private boolean resting;
 
-  /** The timer reads again, unless the watch tells all that there is before. */
+  /** Whether the timer is the catch-up timeout, which is cancelled when the watch catches up. */
   private boolean patient;
 
   private Backoff pauses;
 
-  /** Hears in the mailbox what comes of it. */
+  /** Receives listings and failures, in the mailbox. */
   interface Listener {
     /**
-     * The live entries that match, as of one revision, no older than the one before unless the
-     * store has lost history.
+     * Receives the matching live entries at one revision. The revision decreases only if the store
+     * has lost history.
      */
     void listed(Listing<Entry> found);
 
-    /** The store could not be asked; what was listed last may be old. It is tried again. */
+    /** Reports a failed read, which will be retried. The last listing may be stale. */
     void failed(String why);
   }
 
@@ -110,7 +110,7 @@ final class BucketFollower {
     this.scheduler = scheduler;
     this.mailbox = mailbox;
     this.listener = listener;
-    // Another one in each process of a fleet, and the same one when a simulation is repeated.
+    // The seed differs between processes but is reproducible in a simulation.
     this.random = new SplittableRandom(scheduler.clock().nanos());
     this.pauses = freshPauses();
   }
@@ -127,7 +127,7 @@ final class BucketFollower {
     return watch.isClosed();
   }
 
-  /** Ends it on the caller's thread, so that the scheduler may be closed next. */
+  /** Cancels the watch and timer on the calling thread, so the scheduler can be closed next. */
   void close() {
     watch.close();
     timer.close();
@@ -146,12 +146,12 @@ final class BucketFollower {
     forget();
     watches++;
     var options = new WatchOptions(filters, Start.UPDATES, true, true);
-    // What it tells is only handed over, which the store's own threads may do.
+    // The listener only posts to the mailbox, so it is safe to run on the store's threads.
     watch.begun(found.direct().watch(options, new Signals(watches))::close);
     read();
   }
 
-  /** Hears one watch; the store's threads only post. */
+  /** Posts the events of one watch from the store's threads to the mailbox. */
   private final class Signals implements WatchListener {
     private int number;
 
@@ -169,7 +169,7 @@ final class BucketFollower {
       ifCurrent(() -> caughtUp(revision));
     }
 
-    /** From here on every change is told; what came before is in a listing of this revision. */
+    /** Lists the keys, because the watch reports only changes after this revision. */
     @Override
     public void onSynced(long revision) {
       ifCurrent(
@@ -179,12 +179,12 @@ final class BucketFollower {
           });
     }
 
-    /** The bucket may be another one, whose revisions begin anew. */
+    /** Starts over: the bucket may have been recreated, which restarts its revisions. */
     @Override
     public void onResync(CompactedException why) {
       ifCurrent(
           () -> {
-            // What was asked for before may tell of what is lost, and is not taken either.
+            // Also discard any listing in flight, since it may contain data that has been lost.
             number = ++watches;
             forget();
             read();
@@ -224,7 +224,7 @@ final class BucketFollower {
     heard = Math.max(heard, entry.revision());
     if (!behind) {
       behind = true;
-      // Behind what the watch has told by now, which mostly is that this was all.
+      // Runs after the queued watch events, which usually include the caught-up event.
       post(this::beginPatience);
     }
   }
@@ -243,7 +243,7 @@ final class BucketFollower {
     if (found != null) {
       listener.listed(found);
       if (patient || resting) {
-        // Changes must not put off the next listing, which finds what no watch tells of.
+        // Changes must not postpone the periodic listing, which finds what watches miss.
         long since = scheduler.clock().nanos() - listedNanos;
         in(interval.minusNanos(since), this::read);
       }
@@ -277,11 +277,11 @@ final class BucketFollower {
                 }));
   }
 
-  /** {@code wanted} is the revision that was known of when this was asked for. */
+  /** Handles a listing; {@code wanted} is the highest revision seen when it was requested. */
   private void answered(Listing<Entry> found, long wanted, long tookNanos) {
     if (found.revision() < wanted) {
       if (++outdated < MOST_OUTDATED) {
-        // A replica has answered that is behind.
+        // The reply came from a lagging replica.
         rest(pauses.next());
       } else {
         connect();
@@ -303,18 +303,18 @@ final class BucketFollower {
   }
 
   private void failed(@Nullable Throwable why) {
-    cached = null; // The store may come back with other data.
+    cached = null; // The store may return with different data.
     listener.failed(Failures.text(why));
     in(pauses.next(), bucket == null ? this::connect : this::read);
   }
 
-  /** Reads again, and not before {@code time} has passed, whatever changes meanwhile. */
+  /** Schedules a listing after {@code time} and suppresses listings until then. */
   private void rest(Duration time) {
     in(time, this::read);
     resting = true;
   }
 
-  /** One thing at a time is waited for; the newer one counts. */
+  /** Schedules {@code next}, replacing the pending timer. */
   private void in(Duration time, Runnable next) {
     resting = false;
     patient = false;
@@ -326,7 +326,7 @@ final class BucketFollower {
     timer.begun(scheduler.schedule(time, () -> post(due))::cancel);
   }
 
-  /** What a closed view still wanted to do is dropped: its scheduler may be closed, too. */
+  /** Posts a task, or drops it once the view is closed, since the scheduler may be closed too. */
   private void post(Runnable task) {
     if (!isClosed()) {
       mailbox.execute(

@@ -21,14 +21,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Everything that a bucket keeps of its keys, up to one revision. Immutable.
+ * The retained history of every key in a bucket, up to one revision. Immutable.
  *
- * @param status asked for after the entries were read, so that no loss is missed
+ * @param status the bucket's status, read after the entries so that it reflects any lost history
  * @param last the revision up to which the entries are complete
- * @param entries of each key, oldest first
+ * @param entries the entries of each key, oldest first
  */
 record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> entries) {
-  /** Reads all of it. A store that is away is noticed by the first question. */
+  /** Reads the history. The initial status request fails if the store is unreachable. */
   static CompletionStage<BucketHistory> of(Bucket bucket) {
     return bucket.statusAsync().thenCompose(there -> read(bucket));
   }
@@ -46,7 +46,7 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
                     .thenApply(status -> new BucketHistory(status, revision, collected.entries)));
   }
 
-  /** Hears the watch until it has shown all there was; nothing is added after that. */
+  /** Collects the watch's initial replay and ignores later entries. */
   private static final class Collected implements WatchListener {
     final Map<String, List<Entry>> entries = new TreeMap<>();
     final CompletableFuture<Long> complete = new CompletableFuture<>();
@@ -76,17 +76,16 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
     }
   }
 
-  /** The bucket as it is. */
+  /** Returns the latest values. */
   ConfigSnapshot now() {
     return at(last);
   }
 
   /**
-   * The bucket as it was at {@code revision}.
+   * Returns the values at {@code revision}.
    *
-   * @throws InvalidArgumentException when the bucket has not come that far, or when it was only a
-   *     part of a transaction
-   * @throws NotFoundException when too little is kept to tell
+   * @throws InvalidArgumentException if the revision does not exist yet or is inside a transaction
+   * @throws NotFoundException if the history does not reach back that far
    */
   ConfigSnapshot at(long revision) {
     if (revision < 0 || revision > last) {
@@ -98,7 +97,7 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
     long oldest = status.traceFloor();
     for (var kept : entries.values()) {
       if (kept.get(0).key().equals(StagedChange.KEY)) {
-        continue; // Not what the configuration is, but what it may become.
+        continue; // A staged change is not yet part of the configuration.
       }
       Entry then = null;
       for (Entry entry : kept) {
@@ -114,23 +113,23 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
       throw new NotFoundException(
           "bucket '"
               + name()
-              + "' does not keep what it was at revision "
+              + "' no longer has the history for revision "
               + revision
-              + ", only from "
+              + "; the oldest available revision is "
               + oldest
-              + " on, since it keeps "
+              + " because it keeps "
               + status.config().history()
-              + " values of each key: 'holdfast kv edit "
+              + " values per key. Run 'holdfast kv edit "
               + name()
-              + " --history 20' keeps more from now on");
+              + " --history 20' to keep more from now on");
     }
     return new ConfigSnapshot(revision, items);
   }
 
   /**
-   * A transaction is one entry of the store's log, whose wall time no other entry has. Writes that
-   * arrived at the same moment may share one, too; to refuse a revision between these costs less
-   * than to bring back half a change.
+   * Rejects a revision inside a transaction. A transaction is one log entry, identified by its
+   * unique timestamp. Concurrent writes can also share a log entry; rejecting a revision between
+   * those is safer than restoring half a change.
    */
   private void checkWhole(long revision) {
     long written =
@@ -150,15 +149,15 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
               + revision
               + " of bucket '"
               + name()
-              + "' is a part of what was written together, revisions "
+              + "' is inside a transaction that spans revisions "
               + together.getMin()
               + " to "
               + together.getMax()
-              + ": name "
+              + ": use "
               + together.getMax()
-              + ", which has all of it, or "
+              + " to include it or "
               + (together.getMin() - 1)
-              + ", which has none");
+              + " to exclude it");
     }
   }
 
@@ -166,7 +165,7 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
     return entries.values().stream().flatMap(List::stream);
   }
 
-  /** Whether there may have been older entries: a full history has dropped them, or a purge. */
+  /** Returns whether the history limit or a purge may have removed older entries. */
   private boolean hasLostSome(List<Entry> kept) {
     return kept.size() >= status.config().history() || kept.get(0).kind() == EntryKind.PURGE;
   }

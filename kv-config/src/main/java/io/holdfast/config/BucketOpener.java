@@ -7,21 +7,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Where a view has its bucket from. Thread-safe. */
+/** Supplies the bucket of a view. Thread-safe. */
 interface BucketOpener {
-  /** The bucket's name. */
+  /** Returns the bucket's name. */
   String name();
 
-  /** The bucket, or why it cannot be had now; asked again then, and never twice at once. */
+  /** Opens the bucket. Called again after a failure, but never concurrently. */
   CompletionStage<Bucket> open();
 
-  /** The store that has the bucket; empty while there is none, or where it is not known. */
+  /** Returns the bucket's store, or empty if it is unknown or not connected. */
   Optional<KeyValueStore> store();
 
-  /** Frees what this opener has made. Idempotent. */
+  /** Releases any resources that this opener created. Idempotent. */
   void close();
 
-  /** A bucket that the caller has. */
+  /** Returns an opener for a bucket that is already open. */
   static BucketOpener of(Bucket bucket) {
     return new BucketOpener() {
       @Override
@@ -44,7 +44,7 @@ interface BucketOpener {
     };
   }
 
-  /** A bucket of a store that the caller has. */
+  /** Returns an opener for a bucket in a store that the caller owns. */
   static BucketOpener of(KeyValueStore store, String bucket) {
     Names.checkBucket(bucket);
     return new BucketOpener() {

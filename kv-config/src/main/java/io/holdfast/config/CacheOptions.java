@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.Scheduler;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -7,10 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How a {@link CachedBucket} is to work. Immutable, so thread-safe; start from {@link #on}. Each
- * setting refuses what is out of its range with an {@link InvalidArgumentException}.
- */
+/** Options for a {@link CachedBucket}. Immutable; start from {@link #on}. */
 public final class CacheOptions {
   private final Scheduler scheduler;
   private final long maxKeys;
@@ -26,32 +24,51 @@ public final class CacheOptions {
   }
 
   /**
-   * Every default, with time and threads from {@code scheduler}, which stays the caller's to close.
+   * Creates the default options.
+   *
+   * @param scheduler supplies time and threads; the caller must close it
+   * @return the default options
    */
   public static CacheOptions on(Scheduler scheduler) {
     return new CacheOptions(scheduler, 10_000, Duration.ofSeconds(30), null);
   }
 
-  /** Keys to remember at most, from 1; those that are asked for the least are forgotten first. */
+  /**
+   * Sets the cache size. The least frequently read keys are evicted first. The default is 10,000.
+   *
+   * @param keys the maximum number of cached keys
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if {@code keys} is less than 1
+   */
   public CacheOptions maxKeys(long keys) {
     if (keys < 1) {
-      throw new InvalidArgumentException("a cache remembers at least one key, got " + keys);
+      throw new InvalidArgumentException("maxKeys must be at least 1, got " + keys);
     }
     return new CacheOptions(scheduler, keys, longestAge, meters);
   }
 
   /**
-   * How old an answer may be in the worst case, which is a store that cannot be reached; else a
-   * change is known as soon as the watch tells of it. At least a millisecond. Default 30 seconds.
+   * Sets how long an entry stays cached. This bounds staleness while the store is unreachable;
+   * normally a watch invalidates changed keys promptly. The default is 30 seconds.
+   *
+   * @param age the maximum age of a cached entry
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if {@code age} is less than 1 ms
    */
   public CacheOptions longestAge(Duration age) {
     if (age.compareTo(Duration.ofMillis(1)) < 0) {
-      throw new InvalidArgumentException("the longest age must be at least 1ms, got " + age);
+      throw new InvalidArgumentException(
+          "longestAge must be at least 1ms, got " + DurationText.of(age));
     }
     return new CacheOptions(scheduler, maxKeys, age, meters);
   }
 
-  /** Where hits and misses are counted, as the {@code cache} meters of Micrometer. */
+  /**
+   * Records hits and misses in Micrometer's standard {@code cache} meters.
+   *
+   * @param registry the registry for the meters
+   * @return a copy with this setting
+   */
   public CacheOptions meters(MeterRegistry registry) {
     return new CacheOptions(scheduler, maxKeys, longestAge, registry);
   }

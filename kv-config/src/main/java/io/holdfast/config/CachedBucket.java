@@ -13,14 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Answers repeated reads of a bucket from memory, for buckets that are larger than what a process
- * wants to hold; {@link ConfigView} holds all of one. Thread-safe.
+ * A read-through cache for a bucket that is too large to keep in a {@link ConfigView}. Thread-safe.
  *
- * <p>A key is read from the bucket when it is first asked for, and remembered, also when it is not
- * there. A watch tells when it changes, upon which it is forgotten. So an answer is the key's state
- * at some time since the last change that this process heard of: usually milliseconds old, and
- * never older than {@link CacheOptions#longestAge}, whatever happens to the watch or to the key's
- * time to live. {@link #get(String, long)} reads what the caller has just written.
+ * <p>The first read of a key fetches it and caches the result, even if the key is absent. A watch
+ * invalidates keys as they change. Results are usually at most milliseconds out of date, and never
+ * older than {@link CacheOptions#longestAge(java.time.Duration)}, even if the watch fails or the
+ * key expires. Use {@link #get(String, long)} to read your own writes.
  */
 public final class CachedBucket implements AutoCloseable {
   private final Bucket bucket;
@@ -45,7 +43,13 @@ public final class CachedBucket implements AutoCloseable {
     this.invalidation = new Invalidation(bucket, known.asMap(), scheduler);
   }
 
-  /** Begins to remember what is read of {@code bucket}. */
+  /**
+   * Creates a cache and starts watching the bucket.
+   *
+   * @param bucket the bucket to read from
+   * @param options the cache options
+   * @return the cache, which the caller must close
+   */
   public static CachedBucket of(Bucket bucket, CacheOptions options) {
     var cached = new CachedBucket(bucket, options);
     cached.invalidation.begin();
@@ -53,9 +57,11 @@ public final class CachedBucket implements AutoCloseable {
   }
 
   /**
-   * The newest entry of {@code key} that this process knows of, unless it is a marker. Fails as
-   * {@link Bucket#getAsync(String)} does where the bucket has to be asked; a failure is not
-   * remembered.
+   * Reads a key, from the cache if possible. A cache miss can fail like {@link
+   * Bucket#getAsync(String)}; failures are not cached.
+   *
+   * @param key the key to read
+   * @return a stage with the latest known entry, or empty if the key has no value
    */
   public CompletionStage<Optional<Entry>> getAsync(String key) {
     return invalidation.isHeard()
@@ -67,7 +73,13 @@ public final class CachedBucket implements AutoCloseable {
     return bucket.getAsync(key).toCompletableFuture();
   }
 
-  /** See {@link #getAsync(String)}. */
+  /**
+   * Reads a key, blocking on a cache miss; see {@link #getAsync(String)}.
+   *
+   * @param key the key to read
+   * @return the latest known entry, or empty if the key has no value
+   * @throws InterruptedException if interrupted while waiting
+   */
   public Optional<Entry> get(String key) throws InterruptedException {
     if (invalidation.isHeard()) {
       var there = known.getIfPresent(key);
@@ -79,8 +91,12 @@ public final class CachedBucket implements AutoCloseable {
   }
 
   /**
-   * The newest entry of {@code key} at {@code revision} or later: with the revision that a write
-   * returned, the caller reads that write or what came after it.
+   * Reads a key, ignoring a cached entry older than {@code revision}. Pass the revision of a write
+   * to see that write or a later one.
+   *
+   * @param key the key to read
+   * @param revision the oldest acceptable revision
+   * @return a stage with the entry, or empty if the key has no value
    */
   public CompletionStage<Optional<Entry>> getAsync(String key, long revision) {
     var there = known.getIfPresent(key);
@@ -96,12 +112,19 @@ public final class CachedBucket implements AutoCloseable {
         && read.join().filter(entry -> entry.revision() >= revision).isPresent();
   }
 
-  /** See {@link #getAsync(String, long)}. */
+  /**
+   * Reads a key at or after a revision; see {@link #getAsync(String, long)}.
+   *
+   * @param key the key to read
+   * @param revision the oldest acceptable revision
+   * @return the entry, or empty if the key has no value
+   * @throws InterruptedException if interrupted while waiting
+   */
   public Optional<Entry> get(String key, long revision) throws InterruptedException {
     return Waiting.on(getAsync(key, revision));
   }
 
-  /** Ends the watch and forgets everything; reads then ask the bucket. Idempotent. */
+  /** Stops the watch and clears the cache. Later reads go to the bucket. Idempotent. */
   @Override
   public void close() {
     invalidation.close();

@@ -7,40 +7,57 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Reads a value from its bytes. Called by one thread at a time per value; must not change what it
- * is given.
+ * Decodes stored bytes into a configuration value. For each value it is called by one thread at a
+ * time. It must not modify its input.
  *
- * @param <T> what it reads
+ * @param <T> the decoded type
  */
 @FunctionalInterface
 public interface Codec<T> {
   /**
-   * Reads {@code bytes}.
+   * Decodes a value. Anything thrown rejects the value.
    *
-   * @throws RuntimeException when they are no valid value, with a message for people; whatever else
-   *     it throws refuses them, too
+   * @param bytes the stored bytes
+   * @return the decoded value
+   * @throws RuntimeException if the bytes are invalid; its message is shown to the user
    */
   T decode(Bytes bytes);
 
-  /** What it takes, as the end of "it must be …": {@code "a whole number"}. */
+  /**
+   * Describes valid input for error messages.
+   *
+   * @return a phrase that follows "must be", such as {@code "a whole number"}
+   */
   default String form() {
-    return "what its codec takes";
+    return "a value that its codec accepts";
   }
 
-  /** Whether its values must not be shown in logs and messages. */
+  /**
+   * Tests whether the values are secret.
+   *
+   * @return true if logs and messages must not show them
+   */
   default boolean isSecret() {
     return false;
   }
 
-  /** What {@code next} makes of the value that this codec reads. */
+  /**
+   * Transforms the values that this codec decodes.
+   *
+   * @param <R> the result type
+   * @param next the function to apply to each decoded value
+   * @return a codec for the transformed values
+   */
   default <R> Codec<R> then(Function<? super T, ? extends R> next) {
     return new DescribedCodec<>(form(), isSecret(), bytes -> next.apply(decode(bytes)));
   }
 
   /**
-   * The same values, if they pass {@code test}.
+   * Adds a validation rule.
    *
-   * @param rule what must hold, as it follows the form: {@code "greater than 0"}
+   * @param test accepts valid values
+   * @param rule a phrase appended to {@link #form}, such as {@code "greater than 0"}
+   * @return a codec that rejects values that fail the test
    */
   default Codec<T> checked(Predicate<? super T> test, String rule) {
     String form = form() + " " + rule;
@@ -56,57 +73,73 @@ public interface Codec<T> {
         });
   }
 
-  /** The same values, which logs and messages do not show. */
+  /**
+   * Marks the values as secret.
+   *
+   * @return a codec whose values are masked in logs and messages
+   */
   default Codec<T> secret() {
     return new DescribedCodec<>(form(), true, this::decode);
   }
 
   /**
-   * The codec of a type: text, the numbers, {@code Boolean}, {@link Duration} or an enum; primitive
-   * types are read as their objects.
+   * Returns the built-in codec for a type. Primitive types are decoded as their wrappers.
    *
-   * @throws io.holdfast.kv.InvalidArgumentException for any other type
+   * @param <T> the decoded type
+   * @param type {@code String}, a numeric type, {@code Boolean}, {@link Duration} or an enum
+   * @return the codec
+   * @throws io.holdfast.kv.InvalidArgumentException if the type is not supported
    */
   static <T> Codec<T> of(Class<T> type) {
     return StandardCodecs.of(type);
   }
 
-  /** UTF-8 text as it stands. */
+  /** {@return a codec that decodes UTF-8 text unchanged} */
   static Codec<String> text() {
     return of(String.class);
   }
 
-  /** A whole number, blanks around it ignored. */
+  /** {@return a codec for integers that ignores surrounding whitespace} */
   static Codec<Long> integer() {
     return of(Long.class);
   }
 
-  /** A finite number, with decimals or without, such as {@code 0.75} or {@code 1e-3}. */
+  /** {@return a codec for finite numbers, such as {@code 0.75} or {@code 1e-3}} */
   static Codec<Double> decimal() {
     return of(Double.class);
   }
 
-  /** {@code true} or {@code false}, in any case; nothing else. */
+  /** {@return a codec that accepts only {@code true} and {@code false}, ignoring case} */
   static Codec<Boolean> flag() {
     return of(Boolean.class);
   }
 
   /**
-   * A duration such as {@code 500ms}, {@code 30s}, {@code 5m}, {@code 2h}, {@code 7d} or in ISO
-   * form.
+   * {@return a codec for durations such as {@code 500ms}, {@code 30s}, {@code 5m}, {@code 2h} and
+   * {@code 7d}, or in ISO 8601 format}
    */
   static Codec<Duration> duration() {
     return of(Duration.class);
   }
 
-  /** A constant of {@code type} by its name, in any case. */
+  /**
+   * Returns a codec that looks up enum constants by name, ignoring case.
+   *
+   * @param <E> the enum type
+   * @param type the enum class
+   * @return the codec
+   */
   static <E extends Enum<E>> Codec<E> oneOf(Class<E> type) {
     return of(type);
   }
 
   /**
-   * Values joined by commas, blanks around them ignored; empty text is an empty list. No value can
-   * have a comma in it.
+   * Returns a codec for comma-separated lists. Whitespace around elements is ignored, and empty
+   * text is an empty list. Elements cannot contain commas.
+   *
+   * @param <T> the element type
+   * @param element the codec for each element
+   * @return the codec
    */
   static <T> Codec<List<T>> listOf(Codec<T> element) {
     return StandardCodecs.listOf(element);

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.StringJoiner;
 
 /**
- * What one reading finds wrong, in words for people: each names its key, the value unless that is
- * secret, and what it must be. Confined to one thread.
+ * Collects the errors found while decoding a value. Each names the key, its value (unless secret)
+ * and the expected format. Not thread-safe.
  */
 final class Complaints {
   private static final int LONGEST_SHOWN = 80;
@@ -18,7 +18,7 @@ final class Complaints {
   private final List<String> found = new ArrayList<>();
   private final List<String> secrets = new ArrayList<>();
 
-  /** Nobody may read {@code secret} in what others say about the values. */
+  /** Registers a secret to mask in exception messages from user code. */
   void hide(Object secret) {
     if (secret instanceof Iterable<?> several) {
       several.forEach(this::hide);
@@ -37,18 +37,18 @@ final class Complaints {
 
   void refused(String key, Bytes value, Codec<?> codec, Throwable why) {
     String shown = codec.isSecret() ? HIDDEN : "'" + shortened(value.utf8()) + "'";
-    // The form says it all, unless the codec is the caller's and knows more.
+    // Only a user's codec has anything to add to the expected format.
     boolean more = !codec.isSecret() && !(why instanceof WrongFormException);
     found.add(
         "'" + key + "' is " + shown + " and must be " + codec.form() + (more ? because(why) : ""));
   }
 
-  /** The record's own check says no. */
+  /** Records that a record's constructor rejected the values. */
   void refusedBy(Class<?> type, String name, Throwable why) {
-    found.add("'" + name + "' is no valid " + type.getSimpleName() + masked(because(why)));
+    found.add("'" + name + "' is not a valid " + type.getSimpleName() + masked(because(why)));
   }
 
-  /** Hides all of each secret, also where one is in another or overlaps it. */
+  /** Masks every secret completely, including nested and overlapping occurrences. */
   private String masked(String text) {
     var hidden = new BitSet();
     for (String secret : secrets) {
@@ -75,7 +75,6 @@ final class Complaints {
     return shown.replaceAll("\\p{Cntrl}", " ");
   }
 
-  /** How many there are. */
   int count() {
     return found.size();
   }

@@ -4,7 +4,7 @@ import io.holdfast.kv.Bytes;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One key that became different. Immutable. Its text names the key and shows no value. */
+/** A change to one key. Immutable. {@link #toString} shows the key but no values. */
 public final class ConfigChange {
   private final String key;
   private final @Nullable Bytes before;
@@ -16,22 +16,26 @@ public final class ConfigChange {
     this.after = after;
   }
 
-  /** The key. */
+  /** {@return the key that changed} */
   public String key() {
     return key;
   }
 
-  /** Whether its name sounds like that of a secret, so that its text should be shown to nobody. */
+  /**
+   * Tests whether the key's name suggests a secret, such as a password.
+   *
+   * @return true if its values should not be displayed
+   */
   public boolean isSecret() {
     return SecretKeys.has(key);
   }
 
-  /** The text it had; empty: it was not there. */
+  /** {@return the old value, or empty if the key was added} */
   public Optional<String> before() {
     return Optional.ofNullable(before).map(Bytes::utf8);
   }
 
-  /** The text it has now; empty: it is gone. */
+  /** {@return the new value, or empty if the key was removed} */
   public Optional<String> after() {
     return Optional.ofNullable(after).map(Bytes::utf8);
   }

@@ -7,20 +7,25 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What became different from one revision to another. Immutable. Its text names the keys and shows
- * no value.
+ * The differences between two revisions. Immutable. {@link #toString} shows keys but no values.
  *
- * @param from the revision before
- * @param to the revision after
- * @param changes sorted by key; a key whose new value equals the old one is not among them
+ * @param from the old revision
+ * @param to the new revision
+ * @param changes the changes, sorted by key; keys rewritten with the same value are omitted
  */
 public record ConfigDiff(long from, long to, List<ConfigChange> changes) {
-  /** Copies the list. */
+  /** Creates a diff with a copy of the changes. */
   public ConfigDiff {
     changes = List.copyOf(changes);
   }
 
-  /** From {@code before} to {@code after}. */
+  /**
+   * Compares two snapshots.
+   *
+   * @param before the old snapshot
+   * @param after the new snapshot
+   * @return the keys that were added, changed or removed
+   */
   public static ConfigDiff between(ConfigSnapshot before, ConfigSnapshot after) {
     var keys = new TreeSet<>(before.keys());
     keys.addAll(after.keys());
@@ -37,12 +42,17 @@ public record ConfigDiff(long from, long to, List<ConfigChange> changes) {
     return new ConfigDiff(before.revision(), after.revision(), changes);
   }
 
-  /** Whether nothing became different. */
+  /** {@return whether there are no changes} */
   public boolean isEmpty() {
     return changes.isEmpty();
   }
 
-  /** The part that concerns the keys which {@code filter} matches. */
+  /**
+   * Filters the changes by key.
+   *
+   * @param filter selects the keys to keep
+   * @return a diff with only the matching changes
+   */
   public ConfigDiff only(KeyFilter filter) {
     var some = changes.stream().filter(change -> filter.matches(change.key())).toList();
     return new ConfigDiff(from, to, some);

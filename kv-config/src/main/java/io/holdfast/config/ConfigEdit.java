@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several keys that are written together or not at all: begun by {@link ConfigWriter#edit}, done by
- * {@link #commit}. What is said last of a key counts. Not thread-safe.
+ * An atomic change to several keys. Create one with {@link ConfigWriter#edit} and apply it with
+ * {@link #commit}. The last operation on each key wins. Not thread-safe.
  */
 public final class ConfigEdit {
   private final Bucket bucket;
@@ -34,12 +34,14 @@ public final class ConfigEdit {
   }
 
   /**
-   * Writes {@code value} as {@link ConfigView} reads it: text, a number, boolean, Duration, an
-   * enum, or a list of these. A record has each component written to its key under {@code key}, and
-   * an empty Optional has its key deleted.
+   * Sets a key, in the format that {@link ConfigView} reads. A record is written as one key per
+   * component under {@code key}. An empty {@code Optional} deletes the key.
    *
-   * @throws InvalidArgumentException for any other type, and for an element of a list that has a
-   *     comma or blanks around it
+   * @param key the key, or the key prefix for a record
+   * @param value a string, number, boolean, duration, enum, list of these, optional or record
+   * @return this edit
+   * @throws InvalidArgumentException if the key is invalid, the type is unsupported, or a list
+   *     element contains a comma or has surrounding whitespace
    */
   public ConfigEdit put(String key, Object value) {
     if (value instanceof Record record) {
@@ -56,7 +58,13 @@ public final class ConfigEdit {
     return this;
   }
 
-  /** Deletes {@code key}, if it is there. */
+  /**
+   * Deletes a key if it exists.
+   *
+   * @param key the key to delete
+   * @return this edit
+   * @throws InvalidArgumentException if the key is invalid or reserved
+   */
   public ConfigEdit delete(String key) {
     operations.put(checked(key), Operation.Delete.of(key));
     return this;
@@ -65,12 +73,12 @@ public final class ConfigEdit {
   private static String checked(String key) {
     if (key.equals(StagedChange.KEY)) {
       throw new InvalidArgumentException(
-          "'" + key + "' is no setting: it is where a staged change is written");
+          "'" + key + "' is reserved for the staged change: use another key");
     }
     return Names.checkKey(key);
   }
 
-  /** The new text by key; empty: the key is to be deleted. */
+  /** Returns the new value of each key; an empty optional means deletion. */
   SortedMap<String, Optional<String>> values() {
     var values = new TreeMap<String, Optional<String>>();
     operations.forEach(
@@ -84,22 +92,34 @@ public final class ConfigEdit {
   }
 
   /**
-   * Has it refused with {@link WrongRevisionException} where anything was written to the bucket
-   * after {@code revision}, such as that of what you have looked at.
+   * Makes the commit fail with {@link WrongRevisionException} if the bucket has been written to
+   * since a revision.
+   *
+   * @param revision the expected revision of the bucket, usually that of a snapshot you read
+   * @return this edit
    */
   public ConfigEdit onlyAt(long revision) {
     this.revision = revision;
     return this;
   }
 
-  /** What it would change if it were done now. */
+  /**
+   * Compares this edit with the current values, without writing.
+   *
+   * @return a stage with the changes that a commit would make
+   */
   public CompletionStage<ConfigDiff> previewAsync() {
     return ConfigWriter.on(bucket)
         .nowAsync()
         .thenApply(now -> ConfigDiff.between(now, now.after(operations.values())));
   }
 
-  /** See {@link #previewAsync}. */
+  /**
+   * Compares this edit with the current values, without writing.
+   *
+   * @return the changes that a commit would make
+   * @throws InterruptedException if interrupted while waiting
+   */
   public ConfigDiff preview() throws InterruptedException {
     return Waiting.on(previewAsync());
   }
@@ -118,22 +138,31 @@ public final class ConfigEdit {
       return value.toString();
     }
     throw new InvalidArgumentException(
-        "'" + key + "' is given a " + value.getClass().getName() + ", which has no form as text");
+        "'"
+            + key
+            + "' cannot be set to a "
+            + value.getClass().getName()
+            + ": use a string, number, boolean, Duration, enum, list or record");
   }
 
   private static String element(String key, Object value) {
     String text = text(key, value);
     if (value instanceof List<?> || text.contains(",") || !text.equals(text.strip())) {
       throw new InvalidArgumentException(
-          "'" + key + "' has an element that is a list, has a comma or blanks around it");
+          "'"
+              + key
+              + "' has a list element that is nested, contains a comma or has surrounding"
+              + " whitespace");
     }
     return text;
   }
 
   /**
-   * Writes all of it in one transaction; at most {@value Transaction#MAX_OPERATIONS} keys, else it
-   * throws {@link InvalidArgumentException}. Completes with the revision from which all of it is
-   * seen, and fails as {@link Bucket#commitAsync} does.
+   * Writes all keys in one transaction. The stage fails like {@link Bucket#commitAsync}.
+   *
+   * @return a stage with the last revision of the transaction
+   * @throws InvalidArgumentException if the edit has more than {@value Transaction#MAX_OPERATIONS}
+   *     keys
    */
   public CompletionStage<Long> commitAsync() {
     var all = new Transaction(conditions(), List.copyOf(operations.values()));
@@ -148,20 +177,23 @@ public final class ConfigEdit {
             });
   }
 
-  /**
-   * What must hold for it; a write that is refused for one of these fails with {@link #refused}.
-   */
+  /** Returns the preconditions. {@link #refused} converts a failed one to an exception. */
   List<Condition> conditions() {
     return revision == null ? List.of() : List.of(new Condition.BucketAt(revision));
   }
 
   RuntimeException refused(Refused result) {
     return revision == null
-        ? new IllegalStateException("refused without a condition: " + result)
+        ? new IllegalStateException("an unconditional transaction was rejected: " + result)
         : new WrongRevisionException(bucket.name(), revision, result.actualRevision());
   }
 
-  /** See {@link #commitAsync}. */
+  /**
+   * Writes all keys in one transaction; see {@link #commitAsync}.
+   *
+   * @return the last revision of the transaction
+   * @throws InterruptedException if interrupted while waiting
+   */
   public long commit() throws InterruptedException {
     return Waiting.on(commitAsync());
   }

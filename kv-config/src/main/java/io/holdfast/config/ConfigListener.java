@@ -1,22 +1,21 @@
 package io.holdfast.config;
 
 /**
- * Hears of a view and its values, for meters. Thread-safe; a method must be quick and must not
- * throw.
+ * Receives a view's events for metrics. Methods must be thread-safe, return quickly and not throw.
  */
 interface ConfigListener {
-  /** Hears nothing, and costs nothing. */
+  /** Ignores all events. */
   ConfigListener NONE = new ConfigListener() {};
 
-  /** The view follows its bucket from now on, and may be asked until it is closed. */
+  /** Called when the view opens. The listener may query it until it closes. */
   default void opened(ConfigView view) {}
 
-  /** A value changed. */
+  /** Called when a value changes. */
   default void changed() {}
 
-  /** An entry was no valid value, and the value before it stays. */
+  /** Called when an invalid value is rejected. */
   default void rejected() {}
 
-  /** The view is closed. */
+  /** Called when the view closes. */
   default void closed() {}
 }

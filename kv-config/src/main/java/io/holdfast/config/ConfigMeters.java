@@ -9,8 +9,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The meters of a view, all there from the start, tagged with its bucket: gauges describe one view
- * of a bucket. Reading a value touches none of them. Thread-safe, as meters are.
+ * The meters of a view, registered up front and tagged with its bucket. The gauges support one view
+ * per bucket. Reading a value does not touch them. Thread-safe.
  */
 final class ConfigMeters implements ConfigListener {
   private final MeterRegistry registry;
@@ -22,11 +22,9 @@ final class ConfigMeters implements ConfigListener {
   ConfigMeters(MeterRegistry registry, String bucket) {
     this.registry = registry;
     this.bucket = bucket;
-    changes = counter("holdfast.config.changes", "Values that changed");
+    changes = counter("holdfast.config.changes", "Changes to bound configuration values");
     rejections =
-        counter(
-            "holdfast.config.rejections",
-            "Entries that were no valid value, so that the one before stays");
+        counter("holdfast.config.rejections", "Invalid configuration values that were rejected");
   }
 
   private Counter counter(String name, String description) {
@@ -36,22 +34,25 @@ final class ConfigMeters implements ConfigListener {
   @Override
   public void opened(ConfigView view) {
     gauge(
-        "holdfast.config.revision", "Revision that the view has seen", view, ConfigView::revision);
+        "holdfast.config.revision",
+        "Bucket revision that the view shows",
+        view,
+        ConfigView::revision);
     gauge("holdfast.config.keys", "Keys that have a value", view, each -> each.keys().size());
     gauge(
         "holdfast.config.stale",
-        "1 while the store does not answer, and the last known values stay",
+        "1 if the view is not up to date with the store, otherwise 0",
         view,
         each -> each.state() == ConfigView.State.CURRENT ? 0 : 1);
     gauges.add(
         Gauge.builder("holdfast.config.age", view, ConfigMeters::age)
-            .description("Time since the store last said what the view shows")
+            .description("Time since the store last confirmed the view's values")
             .baseUnit("seconds")
             .tag("bucket", bucket)
             .register(registry));
   }
 
-  /** Not a number while nothing is known, as a gauge without a value has it. */
+  /** Returns the age in seconds, or NaN (Micrometer's "no value") before the first load. */
   private static double age(ConfigView view) {
     return view.age().map(age -> age.toNanos() / 1e9).orElse(Double.NaN);
   }

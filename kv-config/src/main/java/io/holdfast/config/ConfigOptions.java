@@ -14,10 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How a {@link ConfigView} is to work. Immutable, so thread-safe; start from {@link #on}. Each
- * setting refuses what is out of its range with an {@link InvalidArgumentException}.
- */
+/** Options for a {@link ConfigView}. Immutable; start from {@link #on}. */
 public final class ConfigOptions {
   private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(100);
 
@@ -47,7 +44,10 @@ public final class ConfigOptions {
   }
 
   /**
-   * Every default, with time and threads from {@code scheduler}, which stays the caller's to close.
+   * Creates the default options.
+   *
+   * @param scheduler supplies time and threads; the caller must close it
+   * @return the default options
    */
   public static ConfigOptions on(Scheduler scheduler) {
     return new ConfigOptions(
@@ -55,12 +55,15 @@ public final class ConfigOptions {
   }
 
   /**
-   * The keys to follow, as keys or patterns such as {@code db.>}, see {@link Names#checkFilter}; at
-   * least one. Default: all.
+   * Selects the keys to watch. The default is all keys.
+   *
+   * @param anyOf keys, or patterns such as {@code db.>}; see {@link Names#checkFilter}
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if no filter is given or one is invalid
    */
   public ConfigOptions keys(String... anyOf) {
     if (anyOf.length == 0) {
-      throw new InvalidArgumentException("no keys named: give at least one, or \">\" for all");
+      throw new InvalidArgumentException("no keys given: specify at least one, or \">\" for all");
     }
     for (String filter : anyOf) {
       Names.checkFilter(filter);
@@ -70,9 +73,12 @@ public final class ConfigOptions {
   }
 
   /**
-   * Keeps the last known values in {@code file}, from which a start goes on while the store cannot
-   * be reached. Its folder is made when it is missing. Each view needs a file of its own. It holds
-   * secrets as the store does, and is readable by its owner alone. Default: no file.
+   * Saves the last known values to a file, so the view can start while the store is unreachable.
+   * Missing directories are created. The file contains secrets as stored and is readable only by
+   * its owner. By default no file is kept.
+   *
+   * @param file the file, which no other view may use
+   * @return a copy with this setting
    */
   public ConfigOptions localCopy(Path file) {
     return new ConfigOptions(
@@ -86,9 +92,12 @@ public final class ConfigOptions {
   }
 
   /**
-   * How often the store is asked although nothing seems to have changed, so how soon the view
-   * notices that it is away; 100 ms to one day. Changes come at once, whatever this says. Default
-   * 10 s.
+   * Sets how often an idle view checks the store, and so how soon it detects an outage. Changes
+   * arrive immediately regardless. The default is 10 seconds.
+   *
+   * @param time the interval, from 100 ms to one day
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if the interval is out of range
    */
   public ConfigOptions checkInterval(Duration time) {
     if (time.compareTo(SHORTEST_INTERVAL) < 0 || time.compareTo(Duration.ofDays(1)) > 0) {
@@ -99,8 +108,11 @@ public final class ConfigOptions {
   }
 
   /**
-   * Shows the view in {@code registry}, tagged with its bucket. Two views of one bucket need two
-   * registries, or one with different common tags. Default: nowhere.
+   * Enables metrics, tagged with the bucket name. Two views of one bucket need separate registries
+   * or different common tags. Metrics are off by default.
+   *
+   * @param registry the registry for the meters
+   * @return a copy with this setting
    */
   public ConfigOptions meters(MeterRegistry registry) {
     return new ConfigOptions(
@@ -113,19 +125,27 @@ public final class ConfigOptions {
         closeTimeout);
   }
 
-  /** {@link #instance(String, Map)} without labels. */
+  /**
+   * Names this instance, without labels; see {@link #instance(String, Map)}.
+   *
+   * @param name a name that is unique among the bucket's instances
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if the name is not a valid key
+   */
   public ConfigOptions instance(String name) {
     return instance(name, Map.of());
   }
 
   /**
-   * Has the view report, under this name, which revision it runs and what it refuses, for {@link
-   * Fleet}: a small write when that changes, and one each 30 s. Its store must be known, so not for
-   * {@link ConfigView#on(io.holdfast.kv.Bucket, ConfigOptions)}. Default: it reports nothing.
+   * Names this instance, so that it reports its revision and rejected values to the {@link Fleet}.
+   * This costs one small write per change and one every 30 seconds. Reporting needs the store, so
+   * it does not work with {@link ConfigView#on(io.holdfast.kv.Bucket, ConfigOptions)}. By default a
+   * view does not report.
    *
-   * @param name of this process among all that follow the bucket, such as that of its pod; a key,
-   *     see {@link Names#checkKey}
-   * @param labels what else is to be known of it, such as {@code zone} and {@code eu-1}
+   * @param name a name that is unique among the bucket's instances, such as the pod name
+   * @param labels labels for selecting the instance, such as {@code zone=eu-1}
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if the name is not a valid key; see {@link Names#checkKey}
    */
   public ConfigOptions instance(String name, Map<String, String> labels) {
     return new ConfigOptions(
@@ -139,49 +159,53 @@ public final class ConfigOptions {
   }
 
   /**
-   * How long {@code close()} of a view with a name waits until its report is gone, zero or more; it
-   * does not wait where the store is away. Default 1 s.
+   * Sets how long closing a named view waits for its report to be deleted. It does not wait if the
+   * store is unreachable. The default is 1 second.
+   *
+   * @param longest the maximum wait
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if the timeout is negative
    */
   public ConfigOptions closeTimeout(Duration longest) {
     if (longest.isNegative()) {
       throw new InvalidArgumentException(
-          "close time-out must not be negative, got " + DurationText.of(longest));
+          "close timeout must not be negative, got " + DurationText.of(longest));
     }
     return new ConfigOptions(
         scheduler, filters, checkInterval, localCopy, meters, instance, longest);
   }
 
-  /** Time and threads. */
+  /** {@return the scheduler that supplies time and threads} */
   public Scheduler scheduler() {
     return scheduler;
   }
 
-  /** See {@link #keys(String...)}. */
+  /** {@return the filters that select the watched keys} */
   public List<String> keys() {
     return filters;
   }
 
-  /** See {@link #checkInterval(Duration)}. */
+  /** {@return the interval between checks of the store} */
   public Duration checkInterval() {
     return checkInterval;
   }
 
-  /** See {@link #localCopy(Path)}. */
+  /** {@return the file for the last known values, if set} */
   public Optional<Path> localCopy() {
     return Optional.ofNullable(localCopy);
   }
 
-  /** See {@link #meters(MeterRegistry)}. */
+  /** {@return the meter registry, if set} */
   public Optional<MeterRegistry> meters() {
     return Optional.ofNullable(meters);
   }
 
-  /** See {@link #instance(String, Map)}. */
+  /** {@return the name and labels of this instance, if set} */
   public Optional<Instance> instance() {
     return Optional.ofNullable(instance);
   }
 
-  /** See {@link #closeTimeout(Duration)}. */
+  /** {@return how long closing a view waits for its report to be deleted} */
   public Duration closeTimeout() {
     return closeTimeout;
   }

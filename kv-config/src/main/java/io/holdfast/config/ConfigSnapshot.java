@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of a bucket, all as they were at one revision: never a part of a transaction.
- * Immutable. Its text tells how much there is and shows no value.
+ * The values of a bucket at one revision. It never contains a partial transaction. Immutable.
+ * {@link #toString} shows no values.
  */
 public final class ConfigSnapshot {
   static final ConfigSnapshot EMPTY = new ConfigSnapshot(0, new TreeMap<>());
@@ -22,11 +22,7 @@ public final class ConfigSnapshot {
   private final SortedMap<String, Item> items;
   private final long staged;
 
-  /**
-   * A value and where it comes from.
-   *
-   * @param revision of its entry
-   */
+  /** A stored value and the revision that wrote it. */
   record Item(long revision, Bytes value) {}
 
   ConfigSnapshot(long revision, SortedMap<String, Item> items) {
@@ -39,7 +35,7 @@ public final class ConfigSnapshot {
     this.staged = staged;
   }
 
-  /** What {@code entries} say, of which none is a marker. */
+  /** Creates a snapshot from live entries. */
   static ConfigSnapshot of(Collection<Entry> entries, long revision) {
     var items = new TreeMap<String, Item>();
     for (Entry entry : entries) {
@@ -48,27 +44,37 @@ public final class ConfigSnapshot {
     return new ConfigSnapshot(revision, items);
   }
 
-  /** The bucket's revision that it shows; 0: nothing is known yet. */
+  /** {@return the bucket's revision, or 0 if nothing has been loaded} */
   public long revision() {
     return revision;
   }
 
-  /** The revision of the {@link StagedChange} that is in it; 0: there is none. */
+  /** {@return the revision of the {@link StagedChange} applied to this snapshot, or 0 if none} */
   public long staged() {
     return staged;
   }
 
-  /** The keys that have a value, sorted. */
+  /** {@return the keys that have a value, in sorted order} */
   public Set<String> keys() {
     return items.keySet();
   }
 
-  /** The text of {@code key}, if it has a value. */
+  /**
+   * Returns a value as text.
+   *
+   * @param key the key to look up
+   * @return the value, or empty if the key has none
+   */
   public Optional<String> get(String key) {
     return bytes(key).map(Bytes::utf8);
   }
 
-  /** The bytes of {@code key}, if it has a value. */
+  /**
+   * Returns a value as bytes.
+   *
+   * @param key the key to look up
+   * @return the value, or empty if the key has none
+   */
   public Optional<Bytes> bytes(String key) {
     return Optional.ofNullable(items.get(key)).map(Item::value);
   }
@@ -81,7 +87,7 @@ public final class ConfigSnapshot {
     return items.get(key);
   }
 
-  /** The part of it that {@code keys} are. */
+  /** Returns a snapshot with only the given keys. */
   ConfigSnapshot only(Collection<String> keys) {
     var some = new TreeMap<String, Item>();
     for (String key : keys) {
@@ -99,7 +105,7 @@ public final class ConfigSnapshot {
     return new ConfigSnapshot(revision, others);
   }
 
-  /** What it would be with {@code operations} done. */
+  /** Returns a snapshot with {@code operations} applied. */
   ConfigSnapshot after(Collection<Operation> operations) {
     var then = new TreeMap<>(items);
     for (Operation operation : operations) {

@@ -5,64 +5,81 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * One value, or one record made of several keys, that follows the store. Thread-safe; reading never
- * blocks.
+ * A configuration value, or a record bound to several keys, that updates as the store changes.
+ * Thread-safe; reads never block.
  *
- * <p>A record is one value: all of it is of one revision of the bucket, and it changes as a whole.
- * What is no valid value is refused, and the last good one stays in force.
+ * <p>A record updates atomically: all its components come from one revision. An invalid value is
+ * rejected, and the last valid value stays in effect.
  *
- * <p>Listeners are called after the change, one call at a time and in order, on the scheduler's
- * threads and under no lock; they may block, which holds up the listeners of this value alone. What
- * one throws is logged, and the others are told all the same. Changes to an equal value are not
- * told; of several changes in quick succession only the newest may be.
+ * <p>Listeners are called after a change, in order and one at a time, on the scheduler's threads
+ * with no lock held. A listener may block, which delays only this value's listeners. Exceptions are
+ * logged and do not affect other listeners. Writing an equal value causes no call, and rapid
+ * changes may be merged.
  *
- * @param <T> its type
+ * @param <T> the value's type
  */
 public interface ConfigValue<T> {
-  /** The key it follows; for a record, what its keys begin with. */
+  /** {@return the key, or the key prefix for a record} */
   String key();
 
   /**
-   * The newest good value; the default while there is none.
+   * Returns the current value.
    *
-   * @throws InvalidConfigException when there is no default, and there has been no good value
-   * @throws io.holdfast.kv.UnavailableException when there is no default, and the store has not
-   *     been reached yet: see {@link ConfigView#ready}
+   * @return the latest valid value, or the default if there is none
+   * @throws InvalidConfigException if there is no default and no value has been valid
+   * @throws io.holdfast.kv.UnavailableException if there is no default and the view has not loaded
+   *     yet; see {@link ConfigView#ready}
    */
   T get();
 
-  /** The bucket's revision that gave {@link #get}; 0 for the default of what was never written. */
+  /**
+   * {@return the revision of the current value, or 0 for the default of a key that was never
+   * written}
+   */
   long revision();
 
-  /** Whether {@link #get} is the default, with no key written. */
+  /** {@return whether the current value is the default rather than a stored value} */
   boolean isDefault();
 
-  /** What the store has now, if it was refused; the value before it stays in force. */
+  /**
+   * Returns why the stored value was rejected. The previous value stays in effect meanwhile.
+   *
+   * @return the rejection, or empty if the stored value is valid
+   */
   Optional<Rejection> rejection();
 
   /**
-   * Calls {@code listener} with the old and the new value after a change. A slow listener skips to
-   * the latest value; the old value is the one it last received.
+   * Registers a listener for changes. A slow listener skips to the latest value; the old value is
+   * the one it last received.
+   *
+   * @param listener receives the old and the new value
+   * @return a subscription that removes the listener when closed
    */
   Subscription onChange(BiConsumer<? super T, ? super T> listener);
 
   /**
-   * Calls {@code user} with the value in force, soon, and again with each new one: for what has to
-   * be set up with the value, and set again when it changes.
+   * Passes the current value and each later value to a consumer, asynchronously. Use it to keep a
+   * setting such as a pool size up to date.
+   *
+   * @param user receives each value
+   * @return a subscription that removes the consumer when closed
    */
   Subscription use(Consumer<? super T> user);
 
   /**
-   * Calls {@code listener} each time that what the store has is refused, from now on; {@link
-   * #rejection} tells what is refused already. A slow listener skips to the latest rejection.
+   * Registers a listener for future rejections; {@link #rejection} returns the current one. A slow
+   * listener skips to the latest rejection.
+   *
+   * @param listener receives each rejection
+   * @return a subscription that removes the listener when closed
    */
   Subscription onRejection(Consumer<? super Rejection> listener);
 
   /**
-   * What is no valid value.
+   * Describes a stored value that failed validation.
    *
-   * @param revision of the newest entry it was read from
-   * @param reason for people: the keys, their values unless they are secret, and what they must be
+   * @param revision the revision of the newest entry involved
+   * @param reason a message with the keys, their values (unless secret) and the expected format
    */
   record Rejection(long revision, String reason) {}
 }

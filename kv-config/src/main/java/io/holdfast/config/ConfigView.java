@@ -13,23 +13,32 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * The configuration in a bucket, kept in memory and true by a watch. Thread-safe; reading never
- * blocks and never asks the store.
+ * An in-memory view of the configuration in a bucket, kept current by a watch. Thread-safe; reads
+ * never block or contact the store.
  *
- * <p>What it shows is always the bucket as it was at one revision: a transaction is seen whole or
- * not at all. Changes arrive in revision order; of several in quick succession only the last state
- * may be seen. While the store cannot be reached the last known values stay, and {@link #state}
- * says so. A key that expires leaves at the next check, or at once where the bucket writes markers.
+ * <p>The view always shows one revision of the bucket, so transactions appear atomically. Changes
+ * arrive in revision order, and rapid changes may be merged. While the store is unreachable, the
+ * view keeps the last known values and {@link #state} reports the outage. An expired key disappears
+ * at the next periodic check, or immediately if the bucket writes expiry markers.
  */
 public interface ConfigView extends AutoCloseable {
-  /** Begins to follow {@code bucket}, with every default and threads of its own. */
+  /**
+   * Opens a view with default options and its own threads.
+   *
+   * @param bucket the bucket to watch
+   * @return the view, which loads in the background
+   */
   static ConfigView on(Bucket bucket) {
     return on(bucket, options -> options);
   }
 
   /**
-   * Begins to follow {@code bucket}, with threads of its own and what {@code adjust} makes of the
-   * default options.
+   * Opens a view with its own threads.
+   *
+   * @param bucket the bucket to watch
+   * @param adjust customizes the default options
+   * @return the view, which loads in the background
+   * @throws InvalidArgumentException if the options name an instance, which requires a store
    */
   static ConfigView on(Bucket bucket, UnaryOperator<ConfigOptions> adjust) {
     var threads = ThreadScheduler.create("holdfast-config");
@@ -37,7 +46,14 @@ public interface ConfigView extends AutoCloseable {
     return WatchedConfig.begun(opener(bucket, options), options, threads::close);
   }
 
-  /** Begins to follow {@code bucket}. */
+  /**
+   * Opens a view on the caller's scheduler.
+   *
+   * @param bucket the bucket to watch
+   * @param options the options, including the scheduler
+   * @return the view, which loads in the background
+   * @throws InvalidArgumentException if the options name an instance, which requires a store
+   */
   static ConfigView on(Bucket bucket, ConfigOptions options) {
     return WatchedConfig.begun(opener(bucket, options), options, () -> {});
   }
@@ -48,10 +64,9 @@ public interface ConfigView extends AutoCloseable {
         .ifPresent(
             who -> {
               throw new InvalidArgumentException(
-                  "a view of a bucket cannot report for instance '"
+                  "cannot report as instance '"
                       + who.name()
-                      + "', since it does not know the store: open it with"
-                      + " ConfigView.on(store, \""
+                      + "' without a store: open the view with ConfigView.on(store, \""
                       + bucket.name()
                       + "\", …)");
             });
@@ -59,11 +74,14 @@ public interface ConfigView extends AutoCloseable {
   }
 
   /**
-   * Begins to follow {@code bucket} of {@code store}, which stays the caller's to close, with
-   * threads of its own and what {@code adjust} makes of the default options. A bucket that is not
-   * there is waited for.
+   * Opens a view with its own threads. If the bucket does not exist, the view retries until it
+   * does.
    *
-   * @throws InvalidArgumentException when no bucket can have that name
+   * @param store the store, which the caller must close
+   * @param bucket the bucket's name
+   * @param adjust customizes the default options
+   * @return the view, which loads in the background
+   * @throws InvalidArgumentException if the bucket name is invalid
    */
   static ConfigView on(KeyValueStore store, String bucket, UnaryOperator<ConfigOptions> adjust) {
     var threads = ThreadScheduler.create("holdfast-config");
@@ -71,18 +89,30 @@ public interface ConfigView extends AutoCloseable {
         BucketOpener.of(store, bucket), adjust.apply(ConfigOptions.on(threads)), threads::close);
   }
 
-  /** The same with the scheduler that {@code options} have. */
+  /**
+   * Opens a view on the caller's scheduler. If the bucket does not exist, the view retries until it
+   * does.
+   *
+   * @param store the store, which the caller must close
+   * @param bucket the bucket's name
+   * @param options the options, including the scheduler
+   * @return the view, which loads in the background
+   * @throws InvalidArgumentException if the bucket name is invalid
+   */
   static ConfigView on(KeyValueStore store, String bucket, ConfigOptions options) {
     return WatchedConfig.begun(BucketOpener.of(store, bucket), options, () -> {});
   }
 
   /**
-   * For a service that has to start while the store is away: begins to follow {@code bucket} once
-   * {@code connector} has connected, which is tried until it works, on a thread of the view's own.
-   * The store is the view's, and closed with it. With {@link ConfigOptions#localCopy} the values of
-   * the last run are there at once.
+   * Opens a view that connects on its own threads, so a service can start while the store is
+   * unreachable. With {@link ConfigOptions#localCopy(java.nio.file.Path)}, the values from the last
+   * run are available immediately. Closing the view closes the store.
    *
-   * @throws InvalidArgumentException when no bucket can have that name
+   * @param connector connects to the store; retried until it succeeds
+   * @param bucket the bucket's name
+   * @param adjust customizes the default options
+   * @return the view, which loads in the background
+   * @throws InvalidArgumentException if the bucket name is invalid
    */
   static ConfigView connecting(
       StoreConnector connector, String bucket, UnaryOperator<ConfigOptions> adjust) {
@@ -93,121 +123,168 @@ public interface ConfigView extends AutoCloseable {
         threads::close);
   }
 
-  /** The same, connecting on a thread of the scheduler that {@code options} have. */
+  /**
+   * Opens a view that connects on the caller's scheduler; see {@link #connecting(StoreConnector,
+   * String, UnaryOperator)}.
+   *
+   * @param connector connects to the store; retried until it succeeds
+   * @param bucket the bucket's name
+   * @param options the options, including the scheduler
+   * @return the view, which loads in the background
+   * @throws InvalidArgumentException if the bucket name is invalid
+   */
   static ConfigView connecting(StoreConnector connector, String bucket, ConfigOptions options) {
     return WatchedConfig.begun(
         new ConnectingOpener(connector, bucket, options.scheduler()), options, () -> {});
   }
 
-  /** How much the view knows. */
+  /** The source and freshness of a view's values. */
   enum State {
-    /** Nothing: the store has not answered yet, and every value is its default. */
+    /** The store has not replied yet, and every value is its default. */
     LOADING,
-    /** What the local copy says; the store has not answered since the start. */
+    /** The values come from the local copy; the store has not replied yet. */
     RESTORED,
-    /** What the store says. */
+    /** The values are up to date with the store. */
     CURRENT,
-    /** What the store said last; it cannot be reached now. */
+    /** The store is unreachable; the values are the last ones received. */
     STALE,
-    /** Closed; the last known values stay for ever. */
+    /** The view is closed; the last values remain readable. */
     CLOSED
   }
 
   /**
-   * The value of {@code key}, of the type that {@code defaultValue} has: text, a number, boolean,
-   * Duration or an enum. Ask once and keep it: the view follows each value that was asked for until
-   * it is closed. For a single look there is {@link #get}.
+   * Binds a key to a value of the same type as its default. Call this once and keep the result,
+   * because the view tracks every binding until it closes. For a one-off read, use {@link #get}.
    *
-   * @param defaultValue while the key has no good value
-   * @throws io.holdfast.kv.InvalidArgumentException when there is no codec for the type; else as
-   *     {@link #value(String, Codec, Object)}
+   * @param <T> a string, number, boolean, duration or enum type
+   * @param key the key to bind
+   * @param defaultValue the value to use while the key has no valid value
+   * @return the live value
+   * @throws InvalidArgumentException if the type has no codec, or the key is invalid or not watched
+   *     by this view
    */
   <T> ConfigValue<T> value(String key, T defaultValue);
 
   /**
-   * The value of {@code key}; to be asked for once, as {@link #value(String, Object)}.
+   * Binds a key using a codec. Call this once and keep the result, as with {@link #value(String,
+   * Object)}.
    *
-   * @param defaultValue while the key has no good value
-   * @throws io.holdfast.kv.InvalidArgumentException when it is no key, or one that the view does
-   *     not follow
+   * @param <T> the value's type
+   * @param key the key to bind
+   * @param codec decodes and validates the stored bytes
+   * @param defaultValue the value to use while the key has no valid value
+   * @return the live value
+   * @throws InvalidArgumentException if the key is invalid or not watched by this view
    */
   <T> ConfigValue<T> value(String key, Codec<T> codec, T defaultValue);
 
   /**
-   * A record whose components are the keys under {@code prefix}: {@code bind("db",
-   * DbSettings.class)} reads the component {@code timeout} from {@code db.timeout}. It changes as a
-   * whole, and only to what its constructor accepts. Ask once and keep it, as with {@link
+   * Binds the keys under a prefix to a record. For example, {@code bind("db", DbSettings.class)}
+   * reads the component {@code timeout} from {@code db.timeout}. The record updates atomically, and
+   * only to values that its constructor accepts. Call this once and keep the result, as with {@link
    * #value(String, Object)}.
    *
-   * <p>A component may be text, a number, boolean, {@link Duration}, an enum, a {@code List} of
-   * these, separated by commas, or a record, whose keys are one level deeper. Its key has to be
-   * there, unless the component is an {@code Optional} of these or has a {@link Default}. What is
-   * marked {@link Secret} is not shown in messages.
+   * <p>A component can be a string, number, boolean, {@link Duration}, enum, a comma-separated
+   * {@code List} of these, or a nested record whose keys are one level deeper. Its key is required
+   * unless the component is an {@code Optional} or has a {@link Default}. Components marked {@link
+   * Secret} are masked in messages.
    *
-   * @param prefix without a dot at its end; empty: the keys are the components' names
-   * @throws io.holdfast.kv.InvalidArgumentException when the record has a component of another
-   *     type, or keys that the view does not follow
+   * @param <T> the record type
+   * @param prefix the key prefix without a trailing dot, or empty to use the component names as
+   *     keys
+   * @param type the record class
+   * @return the live record
+   * @throws InvalidArgumentException if a component has an unsupported type or a key that this view
+   *     does not watch
    */
   <T extends Record> ConfigValue<T> bind(String prefix, Class<T> type);
 
   /**
-   * The same, where a component whose key is not there is as in {@code defaults}, and while nothing
-   * good is known all of it is.
+   * Binds the keys under a prefix to a record with defaults; see {@link #bind(String, Class)}.
+   *
+   * @param <T> the record type
+   * @param prefix the key prefix without a trailing dot, or empty
+   * @param defaults supplies components whose keys are missing, and the whole value until a valid
+   *     one is loaded
+   * @return the live record
+   * @throws InvalidArgumentException if a component is null, or has an unsupported type or a key
+   *     that this view does not watch
    */
   <T extends Record> ConfigValue<T> bind(String prefix, T defaults);
 
   /**
-   * Calls {@code listener} after each change of keys that match {@code filter}: one key, or a
-   * pattern such as {@code db.>}. All that changed together comes in one call. Calls come in order,
-   * one at a time, on the scheduler's threads and under no lock; the listener may block. What it
-   * throws is logged. Changes that arrive while it is busy are merged into one call.
+   * Registers a listener for changes to matching keys. Keys changed together arrive in one call.
+   * Calls are made in order and one at a time, on the scheduler's threads with no lock held. The
+   * listener may block; changes that arrive meanwhile are merged into one call. Exceptions are
+   * logged.
+   *
+   * @param filter a key, or a pattern such as {@code db.>}
+   * @param listener receives the changes
+   * @return a subscription that removes the listener when closed
+   * @throws InvalidArgumentException if the filter is invalid
    */
   Subscription onChange(String filter, Consumer<? super ConfigDiff> listener);
 
-  /** Everything, as of one revision. */
+  /** {@return all values of this view at one revision} */
   ConfigSnapshot snapshot();
 
-  /** The text of {@code key}, if it has a value. */
+  /**
+   * Returns a value as text.
+   *
+   * @param key the key to look up
+   * @return the value, or empty if the key has none
+   */
   default Optional<String> get(String key) {
     return snapshot().get(key);
   }
 
-  /** The keys that have a value. */
+  /** {@return the keys that have a value} */
   default Set<String> keys() {
     return snapshot().keys();
   }
 
-  /** The bucket's revision that this view shows; 0: none yet. */
+  /** {@return the bucket revision that this view shows, or 0 if nothing has been loaded} */
   default long revision() {
     return snapshot().revision();
   }
 
-  /** How much the view knows. */
+  /** {@return whether the values are loading, restored from disk, current or stale} */
   State state();
 
-  /** How long ago the store last said what this view shows; empty: never. */
+  /** {@return the time since the store last confirmed the values, or empty if it never has} */
   Optional<Duration> age();
 
-  /** Why the view is not current, for people; empty when it is, or when nothing went wrong yet. */
+  /** {@return the error that keeps the view from being current, or empty if there is none} */
   Optional<String> problem();
 
   /**
-   * Completes once the store has answered, or after {@code longest} where there is a local copy to
-   * go on with, and tells which: {@link State#CURRENT} or {@link State#RESTORED}. Fails with {@link
-   * io.holdfast.kv.UnavailableException} when there is neither, or the view is closed before. The
-   * view goes on to try in any case.
+   * Waits asynchronously for the first values. If the timeout expires, the local copy is used. The
+   * stage fails with {@link io.holdfast.kv.UnavailableException} if there is no local copy or the
+   * view closes first. The view keeps retrying after a timeout.
+   *
+   * @param longest how long to wait for the store
+   * @return a stage with {@link State#CURRENT} if the store replied, or {@link State#RESTORED} if
+   *     the local copy is in use
    */
   CompletionStage<State> readyAsync(Duration longest);
 
-  /** See {@link #readyAsync}. */
+  /**
+   * Waits for the first values; see {@link #readyAsync}.
+   *
+   * @param longest how long to wait for the store
+   * @return {@link State#CURRENT} or {@link State#RESTORED}
+   * @throws io.holdfast.kv.UnavailableException if the timeout expires without a local copy, or the
+   *     view closes first
+   * @throws InterruptedException if interrupted while waiting
+   */
   default State ready(Duration longest) throws InterruptedException {
     return Waiting.on(readyAsync(longest));
   }
 
   /**
-   * Ends the watch; values stay readable. Idempotent. Waits only where the view has a name, until
-   * its report is gone and no longer than {@link ConfigOptions#closeTimeout}: so the store can be
-   * closed next.
+   * Stops watching; the values remain readable. A named view waits up to {@link
+   * ConfigOptions#closeTimeout()} for its report to be deleted, so the store can be closed next.
+   * Idempotent.
    */
   @Override
   void close();

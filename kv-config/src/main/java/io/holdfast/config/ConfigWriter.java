@@ -15,15 +15,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Changes the configuration in a bucket: several keys at once, and back to what it was. Immutable,
- * so thread-safe.
+ * Edits, compares and rolls back the configuration in a bucket. Immutable.
  *
- * <p>What it was is read from the bucket's history, so the bucket needs one: {@code
- * BucketConfig.builder("settings").history(20)} keeps the last 20 values of each key. Give it when
- * the bucket is created: what a shorter history has dropped looks like what never was.
+ * <p>Earlier values come from the bucket's history: {@code
+ * BucketConfig.builder("settings").history(20)} keeps the last 20 values of each key. Set the
+ * history when you create the bucket. If you raise it later, values that were already dropped look
+ * as if they never existed.
  */
 public final class ConfigWriter {
-  /** How often a roll-back begins again since somebody else wrote in between. */
+  /** Limits the attempts of a rollback that conflicts with concurrent writes. */
   private static final int MOST_ATTEMPTS = 10;
 
   private final Bucket bucket;
@@ -32,17 +32,30 @@ public final class ConfigWriter {
     this.bucket = bucket;
   }
 
-  /** A writer of {@code bucket}; makes no call. */
+  /**
+   * Creates a writer without contacting the store.
+   *
+   * @param bucket the bucket that holds the configuration
+   * @return the writer
+   */
   public static ConfigWriter on(Bucket bucket) {
     return new ConfigWriter(bucket);
   }
 
-  /** Begins a change of several keys. */
+  /**
+   * Starts an atomic change to several keys.
+   *
+   * @return an empty edit
+   */
   public ConfigEdit edit() {
     return new ConfigEdit(bucket);
   }
 
-  /** The values as they are, at the revision that they tell. */
+  /**
+   * Reads the current values.
+   *
+   * @return a stage with a snapshot of the latest revision
+   */
   public CompletionStage<ConfigSnapshot> nowAsync() {
     return bucket
         .entriesAsync()
@@ -50,43 +63,74 @@ public final class ConfigWriter {
             found -> ConfigSnapshot.of(found.items(), found.revision()).without(StagedChange.KEY));
   }
 
-  /** See {@link #nowAsync}. */
+  /**
+   * Reads the current values.
+   *
+   * @return a snapshot of the latest revision
+   * @throws InterruptedException if interrupted while waiting
+   */
   public ConfigSnapshot now() throws InterruptedException {
     return Waiting.on(nowAsync());
   }
 
   /**
-   * The values as they were at {@code revision}. Fails with {@link
-   * io.holdfast.kv.NotFoundException} where the history does not reach back that far, and with
-   * {@link InvalidArgumentException} where the bucket has not come that far, or where the revision
-   * is in the middle of a transaction; the message names the nearest ones that are not.
+   * Reads the values at an earlier revision. The stage fails with {@link
+   * io.holdfast.kv.NotFoundException} if the history is too short. It fails with {@link
+   * InvalidArgumentException} if the revision does not exist yet or is inside a transaction; the
+   * message names the nearest valid revisions.
+   *
+   * @param revision the revision to read
+   * @return a stage with the snapshot
    */
   public CompletionStage<ConfigSnapshot> atAsync(long revision) {
     return BucketHistory.of(bucket).thenApply(history -> history.at(revision));
   }
 
-  /** See {@link #atAsync}. */
+  /**
+   * Reads the values at an earlier revision; see {@link #atAsync} for failures.
+   *
+   * @param revision the revision to read
+   * @return the snapshot
+   * @throws InterruptedException if interrupted while waiting
+   */
   public ConfigSnapshot at(long revision) throws InterruptedException {
     return Waiting.on(atAsync(revision));
   }
 
-  /** What became different from revision {@code from} to {@code to}; fails as {@link #atAsync}. */
+  /**
+   * Compares two revisions. The stage fails like {@link #atAsync}.
+   *
+   * @param from the old revision
+   * @param to the new revision
+   * @return a stage with the differences
+   */
   public CompletionStage<ConfigDiff> diffAsync(long from, long to) {
     return BucketHistory.of(bucket)
         .thenApply(history -> ConfigDiff.between(history.at(from), history.at(to)));
   }
 
-  /** See {@link #diffAsync}. */
+  /**
+   * Compares two revisions; see {@link #atAsync} for failures.
+   *
+   * @param from the old revision
+   * @param to the new revision
+   * @return the differences
+   * @throws InterruptedException if interrupted while waiting
+   */
   public ConfigDiff diff(long from, long to) throws InterruptedException {
     return Waiting.on(diffAsync(from, to));
   }
 
   /**
-   * Has the keys that match any of {@code filters} (none given: all) be again as they were at
-   * {@code revision}, in one transaction, which is a new revision itself and can be rolled back in
-   * its turn. Completes with the revision from which that is so. Fails as {@link #atAsync} and
-   * {@link ConfigEdit#commitAsync} do, and with {@link UnavailableException} where others write all
-   * the time.
+   * Restores keys to their values at an earlier revision. The rollback is one new transaction, so
+   * it can be rolled back too. The stage fails like {@link #atAsync} and {@link
+   * ConfigEdit#commitAsync}, or with {@link UnavailableException} if every attempt conflicts with
+   * another write.
+   *
+   * @param revision the revision to restore
+   * @param filters the keys or patterns to restore; none means all keys
+   * @return a stage with the bucket's revision after the rollback
+   * @throws InvalidArgumentException if a filter is invalid
    */
   public CompletionStage<Long> rollBackAsync(long revision, String... filters) {
     for (String filter : filters) {
@@ -113,7 +157,7 @@ public final class ConfigWriter {
             });
   }
 
-  /** Writes {@code change} if nothing was written since its beginning; 0: something was. */
+  /** Applies {@code change} if the bucket is still at its base revision; yields 0 on a conflict. */
   private CompletionStage<Long> write(ConfigDiff change) {
     var all = Transaction.when(new Condition.BucketAt(change.from()));
     for (var each : change.changes()) {
@@ -136,12 +180,20 @@ public final class ConfigWriter {
         ? rollBack(revision, keys, attempt + 1)
         : CompletableFuture.failedFuture(
             new UnavailableException(
-                "bucket '"
+                "cannot roll back bucket '"
                     + bucket.name()
-                    + "' was written to each time it was to be rolled back"));
+                    + "': every attempt conflicted with another write; retry when it is"
+                    + " less busy"));
   }
 
-  /** See {@link #rollBackAsync}. */
+  /**
+   * Restores keys to an earlier revision; see {@link #rollBackAsync}.
+   *
+   * @param revision the revision to restore
+   * @param filters the keys or patterns to restore; none means all keys
+   * @return the bucket's revision after the rollback
+   * @throws InterruptedException if interrupted while waiting
+   */
   public long rollBack(long revision, String... filters) throws InterruptedException {
     return Waiting.on(rollBackAsync(revision, filters));
   }

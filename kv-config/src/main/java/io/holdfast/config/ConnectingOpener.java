@@ -14,8 +14,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket of a store that is connected to when it can be, and closed with the view. The store is
- * guarded by this object, which is not held while one is connected or closed.
+ * Connects to a store on demand and closes it with the view. The store reference is guarded by this
+ * object; the lock is not held while connecting or closing.
  */
 final class ConnectingOpener implements BucketOpener {
   private final StoreConnector connector;
@@ -24,7 +24,7 @@ final class ConnectingOpener implements BucketOpener {
   private @Nullable KeyValueStore store;
   private boolean closed;
 
-  /** {@code threads} may be blocked by {@code connector}. */
+  /** Creates an opener; {@code threads} must tolerate a blocking connector. */
   ConnectingOpener(StoreConnector connector, String bucket, Executor threads) {
     this.connector = connector;
     this.bucket = Names.checkBucket(bucket);
@@ -43,7 +43,7 @@ final class ConnectingOpener implements BucketOpener {
       threads.execute(() -> connect(connected));
     } catch (RejectedExecutionException closed) {
       connected.completeExceptionally(
-          new UnavailableException("the threads that connect to the store are closed", closed));
+          new UnavailableException("cannot connect to the store: the scheduler is closed", closed));
     }
     return connected
         .thenCompose(opened -> opened.bucketAsync(bucket))
@@ -63,7 +63,7 @@ final class ConnectingOpener implements BucketOpener {
       Thread.currentThread().interrupt();
       connected.completeExceptionally(
           new UnavailableException("interrupted while connecting to the store", e));
-    } catch (Throwable e) { // Errors, too: who waits for this tries again.
+    } catch (Throwable e) { // Includes Errors: the future must complete so that the view retries.
       connected.completeExceptionally(e);
     }
   }
@@ -72,7 +72,7 @@ final class ConnectingOpener implements BucketOpener {
     return store;
   }
 
-  /** Keeps a new store, unless the view was closed meanwhile. */
+  /** Retains a new store, or closes it if the view closed while connecting. */
   private KeyValueStore kept(KeyValueStore opened) {
     synchronized (this) {
       if (!closed) {
@@ -84,7 +84,7 @@ final class ConnectingOpener implements BucketOpener {
     throw new UnavailableException("the view of bucket '" + bucket + "' was closed");
   }
 
-  /** A store that serves nothing more makes room for another. */
+  /** Discards a closed store so that the next attempt reconnects. */
   private void forgetIfClosed(@Nullable Throwable failure) {
     if (failure != null && Waiting.causeOf(failure) instanceof StoreClosedException) {
       release(false);

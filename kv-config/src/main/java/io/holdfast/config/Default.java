@@ -7,13 +7,13 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * What a record's component is while its key is not there: {@code @Default("30s") Duration
+ * Sets the value of a record component whose key is missing: {@code @Default("30s") Duration
  * timeout}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Default {
-  /** The value as it would be written to the store. */
+  /** {@return the default, in the same text format as a stored value} */
   String value();
 }

@@ -3,7 +3,7 @@ package io.holdfast.config;
 import io.holdfast.kv.Bytes;
 import java.util.function.Function;
 
-/** A codec that says what it takes. */
+/** A codec made of a decoding function and a description of valid input. */
 record DescribedCodec<T>(String form, boolean isSecret, Function<Bytes, ? extends T> reading)
     implements Codec<T> {
   @Override

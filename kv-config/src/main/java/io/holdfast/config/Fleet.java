@@ -13,43 +13,55 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The instances that follow the configuration in a bucket and say so, see {@link
- * ConfigOptions#instance}. Immutable.
+ * The named instances that watch a configuration bucket; see {@link
+ * ConfigOptions#instance(String)}. Immutable.
  *
- * <p>Their reports are in a bucket of their own, so that they neither take revisions of the
- * configuration nor are told to everybody who follows it. One that is closed is gone at once, one
- * that died after 90 seconds.
+ * <p>Their reports are stored in a separate bucket, so they neither consume configuration revisions
+ * nor wake other views. An instance disappears immediately when closed, or 90 seconds after a
+ * crash.
  *
- * @param revision the newest of the bucket, which all of them run soon
- * @param instances what each said last, by name
+ * @param revision the latest revision of the configuration bucket
+ * @param instances the latest report of each instance, sorted by name
  */
 public record Fleet(long revision, List<InstanceReport> instances) {
-  /** After which an instance that says nothing more is gone. */
+  /** How long a report lives without being refreshed. */
   static final Duration REPORTS_LIVE = Duration.ofSeconds(90);
 
-  /** Copies the list. */
+  /** Creates a fleet with a copy of the reports. */
   public Fleet {
     instances = List.copyOf(instances);
   }
 
-  /** Whether {@code instance} runs the newest revision. */
+  /**
+   * Tests whether an instance is up to date.
+   *
+   * @param instance the instance's report
+   * @return true if its view is current and at the latest revision
+   */
   public boolean isCurrent(InstanceReport instance) {
     return instance.state() == ConfigView.State.CURRENT && instance.revision() >= revision;
   }
 
   /**
-   * Who refuses a value since it sees {@code change}, by name and with the first reason. Instances
-   * say so within 2 seconds.
+   * Lists the instances that reject a staged change. Instances report a rejection within 2 seconds.
+   *
+   * @param change the staged change
+   * @return one line per instance, with its name and first reason
    */
   public List<String> refusalsOf(StagedChange change) {
     return instances.stream().flatMap(each -> each.complaint(change).stream()).toList();
   }
 
   /**
-   * Who follows {@code bucket}. Fails with {@link NotFoundException} where there is no such bucket.
+   * Reads the instance reports of a bucket. The stage fails with {@link NotFoundException} if the
+   * bucket does not exist.
+   *
+   * @param store the store
+   * @param bucket the name of the configuration bucket
+   * @return a stage with the fleet
    */
   public static CompletionStage<Fleet> ofAsync(KeyValueStore store, String bucket) {
-    // The revision comes first: whoever reports later may be ahead of it, and nobody seems late.
+    // Read the revision first, so that a concurrent write cannot make instances appear behind.
     return store
         .bucketAsync(bucket)
         .thenCompose(Bucket::statusAsync)
@@ -76,7 +88,15 @@ public record Fleet(long revision, List<InstanceReport> instances) {
         : CompletableFuture.failedFuture(failure);
   }
 
-  /** See {@link #ofAsync}. */
+  /**
+   * Reads the instance reports of a bucket.
+   *
+   * @param store the store
+   * @param bucket the name of the configuration bucket
+   * @return the fleet
+   * @throws NotFoundException if the bucket does not exist
+   * @throws InterruptedException if interrupted while waiting
+   */
   public static Fleet of(KeyValueStore store, String bucket) throws InterruptedException {
     return Waiting.on(ofAsync(store, bucket));
   }
@@ -85,7 +105,7 @@ public record Fleet(long revision, List<InstanceReport> instances) {
     return bucket + "-instances";
   }
 
-  /** The bucket of the reports, made where there is none. */
+  /** Opens the bucket of instance reports, creating it if necessary. */
   static CompletionStage<Bucket> reports(KeyValueStore store, String bucket) {
     String name = reportsOf(bucket);
     return store

@@ -9,29 +9,28 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live entries of a bucket: a listing, and what a watch has told since. A watch brings a
- * transaction entry by entry, so that entries wait here until it says that there are no more.
- * Confined to one thread at a time.
+ * The live entries of a bucket: a listing plus later watch events. A watch delivers a transaction
+ * one entry at a time, so entries are buffered until it has caught up. Not thread-safe.
  */
 final class FollowedEntries {
   private @Nullable SortedMap<String, Entry> live;
   private long revision;
   private final List<Entry> waiting = new ArrayList<>();
 
-  /** What was taken in while a listing was on its way, which may be older. */
+  /** Entries applied while a listing was in flight, which that listing may not include. */
   private final List<Entry> sinceAsked = new ArrayList<>();
 
   private boolean asked;
 
-  /** A listing is asked for now; it will have everything that was told before. */
+  /** Records that a listing was requested. It will include every entry delivered so far. */
   void listingAsked() {
     asked = true;
     sinceAsked.clear();
   }
 
   /**
-   * Begins anew with {@code listing}, and what came after it; so what has expired unheard is gone.
-   * Entries of which the watch has not told all still wait.
+   * Rebuilds the entries from {@code listing} and later events, which drops keys that expired
+   * silently. Entries of incomplete transactions stay buffered.
    */
   Listing<Entry> begin(Listing<Entry> listing) {
     var found = new TreeMap<String, Entry>();
@@ -45,7 +44,7 @@ final class FollowedEntries {
     return shown(found);
   }
 
-  /** Begins anew with the next listing: the bucket may be another one. */
+  /** Discards all state, because the bucket may have been recreated. */
   void forget() {
     live = null;
     revision = 0;
@@ -53,14 +52,14 @@ final class FollowedEntries {
     sinceAsked.clear();
   }
 
-  /** Takes what the watch tells. */
+  /** Buffers a watch event. */
   void add(Entry entry) {
     waiting.add(entry);
   }
 
   /**
-   * The entries at {@code upTo}, of which the watch says that it has told everything; null where
-   * there is no listing yet to go on from.
+   * Applies the buffered events and returns the entries at {@code upTo}, or null before the first
+   * listing.
    */
   @Nullable Listing<Entry> caughtUp(long upTo) {
     SortedMap<String, Entry> entries = live;
@@ -83,7 +82,7 @@ final class FollowedEntries {
   private static void take(List<Entry> told, SortedMap<String, Entry> into, long known) {
     for (Entry entry : told) {
       if (entry.revision() <= known) {
-        continue; // It is there, or what came after it.
+        continue; // Already applied or superseded.
       }
       if (entry.isMarker()) {
         into.remove(entry.key());

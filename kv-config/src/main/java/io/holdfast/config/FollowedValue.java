@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A value and what was last made of its keys. {@link #follow} is confined to one thread at a time;
- * readers see one immutable state through a volatile field.
+ * The decoded state and listeners of one bound value. {@link #follow} is called by one thread at a
+ * time; readers see an immutable state through a volatile field.
  */
 final class FollowedValue<T> implements ConfigValue<T> {
   private static final Logger log = LoggerFactory.getLogger(FollowedValue.class);
@@ -42,11 +42,11 @@ final class FollowedValue<T> implements ConfigValue<T> {
   }
 
   /**
-   * A state.
+   * The result of the latest decoding.
    *
-   * @param value in force; null: there has been no good one
-   * @param revision that gave the value
-   * @param source what the store last had, good or not; null: it has not been asked
+   * @param value the value in effect, or null if none has been valid
+   * @param revision the revision of that value
+   * @param source the latest stored values, valid or not; null before the first load
    */
   private record Reading<T>(
       @Nullable T value,
@@ -62,12 +62,12 @@ final class FollowedValue<T> implements ConfigValue<T> {
     }
   }
 
-  /** The only keys it is made of. */
+  /** Returns the keys that this value is decoded from. */
   List<String> keys() {
     return reader.keys();
   }
 
-  /** Begins with the texts that an earlier run has accepted, until the store is heard. */
+  /** Restores the value that a previous run accepted, for use until the store replies. */
   void begin(ConfigSnapshot accepted) {
     var source = accepted.only(reader.keys());
     T value = source.items().isEmpty() ? null : reader.read(source, new Complaints());
@@ -77,9 +77,9 @@ final class FollowedValue<T> implements ConfigValue<T> {
   }
 
   /**
-   * Takes account of a newer snapshot.
+   * Updates the value from a newer snapshot.
    *
-   * @return tells the listeners; to be run once every value is of that snapshot
+   * @return a task that notifies the listeners; run it after all values have been updated
    */
   Runnable follow(ConfigSnapshot now) {
     var before = reading;
@@ -93,14 +93,14 @@ final class FollowedValue<T> implements ConfigValue<T> {
     if (value == null) {
       return refuse(before, source, new Rejection(revision, complaints.toString()));
     }
-    // First, since it is the user's own and may throw: then the change is not half made.
+    // Call the user's equals() first, so that an exception leaves the state unchanged.
     boolean same = value.equals(before.value);
     reading = new Reading<>(value, revision, source.items().isEmpty(), source, null);
     if (same) {
       return () -> {};
     }
     events.changed();
-    // Looked at after the value is set: who listens and then reads the old one is told of the new.
+    // Read the listeners after publishing: one that registered and saw the old value is notified.
     return notification(listeners, before);
   }
 
@@ -112,21 +112,19 @@ final class FollowedValue<T> implements ConfigValue<T> {
 
   private Runnable refuse(Reading<T> before, ConfigSnapshot source, Rejection rejection) {
     log.warn(
-        "Configuration '{}' is refused at revision {}, {}: {}",
+        "Rejected configuration '{}' at revision {}, {}: {}",
         key(),
         rejection.revision(),
         before.value == null
-            ? "and there is none before it"
-            : before.isDefault ? "and its default is in force" : "what was before it stays",
+            ? "no valid value is available"
+            : before.isDefault ? "using the default" : "keeping the previous value",
         rejection.reason());
     events.rejected();
     reading = new Reading<>(before.value, before.revision, before.isDefault, source, rejection);
     return notification(critics, before);
   }
 
-  /**
-   * That of the newest entry; where one went, only the snapshot has a revision that tells of it.
-   */
+  /** Returns the newest entry's revision, or the snapshot's revision if a key was removed. */
   private static long revision(ConfigSnapshot source, @Nullable ConfigSnapshot before) {
     boolean lost = before != null && !source.keys().containsAll(before.keys());
     return lost
@@ -149,9 +147,7 @@ final class FollowedValue<T> implements ConfigValue<T> {
       throw new InvalidConfigException(now.rejection.reason());
     }
     throw new UnavailableException(
-        "'"
-            + key()
-            + "' is not known yet, since the store has not answered: wait for ready() first");
+        "'" + key() + "' has not been loaded from the store yet: call ready() first");
   }
 
   @Override
@@ -187,7 +183,7 @@ final class FollowedValue<T> implements ConfigValue<T> {
   @Override
   public Subscription use(Consumer<? super T> user) {
     var newest = new Newest(user);
-    Consumer<Change<T>> guarded = change -> calls.tell("the value in force", newest::look);
+    Consumer<Change<T>> guarded = change -> calls.tell("the current value", newest::look);
     listeners.add(guarded);
     callbacks.offer(guarded, new Change<>(null, reading));
     return () -> listeners.remove(guarded);
@@ -197,7 +193,7 @@ final class FollowedValue<T> implements ConfigValue<T> {
   public Subscription onRejection(Consumer<? super Rejection> listener) {
     return listen(
         critics,
-        "a refused value",
+        "a rejected value",
         change -> listener.accept(Objects.requireNonNull(change.after.rejection)));
   }
 
@@ -208,7 +204,7 @@ final class FollowedValue<T> implements ConfigValue<T> {
     return () -> registered.remove(guarded);
   }
 
-  /** Shows the value in force to its user, each once. Confined to the callbacks. */
+  /** Passes each distinct current value to a consumer. Confined to the callback mailbox. */
   private final class Newest {
     private final Consumer<? super T> user;
     private @Nullable T shown;

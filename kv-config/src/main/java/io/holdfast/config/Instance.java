@@ -8,21 +8,27 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * A process that follows a configuration. Immutable.
+ * A named process that watches a configuration. Immutable.
  *
- * @param name of it among all that do; a key, see {@link Names#checkKey}
- * @param labels what else is known of it, by name
+ * @param name a name unique among the bucket's instances; must be a valid key, see {@link
+ *     Names#checkKey}
+ * @param labels labels by which an {@link Audience} can select the instance
  */
 public record Instance(String name, SortedMap<String, String> labels) {
-  /** Copies the labels, and refuses a name that is no key. */
+  /**
+   * Creates an instance with a copy of the labels.
+   *
+   * @throws io.holdfast.kv.InvalidArgumentException if the name is not a valid key
+   */
   public Instance {
     Names.checkKey(name);
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
   }
 
   /**
-   * Its place among all instances, 0 to 99, for changes that begin with a part of them: the CRC-32C
-   * of its name in UTF-8, modulo 100. So it is the same for ever.
+   * Returns this instance's stable position in percentage rollouts.
+   *
+   * @return the CRC-32C of the UTF-8 name, modulo 100
    */
   public int share() {
     var sum = new CRC32C();

@@ -10,18 +10,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What an instance says of the configuration that it runs. Immutable.
+ * The configuration status that one instance has reported. Immutable.
  *
- * <p>It is written as properties: {@code revision}, {@code state}, {@code staged}, {@code
- * label.NAME}, and {@code refused.VALUE} with the revision, a blank and the reason. What else is
- * there is passed over.
+ * <p>It is stored as properties: {@code revision}, {@code state}, {@code staged}, {@code
+ * label.NAME}, and {@code refused.VALUE} (a revision, a space and the reason). Unknown properties
+ * are ignored.
  *
- * @param instance who says so
- * @param revision the bucket's revision that its view shows; 0: none yet
- * @param state how much its view knows
- * @param staged the revision of the {@link StagedChange} that it sees; 0: none
- * @param refusals why what the store has is no valid value, by the name of the value or record, in
- *     the order of these; the good one before it stays in force
+ * @param instance the reporting instance
+ * @param revision the revision that its view shows, or 0 if nothing has been loaded
+ * @param state the state of its view
+ * @param staged the revision of the {@link StagedChange} that it sees, or 0 if none
+ * @param refusals the stored values that it rejects, sorted by key or record prefix; the last valid
+ *     values stay in effect
  */
 public record InstanceReport(
     Instance instance,
@@ -35,12 +35,12 @@ public record InstanceReport(
   private static final String LABEL = "label.";
   private static final String REFUSED = "refused.";
 
-  /** Copies the refusals. */
+  /** Creates a report with a copy of the rejections. */
   public InstanceReport {
     refusals = Collections.unmodifiableMap(new TreeMap<>(refusals));
   }
 
-  /** What {@code instance} has to say of {@code view} and its {@code values}. */
+  /** Builds the report for a view and its bound values. */
   static InstanceReport of(
       Instance instance, ConfigView view, Collection<? extends ConfigValue<?>> values) {
     var refusals = new TreeMap<String, Rejection>();
@@ -51,7 +51,7 @@ public record InstanceReport(
     return new InstanceReport(instance, shown.revision(), view.state(), shown.staged(), refusals);
   }
 
-  /** Its name, and the first thing that it refuses since it sees {@code change}; empty: nothing. */
+  /** Returns the instance's name and its first rejection caused by {@code change}, if any. */
   Optional<String> complaint(StagedChange change) {
     return staged == change.revision()
         ? refusals.entrySet().stream()
@@ -62,17 +62,17 @@ public record InstanceReport(
   }
 
   /**
-   * By its revision, which is that of the keys that are left where the instance has never seen a
-   * deleted one.
+   * Attributes a rejection to a change by revision. Deletions are checked separately: an instance
+   * that never saw the deleted key reports the older revision of the remaining keys.
    */
   private static boolean isDueTo(StagedChange change, String name, Rejection why) {
     return why.revision() >= change.revision() || change.deletesUnder(name);
   }
 
   /**
-   * What {@code entry} says, whose key is the instance's name.
+   * Parses a report whose key is the instance's name.
    *
-   * @throws InvalidArgumentException when it is no report
+   * @throws InvalidArgumentException if the entry is malformed
    */
   static InstanceReport read(Entry entry) {
     String source = "the report of instance '" + entry.key() + "'";
@@ -89,7 +89,10 @@ public record InstanceReport(
           refusals);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new InvalidArgumentException(
-          source + " cannot be read, as another version or program wrote it: " + e.getMessage(), e);
+          source
+              + " cannot be parsed; another version or program may have written it: "
+              + e.getMessage(),
+          e);
     }
   }
 
@@ -98,7 +101,7 @@ public record InstanceReport(
     return new Rejection(Long.parseLong(text.substring(0, blank)), text.substring(blank + 1));
   }
 
-  /** The text that {@link #read} reads. */
+  /** Serializes a report for {@link #read}. */
   String text() {
     var fields = new TreeMap<String, String>();
     fields.put(REVISION, Long.toString(revision));

@@ -3,13 +3,17 @@ package io.holdfast.config;
 import io.holdfast.kv.HoldfastException;
 
 /**
- * Tells of configuration that is there and cannot be used, with nothing good before it: which key,
- * its value unless that is secret, and what it must be.
+ * Thrown when stored configuration is invalid and there is no valid value to fall back on. The
+ * message names the key, its value (unless secret) and the expected format.
  */
 public final class InvalidConfigException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
-  /** An error with a message that names each key that is wrong. */
+  /**
+   * Creates the exception.
+   *
+   * @param message a description of each invalid key
+   */
   public InvalidConfigException(String message) {
     super(message);
   }

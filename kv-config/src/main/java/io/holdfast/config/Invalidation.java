@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forgets what was read of a key once its bucket tells of a change. Since reads under way are in
- * the same map, one that began before the change is forgotten, too, and its old answer never kept.
+ * Evicts a cached key when the watch reports a change. In-flight reads are in the same map, so a
+ * read that started before the change is evicted too and its stale result is never cached.
  *
- * <p>Thread-safe: there is one watch at a time, whose calls never overlap, and {@link Running} ends
- * it. A watch that has ended is begun again after a pause.
+ * <p>Thread-safe: there is one watch at a time, its callbacks never overlap, and {@link Running}
+ * closes it. A failed watch is restarted after a delay.
  */
 final class Invalidation implements WatchListener {
   private static final Logger logger = LoggerFactory.getLogger(Invalidation.class);
@@ -45,7 +45,7 @@ final class Invalidation implements WatchListener {
     }
   }
 
-  /** Whether changes are told of, so that what is known may be believed. */
+  /** Returns whether the watch is active, and so whether cached entries can be trusted. */
   boolean isHeard() {
     return heard && !watch.isClosed();
   }
@@ -60,7 +60,7 @@ final class Invalidation implements WatchListener {
     known.remove(entry.key());
   }
 
-  /** Every change from here on is told; what was read before may have missed one. */
+  /** Clears the cache, since entries read before the watch started may be stale. */
   @Override
   public void onSynced(long revision) {
     known.clear();
@@ -77,7 +77,7 @@ final class Invalidation implements WatchListener {
     heard = false;
     if (!(why instanceof StoreClosedException) && !watch.isClosed()) {
       logger.debug(
-          "Nothing is remembered of bucket '{}' until it can be watched again: {}",
+          "Caching of bucket '{}' is disabled until its watch is restored: {}",
           bucket.name(),
           why.getMessage());
       scheduler.schedule(PAUSE, this::begin);

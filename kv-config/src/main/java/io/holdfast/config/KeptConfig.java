@@ -9,56 +9,55 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a view keeps for its next start, where it has a {@link LocalCopy}: what the store has, and
- * the texts that values accepted last, so that one which the store has spoilt since stays in force
- * over restarts, too.
+ * Decides what a view saves in its {@link LocalCopy}: the stored values and the last valid ones. A
+ * last valid value thus survives a restart even if the stored one is invalid.
  *
- * <p>Confined to the view's mailbox, but for {@link #accepted}; the file is written in a mailbox of
- * its own.
+ * <p>Confined to the view's mailbox, except for {@link #accepted}. The file is written in a
+ * separate mailbox.
  */
 final class KeptConfig {
   private final @Nullable LocalCopy file;
   private final Mailbox disk;
   private volatile Kept newest = new Kept(ConfigSnapshot.EMPTY, ConfigSnapshot.EMPTY, Instant.MIN);
 
-  /** Keeps nothing where {@code file} is null. */
+  /** Creates an instance that saves nothing if {@code file} is null. */
   KeptConfig(@Nullable LocalCopy file, Executor threads) {
     this.file = file;
     this.disk = new Mailbox(threads);
   }
 
   /**
-   * What is to be in the file.
+   * The contents of the file.
    *
-   * @param known what the store had
-   * @param accepted the texts that values were last made of
-   * @param confirmed when the store last said what is known
+   * @param known the stored values
+   * @param accepted the last values that passed validation
+   * @param confirmed when the store last confirmed {@code known}
    */
   record Kept(ConfigSnapshot known, ConfigSnapshot accepted, Instant confirmed) {}
 
-  /** What an earlier run has left, if anything. */
+  /** Loads the state saved by a previous run, if any. */
   Optional<Kept> restore() {
     Optional<Kept> found = file == null ? Optional.empty() : file.read();
     found.ifPresent(kept -> newest = kept);
     return found;
   }
 
-  /** The texts that values were last made of, in this run or an earlier one. */
+  /** Returns the last values that passed validation, in this run or a previous one. */
   ConfigSnapshot accepted() {
     return newest.accepted;
   }
 
-  /** The store said at {@code confirmed} that it has {@code now}, which {@code values} know. */
+  /** Saves snapshot {@code now} in the background. It must already be applied to {@code values}. */
   void keep(ConfigSnapshot now, Instant confirmed, List<FollowedValue<?>> values) {
     LocalCopy copy = file;
     if (copy != null) {
       newest = new Kept(now, judged(now, values), confirmed);
-      // The newest there is by then, so that a slow disk does not write what is old already.
+      // Reads the field when the task runs, so that a slow disk skips outdated states.
       disk.execute(() -> copy.save(newest));
     }
   }
 
-  /** What no value has judged yet stays as it was: it may be asked for later in this run. */
+  /** Updates the accepted values. Unbound keys are retained, since they may be bound later. */
   private ConfigSnapshot judged(ConfigSnapshot now, List<FollowedValue<?>> values) {
     var texts = new TreeMap<>(newest.accepted.items());
     for (var value : values) {
@@ -70,7 +69,7 @@ final class KeptConfig {
     return new ConfigSnapshot(now.revision(), texts);
   }
 
-  /** Runs {@code task} once what was to be kept is in the file. */
+  /** Runs {@code task} after pending saves finish. */
   void behind(Runnable task) {
     disk.execute(task);
   }

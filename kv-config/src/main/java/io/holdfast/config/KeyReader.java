@@ -6,12 +6,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of one key.
+ * Decodes the value of one key.
  *
- * @param fallback the value while the key is not there; null: it has to be
+ * @param fallback the value to use if the key is missing, or null if the key is required
  */
 record KeyReader<T>(String name, Codec<T> codec, @Nullable T fallback) implements Reader<T> {
-  /** Hides the value also where only the key's name says that it is a secret. */
+  /** Treats the value as secret if the key's name suggests it. */
   KeyReader {
     codec = SecretKeys.has(name) ? codec.secret() : codec;
   }
@@ -36,13 +36,13 @@ record KeyReader<T>(String name, Codec<T> codec, @Nullable T fallback) implement
       complaints.hide(item.value().utf8());
     }
     try {
-      // A codec that looks its value up and finds none gives null, whatever its type says.
-      T value = Objects.requireNonNull(codec.decode(item.value()), "the codec knows no such value");
+      // A lookup codec such as Map::get can return null despite its signature.
+      T value = Objects.requireNonNull(codec.decode(item.value()), "the codec returned null");
       if (codec.isSecret()) {
         complaints.hide(value);
       }
       return value;
-    } catch (Throwable e) { // Errors, too: one setting must not hold up the others.
+    } catch (Throwable e) { // Includes Errors: one bad setting must not block the others.
       complaints.refused(name, item.value(), codec, e);
       return null;
     }

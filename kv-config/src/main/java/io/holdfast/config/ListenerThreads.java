@@ -8,13 +8,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the mailboxes of a view's listeners run: beside the view's own, so that a listener may
- * block. What the view hands out while its mailbox is emptied waits until that is done, and then
- * the emptying thread goes on with the last of it, which spares waking another one. A change mostly
- * concerns one listener, and in a fleet of views the wake-ups are what it costs.
+ * Runs listener mailboxes outside the view's mailbox, so that listeners may block. Tasks submitted
+ * while the view's mailbox drains are deferred until it finishes. The draining thread then runs the
+ * last one itself, which saves a thread wake-up: most changes have one listener, and wake-ups
+ * dominate the cost with many views.
  *
- * <p>Thread-safe: what is collected belongs to the thread that empties the mailbox, and the
- * reference tells whether that is the caller.
+ * <p>Thread-safe: only the draining thread, identified by an atomic reference, touches the deferred
+ * tasks.
  */
 final class ListenerThreads implements Executor {
   private final Executor threads;
@@ -26,7 +26,7 @@ final class ListenerThreads implements Executor {
 
   private record Emptying(Thread thread, List<Runnable> handedOut) {}
 
-  /** The threads for the view's own mailbox. */
+  /** Returns the executor for the view's own mailbox. */
   Executor forView() {
     return emptied -> threads.execute(() -> empty(emptied));
   }
@@ -35,7 +35,7 @@ final class ListenerThreads implements Executor {
     var now = new Emptying(Thread.currentThread(), new ArrayList<>());
     emptying.set(now);
     emptied.run();
-    // Unless another thread empties the mailbox by now: it may as soon as this one has done so.
+    // Another thread may already have started the next drain.
     emptying.compareAndSet(now, null);
     int last = now.handedOut.size() - 1;
     for (int i = 0; i < last; i++) {
@@ -46,7 +46,7 @@ final class ListenerThreads implements Executor {
     }
   }
 
-  /** On this thread where the threads are closed: nothing that was taken on is dropped. */
+  /** Submits a mailbox, or runs it inline after shutdown so that accepted work is not lost. */
   private void handOver(Runnable mailbox) {
     try {
       threads.execute(mailbox);

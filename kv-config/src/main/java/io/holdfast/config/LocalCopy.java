@@ -25,16 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last known configuration in a file, for a start while the store is away. The file is replaced
- * as a whole, so that it is the old one or the new one whenever the process ends, and its checksum
- * tells of a damaged one. Its modification time is when the store last confirmed what it says.
- * Readable by its owner alone.
+ * A file with the last known configuration, for starting while the store is unreachable. It is
+ * replaced atomically, has a checksum, and is readable only by its owner. Its modification time is
+ * when the store last confirmed the contents.
  *
- * <p>What goes wrong is logged and stays here: configuration works without a copy. Confined to one
- * thread at a time.
+ * <p>Failures are only logged, because a view works without the file. Not thread-safe.
  */
 final class LocalCopy {
-  /** "HFCF" and the version of the form. */
+  /** "HFC" followed by the format version. */
   private static final int FORM = 0x48464302;
 
   private static final Logger log = LoggerFactory.getLogger(LocalCopy.class);
@@ -43,7 +41,7 @@ final class LocalCopy {
   private final String bucket;
   private final List<String> filters;
 
-  /** What the file says; null: not known. */
+  /** The file's current contents, or null if unknown. */
   private @Nullable Kept written;
 
   private boolean failing;
@@ -54,7 +52,7 @@ final class LocalCopy {
     this.filters = filters;
   }
 
-  /** Reads the file; empty when there is none that is whole and of this view. */
+  /** Reads the file. Returns empty if it is missing, damaged or belongs to another view. */
   Optional<Kept> read() {
     try {
       var found = decoded(Files.readAllBytes(file), Files.getLastModifiedTime(file).toInstant());
@@ -63,12 +61,12 @@ final class LocalCopy {
     } catch (NoSuchFileException firstStart) {
       return Optional.empty();
     } catch (IOException | RuntimeException e) {
-      log.warn("The local copy {} is of no use and will be replaced: {}", file, e.toString());
+      log.warn("Ignoring unusable local copy {}, which will be replaced: {}", file, e.toString());
       return Optional.empty();
     }
   }
 
-  /** Has the file say what {@code now} does; it is written only where it says something else. */
+  /** Saves {@code now}. If the values are unchanged, only the modification time is updated. */
   void save(Kept now) {
     var before = written;
     written = null;
@@ -83,8 +81,8 @@ final class LocalCopy {
     } catch (IOException | RuntimeException e) {
       if (!failing) {
         log.warn(
-            "The local copy {} cannot be written: a start while the store is away would find old"
-                + " values, or none",
+            "Cannot write local copy {}; a restart during an outage would find outdated"
+                + " values or none",
             file,
             e);
       }
@@ -100,7 +98,7 @@ final class LocalCopy {
   private void replace(byte[] data, Instant confirmed) throws IOException {
     Path folder = file.resolveSibling("");
     Files.createDirectories(folder);
-    // Such a file is its owner's alone from the start.
+    // Temporary files are created with owner-only permissions.
     Path draft = Files.createTempFile(folder, file.getFileName() + ".", ".tmp");
     try {
       try (var channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
@@ -141,17 +139,21 @@ final class LocalCopy {
   private Kept decoded(byte[] data, Instant confirmed) {
     int body = data.length - Integer.BYTES;
     if (body < 0 || ByteBuffer.wrap(data).getInt(body) != checksum(data, body)) {
-      throw new DamagedException("its checksum is wrong");
+      throw new DamagedException("checksum mismatch");
     }
     var in = new BinaryReader("local copy", ByteBuffer.wrap(data, 0, body));
     if (in.fixed32() != FORM) {
-      throw new DamagedException("it has another form than this version writes");
+      throw new DamagedException("unsupported format version");
     }
     String of = in.string();
     List<String> with = in.list(in::string);
     if (!of.equals(bucket) || !with.equals(filters)) {
       throw new DamagedException(
-          "it is of bucket '" + of + "' with the keys " + with + ", another view's");
+          "the file belongs to a view of bucket '"
+              + of
+              + "' with keys "
+              + with
+              + "; give each view its own file");
     }
     var kept = new Kept(snapshot(in), snapshot(in), confirmed);
     in.end();

@@ -20,11 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a report of an instance in the store, as long as the instance lives. It looks at the report
- * now and then instead of hearing of changes, so that many in quick succession are one write.
+ * Publishes an instance's report while the instance is alive. It polls for changes, so that a burst
+ * of changes causes one write. Store failures are logged and retried.
  *
- * <p>Thread-safe: {@code last} is written by one look at a time, and what came of a write reaches
- * the next look through it. That the store is away is logged and stays here.
+ * <p>Thread-safe: polls never overlap, and {@code last} passes each write's result to the next
+ * poll.
  */
 final class Presence {
   private static final Duration LOOKS = Duration.ofSeconds(2);
@@ -42,10 +42,10 @@ final class Presence {
       CompletableFuture.completedFuture(new Told("", 0, true));
 
   /**
-   * A try to write a report.
+   * The result of writing a report.
    *
-   * @param text of the report; empty: none was written yet
-   * @param againNanos when the same is to be written again, on the monotonic clock
+   * @param text the report, or empty before the first write
+   * @param againNanos when to rewrite an unchanged report, on the monotonic clock
    */
   private record Told(String text, long againNanos, boolean arrived) {
     boolean isThere() {
@@ -85,7 +85,8 @@ final class Presence {
   private CompletionStage<?> write(String text, boolean refusesStaged) {
     var open = opener.store();
     if (open.isEmpty()) {
-      return CompletableFuture.failedFuture(new UnavailableException("there is no store yet"));
+      return CompletableFuture.failedFuture(
+          new UnavailableException("not connected to the store yet"));
     }
     KeyValueStore store = open.get();
     var written =
@@ -96,8 +97,8 @@ final class Presence {
   }
 
   /**
-   * Each who refuses a staged change counts those who do, after it has said so itself: whoever
-   * comes last counts them all.
+   * Withdraws the staged change if too many instances reject it. Each instance counts after
+   * publishing its own rejection, so the last one sees them all.
    */
   private CompletionStage<Void> judge(KeyValueStore store) {
     return Fleet.ofAsync(store, opener.name())
@@ -110,7 +111,7 @@ final class Presence {
                 withdrawn.ifPresent(
                     change ->
                         log.warn(
-                            "The staged change of bucket '{}' is withdrawn: {}",
+                            "Withdrew the staged change of bucket '{}': {}",
                             opener.name(),
                             change.withdrawn())));
   }
@@ -121,21 +122,20 @@ final class Presence {
     }
     if (before.arrived) {
       log.info(
-          "Instance '{}' cannot report what it runs of bucket '{}' and tries again in {}: {}",
+          "Instance '{}' cannot report its status for bucket '{}'; retrying in {}: {}",
           instance,
           opener.name(),
-          DurationText.of(AFTER_FAILURE),
+          DurationText.display(AFTER_FAILURE),
           Failures.text(failure));
     }
     return new Told(text, nanos + AFTER_FAILURE.toNanos(), false);
   }
 
   /**
-   * Takes the report away, so that nobody waits until it expires, and then runs {@code after};
-   * either in the background. What a look writes at this very moment expires.
+   * Deletes the report and then runs {@code after}, both in the background. A report written
+   * concurrently is left to expire.
    *
-   * @param longest how long to wait until the report is gone, since the caller may close the store
-   *     next
+   * @param longest how long to wait for the deletion, since the caller may close the store next
    */
   void end(Runnable after, Duration longest) {
     looks.close();
@@ -147,7 +147,7 @@ final class Presence {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException | ExecutionException e) {
-      log.debug("The report of instance '{}' is not taken away and expires", instance, e);
+      log.debug("Could not delete the report of instance '{}'; it will expire", instance, e);
     }
   }
 

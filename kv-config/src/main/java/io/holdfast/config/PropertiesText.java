@@ -11,17 +11,19 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Keys and values as the text of a {@code .properties} file, one line each, in key order and
- * without a date: equal maps give equal text.
+ * Reads and writes the {@code .properties} format. Output has one line per key, in key order and
+ * without a timestamp, so equal maps produce equal text.
  */
 public final class PropertiesText {
   private PropertiesText() {}
 
   /**
-   * What {@code text} says.
+   * Parses properties.
    *
-   * @param source where it comes from, for messages
-   * @throws InvalidArgumentException when it is no such text
+   * @param source the name of the input, for error messages
+   * @param text the text to parse
+   * @return the values, sorted by key
+   * @throws InvalidArgumentException if the text is malformed
    */
   public static SortedMap<String, String> read(String source, String text) {
     var read = new Properties();
@@ -35,7 +37,7 @@ public final class PropertiesText {
     return settings;
   }
 
-  /** Those of {@code settings} that begin with {@code prefix}, without it. */
+  /** Returns the settings whose keys start with {@code prefix}, with the prefix removed. */
   static SortedMap<String, String> under(String prefix, SortedMap<String, String> settings) {
     var found = new TreeMap<String, String>();
     settings.forEach(
@@ -47,14 +49,21 @@ public final class PropertiesText {
     return found;
   }
 
-  /** {@code settings} as text that ends with a line. */
+  /**
+   * Formats properties.
+   *
+   * @param settings the keys and values
+   * @return one newline-terminated line per key
+   */
   public static String write(SortedMap<String, String> settings) {
     return settings.entrySet().stream()
         .map(each -> line(each.getKey(), each.getValue()))
         .collect(Collectors.joining());
   }
 
-  /** One at a time, since Java writes them in no order; the first line would be the date. */
+  /**
+   * Formats one property at a time, because {@link Properties} is unordered and adds a timestamp.
+   */
   private static String line(String key, String value) {
     var one = new Properties();
     one.setProperty(key, value);
@@ -62,7 +71,7 @@ public final class PropertiesText {
     try {
       one.store(written, null);
     } catch (IOException e) {
-      throw new UncheckedIOException("a string can always be written to", e);
+      throw new UncheckedIOException("unexpected failure writing to a string", e);
     }
     return written
             .toString()

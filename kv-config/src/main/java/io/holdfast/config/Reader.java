@@ -4,17 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a value of some keys. Immutable, and always of the same mind about the same snapshot.
+ * Decodes a value from one or more keys. Immutable and deterministic.
  *
- * @param <T> what it makes
+ * @param <T> the decoded type
  */
 interface Reader<T> {
-  /** The key, or what the keys begin with; for people. */
+  /** Returns the key or key prefix, for messages. */
   String name();
 
-  /** The only keys it looks at. */
+  /** Returns the keys that it reads. */
   List<String> keys();
 
-  /** The value; null when there is none, and {@code complaints} says why. */
+  /** Returns the value, or null after adding the reasons to {@code complaints}. */
   @Nullable T read(ConfigSnapshot from, Complaints complaints);
 }

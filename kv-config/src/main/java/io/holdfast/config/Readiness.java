@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.config.ConfigView.State;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.Mailbox;
@@ -8,8 +9,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tells those who wait for a view that the store has answered it, or that it goes on without.
- * Thread-safe: one future holds what has come.
+ * Notifies callers waiting for a view's first load, or falls back to the local copy on timeout.
+ * Thread-safe: the only state is one future.
  */
 final class Readiness {
   private final ConfigView view;
@@ -17,7 +18,6 @@ final class Readiness {
   private final Scheduler scheduler;
   private final CompletableFuture<State> answered = new CompletableFuture<>();
 
-  /** For {@code view} of the bucket called {@code bucket}. */
   Readiness(ConfigView view, String bucket, Scheduler scheduler) {
     this.view = view;
     this.bucket = bucket;
@@ -35,14 +35,14 @@ final class Readiness {
   void closed() {
     answered.completeExceptionally(
         new UnavailableException(
-            "the view of bucket '" + bucket + "' was closed before the store answered"));
+            "the view of bucket '" + bucket + "' was closed before it had loaded"));
   }
 
-  /** See {@link ConfigView#readyAsync}. */
+  /** Implements {@link ConfigView#readyAsync}. */
   CompletableFuture<State> within(Duration longest) {
     var ready = new CompletableFuture<State>();
     var patience = scheduler.schedule(longest, () -> goOn(ready, longest));
-    // In a mailbox of its own: what its caller chained to it may block.
+    // Uses a separate mailbox because the caller's dependent stages may block.
     var unused =
         answered.whenCompleteAsync(
             (state, closed) -> {
@@ -68,7 +68,7 @@ final class Readiness {
             "bucket '"
                 + bucket
                 + "' could not be read within "
-                + longest
+                + DurationText.display(longest)
                 + ", and there is no local copy"
                 + view.problem().map(problem -> ": " + problem).orElse("")));
   }

@@ -17,25 +17,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which keys make a record: {@code url} under {@code db} is {@code db.url}, and a
- * component that is a record has its own under {@code db.NAME}. Looks at a type once, so that what
- * can never be read is refused before anything is. Confined to one call of {@link #of}.
+ * Maps record components to keys: {@code url} under {@code db} is {@code db.url}, and a nested
+ * record's keys are under {@code db.NAME}. The type is inspected up front, so unsupported records
+ * fail at binding time. Each instance serves one call of {@link #of}.
  */
 final class RecordBinding {
-  /** The records around the one that is looked at. */
+  /** The enclosing record types, to detect recursion. */
   private final Set<Class<?>> around = new HashSet<>();
 
-  /** Whether one of them is secret, and so all that is in it. */
+  /** Whether an enclosing component is secret, which makes all nested components secret. */
   private boolean secret;
 
   private RecordBinding() {}
 
   /**
-   * A reader of the record {@code type}.
+   * Creates a reader for a record type.
    *
-   * @param name what its keys begin with; empty: nothing
-   * @param defaults what the components are while their keys are not there; null: what their
-   *     annotations say
+   * @param name the key prefix, or empty
+   * @param defaults supplies components whose keys are missing; null to use their annotations
    */
   static <T extends Record> RecordReader<T> of(String name, Class<T> type, @Nullable T defaults) {
     return new RecordBinding().record(name, type, defaults);
@@ -45,7 +44,11 @@ final class RecordBinding {
       String name, Class<T> type, @Nullable Record defaults) {
     if (!around.add(type)) {
       throw new InvalidArgumentException(
-          "record " + type.getName() + " has itself inside, as '" + name + "': its keys never end");
+          "record "
+              + type.getName()
+              + " contains itself at '"
+              + name
+              + "': recursive records cannot be bound");
     }
     var readers = new ArrayList<Reader<?>>();
     for (var component : type.getRecordComponents()) {
@@ -75,7 +78,7 @@ final class RecordBinding {
     }
     if (written != null) {
       throw new InvalidArgumentException(
-          "a record has no text to be its default: give one to each of its components");
+          "@Default is not supported on a nested record: annotate its components instead");
     }
     return record(key, component.getType().asSubclass(Record.class), (Record) given);
   }
@@ -86,7 +89,7 @@ final class RecordBinding {
     if (given == null && written != null) {
       return new KeyReader<>(key, codec, codec.decode(Bytes.utf8(written.value())));
     }
-    @SuppressWarnings("unchecked") // The codec is that of the component's type.
+    @SuppressWarnings("unchecked") // The codec was chosen for the component's type.
     V fallback = (V) given;
     return new KeyReader<>(key, codec, fallback);
   }
@@ -107,11 +110,11 @@ final class RecordBinding {
     throw new InvalidArgumentException(
         "no codec for "
             + type.getTypeName()
-            + ": a component may be text, a number, boolean, Duration, an enum, a List or an"
+            + ": a component must be a string, number, boolean, Duration, enum, a List or"
             + " Optional of these, or a record");
   }
 
-  /** What {@code component} is in {@code record}; {@code key} is its key, for people. */
+  /** Returns a component's value; {@code key} is used in error messages. */
   static Object valueIn(Record record, RecordComponent component, String key) {
     try {
       Object value = opened(component.getAccessor(), record.getClass()).invoke(record);
@@ -126,7 +129,7 @@ final class RecordBinding {
         "'" + key + "' is null in a " + record.getClass().getName() + ": give it a value");
   }
 
-  /** The key of a component, or what the keys of one begin with that is a record. */
+  /** Returns a component's key, or its key prefix if it is a record. */
   static String key(String prefix, RecordComponent component) {
     return Names.checkKey((prefix.isEmpty() ? "" : prefix + ".") + component.getName());
   }
@@ -139,7 +142,7 @@ final class RecordBinding {
     try {
       return opened(type.getDeclaredConstructor(components), type);
     } catch (NoSuchMethodException e) {
-      throw new IllegalStateException("a record without its canonical constructor: " + type, e);
+      throw new IllegalStateException("cannot find the canonical constructor of " + type, e);
     }
   }
 
@@ -148,7 +151,7 @@ final class RecordBinding {
       throw new InvalidArgumentException(
           "record "
               + type.getName()
-              + " cannot be made from here: open its package to io.holdfast.config");
+              + " is not accessible: open its package to io.holdfast.config");
     }
     return member;
   }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A record whose components are read from keys of their own; made by {@link RecordBinding}. */
+/** Decodes a record from one key per component. Created by {@link RecordBinding}. */
 final class RecordReader<T extends Record> implements Reader<T> {
   private final String name;
   private final Constructor<T> constructor;
@@ -28,7 +28,7 @@ final class RecordReader<T extends Record> implements Reader<T> {
     return components.stream().flatMap(component -> component.keys().stream()).toList();
   }
 
-  /** Reads every component, so that all that is wrong is told at once. */
+  /** Decodes every component, so that all errors are reported together. */
   @Override
   public @Nullable T read(ConfigSnapshot from, Complaints complaints) {
     int before = complaints.count();
@@ -46,7 +46,7 @@ final class RecordReader<T extends Record> implements Reader<T> {
           constructor.getDeclaringClass(), name, e.getCause() == null ? e : e.getCause());
       return null;
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("a record that cannot be made: " + constructor, e);
+      throw new IllegalStateException("cannot call record constructor " + constructor, e);
     }
   }
 }

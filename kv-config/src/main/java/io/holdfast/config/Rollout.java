@@ -22,13 +22,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Brings a change of the configuration to some instances first: it is staged for an {@link
- * Audience}, which may grow, and then promoted to all of them, or dropped. A bucket has one staged
- * change at a time. Immutable, so thread-safe.
+ * Rolls out a configuration change gradually. A change is staged for an {@link Audience}, which can
+ * be widened, and is then promoted to all instances or dropped. A bucket has at most one staged
+ * change. Immutable.
  *
- * <p>Only instances with a name see it, see {@link ConfigOptions#instance}. Each method fails as
- * {@link Bucket}'s do, with {@link NotFoundException} where nothing is staged, and with {@link
- * WrongRevisionException} where somebody else changes what is staged at that moment.
+ * <p>Only named instances see a staged change; see {@link ConfigOptions#instance(String)}. Besides
+ * the failures of {@link Bucket}, operations on the staged change fail with {@link
+ * NotFoundException} if there is none, and with {@link WrongRevisionException} if it is modified
+ * concurrently.
  */
 public final class Rollout {
   private final Bucket bucket;
@@ -37,23 +38,30 @@ public final class Rollout {
     this.bucket = bucket;
   }
 
-  /** The roll-out in {@code bucket}; makes no call. */
+  /**
+   * Creates a rollout handle without contacting the store.
+   *
+   * @param bucket the bucket that holds the configuration
+   * @return the handle
+   */
   public static Rollout on(Bucket bucket) {
     return new Rollout(bucket);
   }
 
   /**
-   * Shows what {@code edit} would change to {@code audience}. Completes with the revision from
-   * which that is so. Fails with {@link AlreadyExistsException} where something is staged already.
+   * Stages a change. The result fails with {@link AlreadyExistsException} if another change is
+   * staged.
    *
-   * @throws InvalidArgumentException when it changes no key, or more than can be promoted at once,
-   *     which is 127
+   * @param edit the change
+   * @param audience the instances that will see it
+   * @return a stage with the revision of the staged change
+   * @throws InvalidArgumentException if the edit is empty or has more than 127 keys
    */
   public CompletionStage<Long> stageAsync(ConfigEdit edit, Audience audience) {
     var values = edit.values();
     if (values.isEmpty() || values.size() >= Transaction.MAX_OPERATIONS) {
       throw new InvalidArgumentException(
-          "a staged change takes 1 to "
+          "a staged change must have 1 to "
               + (Transaction.MAX_OPERATIONS - 1)
               + " keys, got "
               + values.size());
@@ -77,48 +85,81 @@ public final class Rollout {
               throw new AlreadyExistsException(
                   "bucket '"
                       + bucket.name()
-                      + "' has a staged change already: promote or drop that first");
+                      + "' already has a staged change: promote or drop it first");
             });
   }
 
-  /** See {@link #stageAsync}. */
+  /**
+   * Stages a change; see {@link #stageAsync}.
+   *
+   * @param edit the change, with 1 to 127 keys
+   * @param audience the instances that will see it
+   * @return the revision of the staged change
+   * @throws AlreadyExistsException if another change is staged
+   * @throws InterruptedException if interrupted while waiting
+   */
   public long stage(ConfigEdit edit, Audience audience) throws InterruptedException {
     return Waiting.on(stageAsync(edit, audience));
   }
 
-  /** What is staged, if anything is. */
+  /**
+   * Reads the staged change.
+   *
+   * @return a stage with the change, or empty if there is none
+   */
   public CompletionStage<Optional<StagedChange>> stagedAsync() {
     return bucket.getAsync(StagedChange.KEY).thenApply(found -> found.map(Rollout::read));
   }
 
-  /** See {@link #stagedAsync}. */
+  /**
+   * Reads the staged change.
+   *
+   * @return the change, or empty if there is none
+   * @throws InterruptedException if interrupted while waiting
+   */
   public Optional<StagedChange> staged() throws InterruptedException {
     return Waiting.on(stagedAsync());
   }
 
-  /** Shows the staged change to {@code audience} from now on, also where it was withdrawn. */
+  /**
+   * Replaces the audience of the staged change, and reinstates the change if it was withdrawn.
+   *
+   * @param audience the new audience
+   * @return a stage with the updated change
+   */
   public CompletionStage<StagedChange> showAsync(Audience audience) {
     return change(
         (entry, staged) ->
             write(entry, new StagedChange(staged.revision(), audience, staged.values(), "")));
   }
 
-  /** See {@link #showAsync}. */
+  /**
+   * Replaces the audience of the staged change; see {@link #showAsync}.
+   *
+   * @param audience the new audience
+   * @return the updated change
+   * @throws InterruptedException if interrupted while waiting
+   */
   public StagedChange show(Audience audience) throws InterruptedException {
     return Waiting.on(showAsync(audience));
   }
 
   /**
-   * Makes the staged change that of all instances, in one transaction. Completes with the revision
-   * from which that is so. Fails with {@link NotFoundException} also where it was withdrawn.
+   * Applies the staged change to all instances in one transaction. The result fails with {@link
+   * NotFoundException} if the change was withdrawn.
+   *
+   * @return a stage with the last revision of the transaction
    */
   public CompletionStage<Long> promoteAsync() {
     return change(this::promote);
   }
 
   /**
-   * As {@link #promoteAsync()}, but fails with {@link InvalidConfigException} where instances of
-   * {@code fleet} refuse the change, and names them.
+   * Promotes the staged change unless an instance rejects it. In that case the result fails with an
+   * {@link InvalidConfigException} that names the instances.
+   *
+   * @param fleet the instance reports to check
+   * @return a stage with the last revision of the transaction
    */
   public CompletionStage<Long> promoteAsync(Fleet fleet) {
     return change(
@@ -144,9 +185,9 @@ public final class Rollout {
       throw new NotFoundException(
           "the staged change of bucket '"
               + bucket.name()
-              + "' was withdrawn, since "
+              + "' was withdrawn because "
               + staged.withdrawn()
-              + ": drop it, or show it to an audience again");
+              + ": drop it, or set its audience again to reinstate it");
     }
     var all =
         Transaction.when(new Condition.KeyAt(StagedChange.KEY, entry.revision()))
@@ -170,29 +211,51 @@ public final class Rollout {
     throw new WrongRevisionException(bucket.name(), StagedChange.KEY, expected.revision(), actual);
   }
 
-  /** See {@link #promoteAsync()}. */
+  /**
+   * Applies the staged change to all instances in one transaction.
+   *
+   * @return the last revision of the transaction
+   * @throws NotFoundException if no change is staged or it was withdrawn
+   * @throws InterruptedException if interrupted while waiting
+   */
   public long promote() throws InterruptedException {
     return Waiting.on(promoteAsync());
   }
 
-  /** See {@link #promoteAsync(Fleet)}. */
+  /**
+   * Promotes the staged change unless an instance rejects it.
+   *
+   * @param fleet the instance reports to check
+   * @return the last revision of the transaction
+   * @throws InvalidConfigException if an instance rejects the change
+   * @throws InterruptedException if interrupted while waiting
+   */
   public long promote(Fleet fleet) throws InterruptedException {
     return Waiting.on(promoteAsync(fleet));
   }
 
-  /** Takes the staged change away from all who see it. Completes with what it was. */
+  /**
+   * Discards the staged change, so its audience reverts to the stored values.
+   *
+   * @return a stage with the discarded change
+   */
   public CompletionStage<StagedChange> dropAsync() {
     return change(
         (entry, staged) ->
             bucket.deleteAsync(StagedChange.KEY, entry.revision()).thenApply(revision -> staged));
   }
 
-  /** See {@link #dropAsync}. */
+  /**
+   * Discards the staged change, so its audience reverts to the stored values.
+   *
+   * @return the discarded change
+   * @throws InterruptedException if interrupted while waiting
+   */
   public StagedChange drop() throws InterruptedException {
     return Waiting.on(dropAsync());
   }
 
-  /** Takes the staged change away from all who see it if too many of {@code fleet} refuse it. */
+  /** Withdraws the staged change if too many instances of {@code fleet} reject it. */
   CompletionStage<Optional<StagedChange>> judgeAsync(Fleet fleet) {
     return bucket
         .getAsync(StagedChange.KEY)

@@ -1,19 +1,19 @@
 package io.holdfast.config;
 
 /**
- * The one thing of its kind that runs for a view, such as its watch: one follows the other, and the
- * view may be closed at any moment, also while one begins. Lock-free: {@code closed} is written
- * before {@code end} is read where it is closed, and {@code end} before {@code closed} is read
- * where one begins, all volatile; so whoever comes second ends what runs.
+ * Holds one replaceable resource, such as a watch or timer, and cancels it on replacement or close.
+ *
+ * <p>Lock-free: closing writes {@code closed} and then reads {@code end}; replacing does the
+ * reverse. Both fields are volatile, so in a race at least one side cancels the new resource.
  */
 final class Running {
   private volatile Runnable end = () -> {};
   private volatile boolean closed;
 
   /**
-   * Ends what ran before; another has begun. Called by one thread at a time.
+   * Installs a new resource and cancels the previous one. Calls must not overlap.
    *
-   * @param itsEnd ends it; may be called more than once and by any thread
+   * @param itsEnd cancels the new resource; must be idempotent and thread-safe
    */
   void begun(Runnable itsEnd) {
     Runnable before = end;
@@ -28,7 +28,7 @@ final class Running {
     return closed;
   }
 
-  /** Ends what runs, and all that begins from now on. Idempotent. */
+  /** Cancels the current resource and any installed later. Idempotent. */
   void close() {
     closed = true;
     end.run();

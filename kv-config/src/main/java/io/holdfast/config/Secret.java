@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks the component of a record whose value this module must not show in logs and messages. The
- * record's own {@code toString} shows it all the same, unless you write one.
+ * Masks a record component's value in Holdfast's logs and messages. The record's own {@code
+ * toString} still shows it unless you override that method.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -10,26 +10,25 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * A change that only some instances see until it is promoted to all of them, or dropped; see {@link
- * Rollout}. Immutable. Its text shows no value.
+ * A change that only some instances see until it is promoted or dropped; see {@link Rollout}.
+ * Immutable. {@link #toString} shows no values.
  *
- * <p>It is the value of one key of the configuration's own bucket. So it comes with the same watch,
- * and what an instance shows is the bucket at one revision, staged or not. It is written as
- * properties: {@code put.KEY}, {@code delete.KEY}, {@code percent}, {@code label.NAME}, {@code
- * most-refusals}, {@code since} and {@code withdrawn}.
+ * <p>It is stored under one key of the configuration bucket, so it arrives through the same watch
+ * and a view still shows a single revision. The format is properties: {@code put.KEY}, {@code
+ * delete.KEY}, {@code percent}, {@code label.NAME}, {@code most-refusals}, {@code since} and {@code
+ * withdrawn}.
  *
- * @param revision at which it was staged; a new audience does not move it
- * @param audience who sees it
- * @param values the new text by key; empty: the key is deleted
- * @param withdrawn why nobody sees it any more, since too many instances refused it; empty: it is
- *     not
+ * @param revision the revision at which it was staged; changing the audience does not change it
+ * @param audience the instances that see it
+ * @param values the new value of each key; an empty optional deletes the key
+ * @param withdrawn the reason it was withdrawn after too many rejections, or empty if it is active
  */
 public record StagedChange(
     long revision,
     Audience audience,
     SortedMap<String, Optional<String>> values,
     String withdrawn) {
-  /** Where it is written; no key of the configuration. */
+  /** The reserved key that stores the staged change. */
   static final String KEY = "_staged";
 
   private static final String PUT = "put.";
@@ -40,16 +39,16 @@ public record StagedChange(
   private static final String SINCE = "since";
   private static final String WITHDRAWN = "withdrawn";
 
-  /** Copies the values. */
+  /** Creates a staged change with a copy of the values. */
   public StagedChange {
     values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
   }
 
   /**
-   * What an entry of {@link #KEY} says.
+   * Parses the value of {@link #KEY}.
    *
-   * @param revision of the entry
-   * @throws InvalidArgumentException when it is no staged change
+   * @param revision the entry's revision
+   * @throws InvalidArgumentException if the value is malformed
    */
   static StagedChange read(long revision, Bytes text) {
     var fields = PropertiesText.read("the staged change", text.utf8());
@@ -72,7 +71,7 @@ public record StagedChange(
     }
   }
 
-  /** The text that {@link #read} reads. */
+  /** Serializes a change for {@link #read}. */
   Bytes text() {
     var fields = new TreeMap<String, String>();
     values.forEach(
@@ -95,19 +94,24 @@ public record StagedChange(
     return withdrawn.isEmpty() && audience.includes(instance);
   }
 
-  /** Whether it deletes a key of what is bound to {@code prefix}; empty: any key. */
+  /** Returns whether it deletes a key under {@code prefix}; an empty prefix matches every key. */
   boolean deletesUnder(String prefix) {
     String beginning = prefix.isEmpty() ? "" : prefix + ".";
     return values.entrySet().stream()
         .anyMatch(each -> each.getValue().isEmpty() && each.getKey().startsWith(beginning));
   }
 
-  /** What it changes in {@code now}. */
+  /**
+   * Compares this change with a snapshot.
+   *
+   * @param now the current values
+   * @return the differences that promoting this change would make
+   */
   public ConfigDiff changes(ConfigSnapshot now) {
     return ConfigDiff.between(now, in(now, key -> true));
   }
 
-  /** {@code stored} with this change in it, as far as {@code followed} says. */
+  /** Returns {@code stored} with the change applied to the keys that {@code followed} accepts. */
   ConfigSnapshot in(ConfigSnapshot stored, Predicate<String> followed) {
     var items = new TreeMap<>(stored.items());
     values.forEach(

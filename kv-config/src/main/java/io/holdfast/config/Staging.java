@@ -10,9 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes of the bucket what one instance is to see: with the staged change in it, if that is for
- * this instance, and in no case with the key that the change is written in. Confined to one thread
- * at a time.
+ * Overlays the staged change on a snapshot if this instance is in its audience, and always hides
+ * the reserved key. Not thread-safe.
  */
 final class Staging {
   private static final Logger log = LoggerFactory.getLogger(Staging.class);
@@ -20,18 +19,18 @@ final class Staging {
   private final @Nullable Instance instance;
   private final KeyFilter followed;
 
-  /** What {@link #change} was read from; each is read once. */
+  /** The entry that {@link #change} was parsed from, to avoid parsing it again. */
   private @Nullable Item source;
 
   private @Nullable StagedChange change;
 
-  /** For {@code instance}, or for one without a name, which sees no staged change. */
+  /** Creates an overlay. A null (unnamed) instance never sees staged changes. */
   Staging(@Nullable Instance instance, KeyFilter followed) {
     this.instance = instance;
     this.followed = followed;
   }
 
-  /** What is to be followed so that nothing is missing. */
+  /** Returns the filters to watch, including the reserved key for a named instance. */
   List<String> filters() {
     var filters = new ArrayList<>(followed.patterns());
     if (instance != null && !followed.matches(StagedChange.KEY)) {
@@ -40,7 +39,7 @@ final class Staging {
     return filters;
   }
 
-  /** What the instance sees of {@code stored}. */
+  /** Returns {@code stored} as this instance should see it. */
   ConfigSnapshot seen(ConfigSnapshot stored) {
     Item staged = stored.item(StagedChange.KEY);
     if (staged == null) {
@@ -63,7 +62,7 @@ final class Staging {
     try {
       return StagedChange.read(staged.revision(), staged.value());
     } catch (InvalidArgumentException e) {
-      log.warn("A staged change of the configuration is passed over: {}", e.getMessage());
+      log.warn("Ignoring a malformed staged change: {}", e.getMessage());
       return null;
     }
   }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** The codecs of the usual types. */
+/** The built-in codecs. */
 final class StandardCodecs {
   private static final Pattern SHORT_DURATION = Pattern.compile("(\\d{1,18})(ns|us|ms|s|m|h|d)");
 
@@ -48,7 +48,7 @@ final class StandardCodecs {
 
   private StandardCodecs() {}
 
-  @SuppressWarnings("unchecked") // The map has the codec of a type under that type.
+  @SuppressWarnings("unchecked") // Each type maps to a codec for that type.
   static <T> Codec<T> of(Class<T> type) {
     Codec<?> known = BY_TYPE.get(OBJECTS.getOrDefault(type, type));
     if (known == null && type.isEnum()) {
@@ -58,14 +58,14 @@ final class StandardCodecs {
       throw new InvalidArgumentException(
           "no codec for "
               + type.getName()
-              + ": use text, a number, boolean, Duration or an enum, or give a Codec");
+              + ": use a string, number, boolean, Duration or enum, or supply a Codec");
     }
     return (Codec<T>) known;
   }
 
   static <T> Codec<List<T>> listOf(Codec<T> element) {
     return new DescribedCodec<>(
-        "a list, separated by commas, each " + element.form(),
+        "a comma-separated list, each element " + element.form(),
         element.isSecret(),
         bytes -> {
           String text = bytes.utf8().strip();
@@ -121,7 +121,7 @@ final class StandardCodecs {
   }
 
   /**
-   * Java's own reading also takes {@code 1f}, {@code 0x1p3} and {@code NaN}, which nobody means.
+   * Rejects {@code 1f}, {@code 0x1p3} and {@code NaN}, which {@link Double#parseDouble} accepts.
    */
   private static String number(String text) {
     return new BigDecimal(text).toString();

@@ -6,10 +6,11 @@ import io.holdfast.kv.KeyValueStore;
 @FunctionalInterface
 public interface StoreConnector {
   /**
-   * A new connection, which whoever called this closes; may block.
+   * Opens a new connection. May block.
    *
-   * @throws io.holdfast.kv.HoldfastException when it cannot be made now
-   * @throws InterruptedException when the caller is interrupted
+   * @return the store, which the caller must close
+   * @throws io.holdfast.kv.HoldfastException if the connection fails
+   * @throws InterruptedException if interrupted while waiting
    */
   KeyValueStore connect() throws InterruptedException;
 }

@@ -1,9 +1,9 @@
 package io.holdfast.config;
 
-/** A listener that is being told. Thread-safe. */
+/** The registration of a listener. Thread-safe. */
 @FunctionalInterface
 public interface Subscription extends AutoCloseable {
-  /** Tells it nothing more, but for a call that is on its way. Idempotent. */
+  /** Removes the listener. A call that is already queued may still be delivered. Idempotent. */
   @Override
   void close();
 }

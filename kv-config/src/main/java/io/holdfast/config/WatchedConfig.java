@@ -20,11 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bucket's configuration as one immutable snapshot, replaced by one volatile write per change.
+ * Implements a view as an immutable snapshot that each change replaces with one volatile write.
  *
- * <p>The path of a change: {@link BucketFollower} reads the bucket; here, in the same mailbox, the
- * snapshot is replaced, then every value takes account of it, and then listeners are told, each in
- * a mailbox of its own. What the next start begins with is up to {@link KeptConfig}.
+ * <p>{@link BucketFollower} reads the bucket. In the same mailbox, this class replaces the snapshot
+ * and updates every bound value. Listeners are then notified in their own mailboxes. {@link
+ * KeptConfig} saves the state for the next start.
  */
 final class WatchedConfig implements ConfigView, BucketFollower.Listener {
   private static final Logger log = LoggerFactory.getLogger(WatchedConfig.class);
@@ -48,11 +48,11 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
   private volatile Known known = new Known(ConfigSnapshot.EMPTY, State.LOADING, 0, "");
 
   /**
-   * What is known at one moment.
+   * The view's state at one moment.
    *
-   * @param confirmedNanos when the store last said so, on the monotonic clock; counts unless {@link
-   *     State#LOADING}
-   * @param problem why it is not current; empty: nothing is known to be wrong
+   * @param confirmedNanos when the store last confirmed the snapshot, on the monotonic clock;
+   *     unused while {@link State#LOADING}
+   * @param problem why the view is not current, or empty
    */
   private record Known(ConfigSnapshot snapshot, State state, long confirmedNanos, String problem) {}
 
@@ -88,9 +88,9 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
   }
 
   /**
-   * A view that begins to follow.
+   * Creates and starts a view.
    *
-   * @param afterClose frees what was made for this view alone
+   * @param afterClose releases resources created for this view
    */
   static WatchedConfig begun(BucketOpener opener, ConfigOptions options, Runnable afterClose) {
     var view = new WatchedConfig(opener, options, afterClose);
@@ -112,13 +112,13 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
               long ago = age.isNegative() ? 0 : age.toNanos();
               known = new Known(found.known(), State.RESTORED, clock.nanos() - ago, "");
               log.info(
-                  "Configuration of bucket '{}' begins with its local copy: {}",
+                  "Restored the configuration of bucket '{}' from its local copy: {}",
                   opener.name(),
                   found.known());
             });
   }
 
-  /** What a closed view still wanted to do is dropped when its scheduler is closed, too. */
+  /** Submits a task. Rejection is ignored once the view is closed. */
   private void execute(Runnable task) {
     try {
       scheduler.execute(task);
@@ -136,29 +136,29 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
     known = new Known(now, State.CURRENT, scheduler.clock().nanos(), "");
     if (now.revision() < before.snapshot.revision()) {
       log.warn(
-          "Bucket '{}' went back from revision {} to {}: an older copy of its store was put back, or"
-              + " the bucket was made anew. Its configuration is what it says now",
+          "Bucket '{}' went back from revision {} to {}, so it was restored from a backup"
+              + " or recreated; using its current values",
           opener.name(),
           before.snapshot.revision(),
           now.revision());
     }
     if (!before.problem.isEmpty()) {
-      log.info("Bucket '{}' is followed again: {}", opener.name(), now);
+      log.info("Resumed watching bucket '{}': {}", opener.name(), now);
     }
     if (before.state == State.LOADING || !before.snapshot.items().equals(now.items())) {
       changed(before.snapshot, now);
     }
     keep();
     if (!readiness.isAnswered()) {
-      // Behind the copy: a service that is ready can be started again without the store.
+      // Save the local copy first, so that a ready service can restart without the store.
       kept.behind(readiness::answered);
     }
   }
 
   private void changed(ConfigSnapshot before, ConfigSnapshot now) {
-    // Who begins to listen once a value has told of this change does not hear of it again.
+    // Copied first: a listener registered in reaction to this change must not receive it.
     var concerned = List.copyOf(listeners);
-    // Nobody is told before every value is there: who hears of one change finds the others made.
+    // Update all values before notifying, so that listeners see a consistent state.
     var announcements = values.stream().map(value -> take(value, now)).toList();
     announcements.forEach(Runnable::run);
     if (!concerned.isEmpty()) {
@@ -181,7 +181,7 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
     known = new Known(before.snapshot, state, before.confirmedNanos, why);
     if (before.problem.isEmpty()) {
       log.warn(
-          "Bucket '{}' cannot be followed and is tried again; its configuration is {}: {}",
+          "Cannot watch bucket '{}', retrying; the configuration is {}: {}",
           opener.name(),
           state,
           why);
@@ -193,12 +193,12 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
     return value(key, codecOf(defaultValue), defaultValue);
   }
 
-  @SuppressWarnings("unchecked") // The class of a value reads values of its type.
+  @SuppressWarnings("unchecked") // The codec for a value's class decodes values of that type.
   private static <T> Codec<T> codecOf(T value) {
     if (value instanceof List<?> list && !list.isEmpty()) {
       return (Codec<T>) Codec.listOf(codecOf(list.get(0)));
     }
-    // A constant with a body is of a class of its own.
+    // An enum constant with a body has its own subclass.
     Class<?> type =
         value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
     return (Codec<T>) Codec.of(type);
@@ -215,7 +215,7 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // A record's class is final, so it is that of its type.
+  @SuppressWarnings("unchecked") // Records are final, so the runtime class is exactly T.
   public <T extends Record> ConfigValue<T> bind(String prefix, T defaults) {
     return follow(RecordBinding.of(prefix, (Class<T>) defaults.getClass(), defaults));
   }
@@ -226,16 +226,16 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
         throw new InvalidArgumentException(
             "key '"
                 + key
-                + "' matches none of "
+                + "' is outside the view's filters "
                 + followed.patterns()
-                + ", which the view follows: name a key that does, or open the view with more");
+                + ": add it to ConfigOptions.keys");
       }
     }
     var value =
         new FollowedValue<>(
             reader, events, calls(reader.name()), new Mailbox(listenerThreads), scheduler.clock());
     value.begin(kept.accepted());
-    // For its caller, who may read it at once; in the mailbox once more, where no change is missed.
+    // Update now so the caller can read it, and again in the mailbox so no change is missed.
     take(value);
     mailbox.execute(
         () -> {
@@ -253,13 +253,13 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
     return now.state == State.LOADING ? () -> {} : take(value, now.snapshot);
   }
 
-  /** What fails for one value, such as its {@code equals}, must not hold up the others. */
+  /** Updates one value. A failure, such as in its {@code equals}, must not affect other values. */
   private static Runnable take(FollowedValue<?> value, ConfigSnapshot now) {
     try {
       return value.follow(now);
     } catch (Throwable e) {
       log.error(
-          "Configuration '{}' cannot take account of revision {}; the others do",
+          "Failed to update configuration '{}' to revision {}; other values are unaffected",
           value.key(),
           now.revision(),
           e);

@@ -2,7 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.kv.InvalidArgumentException;
 
-/** A text is not what its codec takes; the form says all there is to say. */
+/** Thrown when text does not have the format that a codec expects. It carries no further detail. */
 final class WrongFormException extends InvalidArgumentException {
   private static final long serialVersionUID = 1;
 

@@ -185,8 +185,8 @@ class ConfigWriterTest {
       assertEquals(
           "revision "
               + part
-              + " of bucket 'settings' is a part of what was written together, revisions 3 to 5:"
-              + " name 5, which has all of it, or 2, which has none",
+              + " of bucket 'settings' is inside a transaction that spans revisions 3 to"
+              + " 5: use 5 to include it or 2 to exclude it",
           refused.getMessage());
       assertInstanceOf(InvalidArgumentException.class, failure(writer.diffAsync(part, 5)));
     }

@@ -130,7 +130,7 @@ class RecordTest {
     var view = world.view();
     var vault = view.bind("vault", Vault.class);
     assertEquals(
-        "'vault' is no valid Vault: pin (secret) is too short for (secret)",
+        "'vault' is not a valid Vault: pin (secret) is too short for (secret)",
         vault.rejection().orElseThrow().reason());
 
     world.put("vault.pin", "hunter3");
@@ -147,7 +147,7 @@ class RecordTest {
     var vault = world.view().bind("vault", new Vault(9999, "hunter2"));
 
     assertEquals(
-        "'vault' is no valid Vault: pin (secret) is too short for (secret)",
+        "'vault' is not a valid Vault: pin (secret) is too short for (secret)",
         vault.rejection().orElseThrow().reason());
   }
 
@@ -156,7 +156,7 @@ class RecordTest {
     world.putAll("vault.pin", "7", "vault.token", "hunter77");
 
     assertEquals(
-        "'vault' is no valid Vault: pin (secret) is too short for (secret)",
+        "'vault' is not a valid Vault: pin (secret) is too short for (secret)",
         world.view().bind("vault", Vault.class).rejection().orElseThrow().reason());
   }
 
@@ -175,7 +175,7 @@ class RecordTest {
     var door = world.view().bind("door", new Door(Optional.of("hunter2"), 1));
 
     assertEquals(
-        "'door' is no valid Door: code (secret) opens no cellar",
+        "'door' is not a valid Door: code (secret) opens no cellar",
         door.rejection().orElseThrow().reason());
   }
 
@@ -193,7 +193,7 @@ class RecordTest {
     assertEquals(good, pool.get());
     assertEquals(revision, pool.revision());
     assertEquals(
-        new ConfigValue.Rejection(bad, "'pool' is no valid Pool: size must be positive, got 0"),
+        new ConfigValue.Rejection(bad, "'pool' is not a valid Pool: size must be positive, got 0"),
         pool.rejection().orElseThrow());
     assertEquals(List.of(pool.rejection().orElseThrow()), refused);
 
@@ -253,13 +253,13 @@ class RecordTest {
     world.putAll("s.login.user", "ann", "s.login.token", "hunter2", "s.keys", "k1, k2");
     var service = world.view().bind("s", Service.class);
     assertEquals(
-        "'s.login' is no valid Login: token (secret) of (secret) is too short",
+        "'s.login' is not a valid Login: token (secret) of (secret) is too short",
         service.rejection().orElseThrow().reason());
 
     world.put("s.login.token", "long enough");
 
     assertEquals(
-        "'s' is no valid Service: one key only, not also (secret)",
+        "'s' is not a valid Service: one key only, not also (secret)",
         service.rejection().orElseThrow().reason());
   }
 
@@ -277,10 +277,11 @@ class RecordTest {
   void shouldRefuseARecordThatNoKeysCanMake() {
     var view = world.view();
 
-    assertRefused("Endless has itself inside", () -> view.bind("x", Endless.class));
+    assertRefused("Endless contains itself", () -> view.bind("x", Endless.class));
     assertRefused("component 'thread' of", () -> view.bind("x", Odd.class));
     assertRefused("component 'lists' of", () -> view.bind("x", Nested.class));
-    assertRefused("has no text to be its default", () -> view.bind("x", DefaultRecord.class));
+    assertRefused(
+        "@Default is not supported on a nested record", () -> view.bind("x", DefaultRecord.class));
     assertRefused("'many' must be a whole number", () -> view.bind("x", BadDefault.class));
     assertRefused("begins or ends with '.'", () -> view.bind(".x", Pool.class));
   }

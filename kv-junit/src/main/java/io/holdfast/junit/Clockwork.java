@@ -1,5 +1,7 @@
 package io.holdfast.junit;
 
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.testkit.simulation.ClientScheduler;
@@ -10,33 +12,34 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * The time of a store in memory. It passes as fast as ours by itself, and at once in {@link
- * #advance}. What comes after a delay runs on the thread that moves the time and must not block;
- * what is {@linkplain #execute executed} has a thread of its own. Thread-safe: guarded by this
- * object.
+ * The scheduler of an in-memory test store. Its clock follows real time and jumps forward in {@link
+ * #advance}. Delayed tasks run on the thread that moves the clock and must not block; tasks passed
+ * to {@link #execute} get their own thread. Thread-safe: guarded by this object.
  */
 final class Clockwork implements Scheduler, AutoCloseable {
-  /** What its threads are called. */
+  /** The name of this scheduler's threads. */
   static final String THREADS = "holdfast-test";
 
   private static final Duration TICK = Duration.ofMillis(1);
 
-  /** What passes by itself at once: a machine that stood still must not cost a test its locks. */
+  /** Caps each automatic step, so that a stalled machine does not expire a test's locks. */
   private static final Duration LONGEST_STEP = Duration.ofSeconds(1);
 
-  /** A task that takes longer is taken to wait for something that only time brings. */
+  /** A task that runs longer is assumed to be waiting for the clock to advance. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-  /** For a machine that stood still meanwhile, with the tasks. */
+  /** The minimum number of polls before a timeout, in case the whole machine was stalled. */
   private static final int FEWEST_LOOKS = 100;
 
   private final VirtualScheduler timers = new VirtualScheduler(1);
-  private final ExecutorService threads = Executors.newCachedThreadPool(Clockwork::daemon);
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(DaemonThreads.named(THREADS));
   private boolean advancing;
   private boolean closed;
 
   /**
-   * Tasks that run and are waited for: those that began in this round, which ends with patience.
+   * The number of running tasks started in this round. A round ends when waiting for them times
+   * out.
    */
   private int running;
 
@@ -48,14 +51,8 @@ final class Clockwork implements Scheduler, AutoCloseable {
 
   static Clockwork start() {
     var started = new Clockwork();
-    daemon(started::run).start();
+    DaemonThreads.create(THREADS, started::run).start();
     return started;
-  }
-
-  private static Thread daemon(Runnable task) {
-    var thread = new Thread(task, THREADS);
-    thread.setDaemon(true);
-    return thread;
   }
 
   @Override
@@ -89,12 +86,12 @@ final class Clockwork implements Scheduler, AutoCloseable {
     return timers.schedule(delay, task);
   }
 
-  /** A process that lives in this time and can be paused; its tasks must not block either. */
+  /** Returns a scheduler for a simulated process that can be paused. Its tasks must not block. */
   ClientScheduler process(String name) {
     return timers.client(name);
   }
 
-  /** Has {@code time} pass now, in steps from one task to the next, each with all that follows. */
+  /** Advances the clock one timer at a time, letting the resulting tasks finish after each. */
   synchronized void advance(Duration time) throws InterruptedException {
     while (advancing) {
       wait();
@@ -102,7 +99,8 @@ final class Clockwork implements Scheduler, AutoCloseable {
     advancing = true;
     try {
       if (timers.runUntil(this::interruptedBeforeQuiet, time)) {
-        throw new InterruptedException("interrupted while " + time + " was to pass");
+        throw new InterruptedException(
+            "interrupted while advancing the clock by " + DurationText.display(time));
       }
     } finally {
       advancing = false;
@@ -143,7 +141,7 @@ final class Clockwork implements Scheduler, AutoCloseable {
     }
   }
 
-  /** Stops the time; what runs goes on. Idempotent. */
+  /** Stops the clock. Running tasks continue. Idempotent. */
   @Override
   public synchronized void close() {
     closed = true;

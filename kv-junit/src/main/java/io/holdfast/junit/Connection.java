@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * The log of a test's store as one process reaches it, and as long as it does. A write may come to
- * harm on the way when the test says so. Thread-safe.
+ * One simulated process's connection to the test store's log, with fault injection for writes.
+ * Thread-safe.
  */
 final class Connection implements CommandLog {
   private final CommandLog log;
@@ -32,13 +32,13 @@ final class Connection implements CommandLog {
   private final AtomicLong duplicates = new AtomicLong();
   private volatile boolean closed;
 
-  /** What happens to one write, and what its caller learns of it. */
+  /** A fault applied to one write; returns the outcome that the caller sees. */
   @FunctionalInterface
   private interface Mishap {
     CompletableFuture<Outcome> befall(Command.Write write);
   }
 
-  /** A connection to {@code log}; what is late is so by the time of {@code network}. */
+  /** Creates a connection to {@code log}; {@code network} schedules delayed writes. */
   Connection(CommandLog log, Scheduler network) {
     this.log = log;
     this.network = network;
@@ -71,7 +71,7 @@ final class Connection implements CommandLog {
             });
   }
 
-  /** Nobody waits for the answer any more. */
+  /** Submits a write after a delay and discards the reply. */
   private void submitLater(Duration time, Command.Write write) {
     network.schedule(
         time,
@@ -85,7 +85,7 @@ final class Connection implements CommandLog {
         Names.checkBucket(bucket), unused -> new ConcurrentLinkedQueue<>());
   }
 
-  /** As our clients number what they may send twice. */
+  /** Adds a request ID for deduplication, as Holdfast's clients do. */
   private Command.Write numbered(Command.Write write) {
     var id = new MessageId.Request(client, duplicates.incrementAndGet(), 0);
     return new Command.Write(
@@ -95,8 +95,8 @@ final class Connection implements CommandLog {
   private static CompletableFuture<Outcome> unanswered() {
     return CompletableFuture.failedFuture(
         new IndeterminateException(
-            "the connection broke before a write was answered; it may have happened or may yet:"
-                + " read back before deciding"));
+            "the connection failed before the write was acknowledged; it may have been"
+                + " applied or may still be: read the key before retrying"));
   }
 
   @Override
@@ -138,7 +138,7 @@ final class Connection implements CommandLog {
     return log.durability();
   }
 
-  /** The log stays: it serves other processes. */
+  /** Closes this connection only, since other processes share the log. */
   @Override
   public void close() {
     closed = true;

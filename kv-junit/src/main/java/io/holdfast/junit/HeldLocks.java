@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds who holds a lock, a permit or the office of an election, in any bucket, by the keys and
- * headers of docs/lock-protocol.md.
+ * Finds held locks, permits and leaderships in all buckets, using the keys and headers in
+ * docs/lock-protocol.md.
  */
 final class HeldLocks {
   private static final String[] HOLDERS = {"lock.*", "rw.*.held.>", "semaphore.*.held.*"};
@@ -18,14 +18,13 @@ final class HeldLocks {
 
   private HeldLocks() {}
 
-  /** Their names, each with its bucket unless that is {@code locks}. */
+  /** Returns the names of held locks, each with its bucket unless that is {@code locks}. */
   static List<String> in(KeyValueStore store) throws InterruptedException {
     var held = new ArrayList<String>();
     for (BucketStatus bucket : store.buckets()) {
       String name = bucket.config().name();
       for (Entry entry : store.bucket(name).entries(HOLDERS).items()) {
-        // One that was released and rests belongs to nobody, and an application's own has no
-        // attempt.
+        // A released lock's entry has no owner, and an application's key has no attempt header.
         if (entry.owner().isPresent() && entry.headers().first(ATTEMPT).isPresent()) {
           held.add(name.equals("locks") ? nameIn(entry) : nameIn(entry) + " in " + name);
         }

@@ -30,14 +30,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three nodes in this process that are one cluster, {@code n1} to {@code n3}, each with files of
- * its own in a temporary folder and a server for NATS clients. It serves as long as two of them
- * run. To be used by one thread at a time.
+ * An in-process cluster of three nodes, {@code n1} to {@code n3}. Each has a temporary data
+ * directory and accepts NATS clients. The cluster is available while two nodes are running. Not
+ * thread-safe.
  */
 public final class HoldfastCluster implements AutoCloseable {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
-  /** An election takes a second or two; a busy machine may need many. */
+  /** An election takes a second or two, but much longer on a busy machine. */
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static final long LOOK_AGAIN_MILLIS = 10;
@@ -57,13 +57,14 @@ public final class HoldfastCluster implements AutoCloseable {
     }
   }
 
-  /** A new cluster, which has a leader. */
+  /** Starts a cluster and waits for a leader. */
   static HoldfastCluster start() {
     HoldfastCluster cluster;
     try {
       cluster = new HoldfastCluster(Files.createTempDirectory("holdfast-cluster"), addresses());
     } catch (IOException e) {
-      throw new UncheckedIOException("no folder or no ports for a cluster", e);
+      throw new UncheckedIOException(
+          "cannot allocate a directory and ports for the test cluster", e);
     }
     try {
       NAMES.forEach(name -> cluster.running.put(name, cluster.node(name).newCluster().start()));
@@ -95,12 +96,12 @@ public final class HoldfastCluster implements AutoCloseable {
   private InetSocketAddress address(String name) {
     InetSocketAddress found = clients.get(name);
     if (found == null) {
-      throw new InvalidArgumentException("no node '" + name + "': there are " + NAMES);
+      throw new InvalidArgumentException("unknown node '" + name + "': expected one of " + NAMES);
     }
     return found;
   }
 
-  /** Where every node serves NATS clients, as clients take it: URLs with commas between them. */
+  /** {@return the comma-separated NATS URLs of all nodes} */
   public String url() {
     return String.join(",", NAMES.stream().map(this::url).toList());
   }
@@ -111,8 +112,10 @@ public final class HoldfastCluster implements AutoCloseable {
   }
 
   /**
-   * The cluster's store, through a connection that finds another node when its own one goes, and
-   * waits up to a minute for an election. It is closed after the test.
+   * Returns a client that fails over between nodes and waits up to a minute for an election.
+   *
+   * @return the store, which is closed after the test
+   * @throws InterruptedException if interrupted while waiting
    */
   public KeyValueStore store() throws InterruptedException {
     if (remote == null) {
@@ -125,9 +128,11 @@ public final class HoldfastCluster implements AutoCloseable {
   }
 
   /**
-   * The node that leads; waits for an election.
+   * Finds the leader, waiting for an election if necessary.
    *
-   * @throws UnavailableException when nobody leads within a minute, as with two nodes stopped
+   * @return the leader's name
+   * @throws UnavailableException if there is no leader within a minute, as when two nodes are
+   *     stopped
    */
   public String leader() {
     long end = System.nanoTime() + PATIENCE.toNanos();
@@ -141,7 +146,10 @@ public final class HoldfastCluster implements AutoCloseable {
       pause();
     }
     throw new UnavailableException(
-        "no node leads after " + PATIENCE.toSeconds() + " s; these run: " + running.keySet());
+        "no leader was elected within "
+            + PATIENCE.toSeconds()
+            + " s; running nodes: "
+            + running.keySet());
   }
 
   private static Optional<String> leaderAsSeenBy(HoldfastNode node) {
@@ -166,7 +174,11 @@ public final class HoldfastCluster implements AutoCloseable {
     }
   }
 
-  /** Stops the node that leads; the others elect another one. Returns which it was. */
+  /**
+   * Stops the leader gracefully; the other nodes elect a new one.
+   *
+   * @return the name of the stopped node
+   */
   public String stopLeader() {
     String leader = leader();
     stop(leader);
@@ -174,9 +186,10 @@ public final class HoldfastCluster implements AutoCloseable {
   }
 
   /**
-   * Ends the node that leads as if its process were killed: it hands nothing over, and whoever is
-   * connected to it has no answer. The others miss it after an election time-out, 300 ms, and elect
-   * another one. Returns which it was; it can be {@linkplain #start started} again.
+   * Halts the leader as if its process were killed, with no leadership transfer and no replies to
+   * its clients. The other nodes start an election after the 300 ms election timeout.
+   *
+   * @return the name of the killed node, which {@link #start(String)} can restart
    */
   public String killLeader() {
     String leader = leader();
@@ -184,12 +197,22 @@ public final class HoldfastCluster implements AutoCloseable {
     return leader;
   }
 
-  /** Ends any node so. Nothing happens when it is stopped. */
+  /**
+   * Halts a node as if its process were killed. Does nothing if it is already stopped.
+   *
+   * @param node the node's name
+   * @throws InvalidArgumentException if there is no such node
+   */
   public void kill(String node) {
     end(node, HoldfastNode::halt);
   }
 
-  /** Stops a node, which keeps its files. Nothing happens when it is stopped. */
+  /**
+   * Stops a node gracefully and keeps its data. Does nothing if it is already stopped.
+   *
+   * @param node the node's name
+   * @throws InvalidArgumentException if there is no such node
+   */
   public void stop(String node) {
     end(node, HoldfastNode::close);
   }
@@ -202,14 +225,19 @@ public final class HoldfastCluster implements AutoCloseable {
     }
   }
 
-  /** Starts a node that was stopped, with its files. Nothing happens when it runs. */
+  /**
+   * Restarts a stopped node with its data. Does nothing if it is running.
+   *
+   * @param node the node's name
+   * @throws InvalidArgumentException if there is no such node
+   */
   public void start(String node) {
     if (!running.containsKey(node)) {
       running.put(node, node(node).start());
     }
   }
 
-  /** Who holds a lock there; nobody where that cannot be told, since too few nodes serve. */
+  /** Returns the held locks, or an empty list if there is no quorum to read them. */
   List<String> heldLocks() throws InterruptedException {
     if (running.size() <= NAMES.size() / 2) {
       return List.of();
@@ -221,13 +249,15 @@ public final class HoldfastCluster implements AutoCloseable {
     }
   }
 
-  /** How many watches of {@link #store} are open, if there are any. */
+  /**
+   * Returns the number of open watches on {@link #store} as one element, or an empty list if none.
+   */
   List<String> openWatches() {
     Gauge open = meters.find("holdfast.remote.watch.open").gauge();
     return open == null || open.value() == 0 ? List.of() : List.of("" + (long) open.value());
   }
 
-  /** Ends everything and removes the files, as happens after the test anyway. */
+  /** Stops all nodes and deletes their data. Called automatically after the test. */
   @Override
   public void close() {
     if (remote != null) {
@@ -239,7 +269,8 @@ public final class HoldfastCluster implements AutoCloseable {
         Files.deleteIfExists(file);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("the files of a cluster in " + folder + " remain", e);
+      throw new UncheckedIOException(
+          "the test cluster's files in " + folder + " could not be deleted", e);
     }
   }
 }

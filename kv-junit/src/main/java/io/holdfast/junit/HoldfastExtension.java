@@ -11,14 +11,14 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * What {@link HoldfastTest} does. What a test has is kept with JUnit's context of that test, or of
- * the class where the class has asked for it: there its tests find it. Stateless.
+ * Implements {@link HoldfastTest}. Resources are stored in the JUnit context of the test or class
+ * that requested them. Stateless.
  */
 final class HoldfastExtension
     implements ParameterResolver, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   private static final Namespace NAMESPACE = Namespace.create(HoldfastExtension.class);
 
-  /** A test has what its constructor asks for to itself, as far as it has its instance. */
+  /** Scopes constructor parameters to the test method, unless tests share an instance. */
   @Override
   public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
     return ExtensionContextScope.TEST_METHOD;
@@ -37,8 +37,8 @@ final class HoldfastExtension
     boolean cluster = type == HoldfastCluster.class;
     if (kept.get(cluster ? TestStore.class : HoldfastCluster.class) != null) {
       throw new ParameterResolutionException(
-          "a test with a HoldfastCluster uses the cluster's store() and url(); the other parameters"
-              + " are about a store in memory");
+          "HoldfastCluster cannot be combined with the in-memory parameters: use the"
+              + " cluster's store() and url()");
     }
     return cluster
         ? kept.getOrComputeIfAbsent(type, unused -> HoldfastCluster.start())
@@ -53,10 +53,10 @@ final class HoldfastExtension
     }
   }
 
-  /** Ends what the test has to itself, and not what it shares with others around it. */
+  /** Checks for leaks and closes the test's own resources. Shared resources stay open. */
   @Override
   public void afterEach(ExtensionContext context) throws InterruptedException {
-    // Who has failed was kept from tidying up, and has something more important to say.
+    // A failed test may have skipped its cleanup, and its own failure matters more.
     boolean passed = context.getExecutionException().isEmpty();
     HoldfastTest settings = settings(context);
     var kept = context.getStore(NAMESPACE);
@@ -74,7 +74,7 @@ final class HoldfastExtension
         Leftover.WATCHES.check(settings, store::openWatches);
       }
     }
-    // The nodes of a cluster leave threads behind that those of the next one use.
+    // Cluster nodes leave shared threads running for later clusters.
     if (passed && threads != null && !hasCluster && !runsBesideOthers(context)) {
       Leftover.THREADS.check(settings, threads::since);
     }
@@ -100,12 +100,15 @@ final class HoldfastExtension
         .orElse(false);
   }
 
-  /** The annotation nearest to the test, in JUnit's own order: a nested class may be inherited. */
+  /**
+   * Finds the nearest annotation through JUnit's contexts, since a nested class may be inherited.
+   */
   private static HoldfastTest settings(ExtensionContext context) {
     return context
         .getTestClass()
         .flatMap(tests -> AnnotationSupport.findAnnotation(tests, HoldfastTest.class))
         .or(() -> context.getParent().map(HoldfastExtension::settings))
-        .orElseThrow(() -> new IllegalStateException("no @HoldfastTest around " + context));
+        .orElseThrow(
+            () -> new IllegalStateException("no @HoldfastTest annotation found for " + context));
   }
 }

@@ -17,8 +17,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One more process that uses the store of a test, in the same time. It can stand still while the
- * others go on. Each parameter of this type is a process of its own. Thread-safe.
+ * A simulated process that shares the test's store and clock, and can be paused while others
+ * continue. Each parameter of this type is a separate process. Thread-safe.
  *
  * <pre>{@code
  * var first = a.locks().mutex("invoice/42").acquire(Duration.ofSeconds(10));
@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * a.resume(); // first is lost, second is held
  * }</pre>
  *
- * <p>It is a {@link Scheduler}: what a test makes itself lives in this process when it is made on
- * its store and on this, such as {@code Elections.on(a.store(), LocksOptions.on(a))}. What waits
- * for a paused process waits until it is resumed. The threads of the test itself never pause.
+ * <p>To run another component in this process, give it the process's store and use the process as
+ * its {@link Scheduler}: {@code Elections.on(a.store(), LocksOptions.on(a))}. A call that depends
+ * on a paused process blocks until it resumes. The test's own threads are never paused.
  */
 public final class HoldfastProcess implements Scheduler {
   private final Clockwork clockwork;
@@ -44,10 +44,10 @@ public final class HoldfastProcess implements Scheduler {
     this.clockwork = clockwork;
     this.process = clockwork.process(name);
     this.connection = new Connection(log, clockwork);
-    // What it hears of the store waits while it is paused; the log goes on.
+    // The process's callbacks are deferred while it is paused; the shared log keeps running.
     this.store =
         new LogBackedStore(
-            "in the memory of a test",
+            "in-memory test store",
             connection,
             state,
             this,
@@ -57,7 +57,7 @@ public final class HoldfastProcess implements Scheduler {
             () -> {});
   }
 
-  /** The test's store, over this process's own connection. */
+  /** {@return the test's store, accessed through this process's connection} */
   public KeyValueStore store() {
     return store;
   }
@@ -66,7 +66,7 @@ public final class HoldfastProcess implements Scheduler {
     return store;
   }
 
-  /** The locks of this process, in the bucket {@code locks} of that store. */
+  /** {@return this process's lock client, which uses the bucket {@code locks}} */
   public synchronized Locks locks() {
     if (locks == null) {
       locks = Locks.on(store, LocksOptions.on(this).owner(process.name()));
@@ -75,25 +75,25 @@ public final class HoldfastProcess implements Scheduler {
   }
 
   /**
-   * Has it do nothing until {@link #resume}, as in a long garbage collection: its leases are not
-   * renewed. A process that dies is one that is never resumed. Nothing happens when it stands
-   * still.
+   * Pauses the process until {@link #resume}, like a long garbage collection, so its leases are not
+   * renewed. To simulate a crash, never resume it. Does nothing if it is already paused.
    */
   public void pause() {
     process.pause();
   }
 
   /**
-   * The same for a virtual machine that is frozen: its monotonic clock stands still, too, and only
-   * the wall clock tells that time has passed.
+   * Pauses the process like a suspended virtual machine: its monotonic clock stops too, and only
+   * the wall clock advances.
    */
   public void suspend() {
     process.suspend();
   }
 
   /**
-   * Has it go on, and returns when it has done what was due meanwhile. Nothing happens when it
-   * runs.
+   * Resumes the process and waits for its overdue tasks to run. Does nothing if it is running.
+   *
+   * @throws InterruptedException if interrupted while waiting
    */
   public void resume() throws InterruptedException {
     wake();
@@ -101,40 +101,55 @@ public final class HoldfastProcess implements Scheduler {
   }
 
   /**
-   * Has its next write to {@code bucket} never arrive. The caller gets an {@link
-   * io.holdfast.kv.IndeterminateException} at once, as when a connection breaks, since it cannot
-   * know. Transactions are writes, too, and so is the renewal of a lease in a bucket of locks.
-   * Called again, it is about the write after that one, as are the three below.
+   * Drops the next write to a bucket. The caller immediately gets an {@link
+   * io.holdfast.kv.IndeterminateException}, as if the connection had broken. Transactions and lease
+   * renewals count as writes. Injected faults are queued, and each applies to one write.
+   *
+   * @param bucket the bucket's name
    */
   public void dropNextWrite(String bucket) {
     connection.dropNextWrite(bucket);
   }
 
-  /** The same, but the write happens, and only its answer is lost. */
+  /**
+   * Applies the next write to a bucket but drops its reply. The caller gets an {@link
+   * io.holdfast.kv.IndeterminateException}.
+   *
+   * @param bucket the bucket's name
+   */
   public void dropNextAnswer(String bucket) {
     connection.dropNextAnswer(bucket);
   }
 
-  /** The same, but the write happens {@code time} later, whatever the process does meanwhile. */
+  /**
+   * Delays the next write to a bucket. The caller immediately gets an {@link
+   * io.holdfast.kv.IndeterminateException}, and the write is applied later even if the process is
+   * paused.
+   *
+   * @param bucket the bucket's name
+   * @param time the delay
+   */
   public void delayNextWrite(String bucket, Duration time) {
     connection.delayNextWrite(bucket, time);
   }
 
   /**
-   * Has its next write to {@code bucket} arrive twice, the second time {@code later}. Within two
-   * minutes the store knows it again, as it does those of each of our clients, so that nobody
-   * should notice.
+   * Delivers the next write to a bucket twice. The store ignores a duplicate that arrives within
+   * two minutes, as it does for all Holdfast clients.
+   *
+   * @param bucket the bucket's name
+   * @param later the delay before the duplicate
    */
   public void duplicateNextWrite(String bucket, Duration later) {
     connection.duplicateNextWrite(bucket, later);
   }
 
-  /** Whether it does not stand still. */
+  /** Returns false while the process is paused. */
   boolean runs() {
     return process.running();
   }
 
-  /** Has it go on, without waiting for anything. */
+  /** Resumes the process without waiting for overdue tasks. */
   void wake() {
     process.resume();
   }
@@ -158,13 +173,13 @@ public final class HoldfastProcess implements Scheduler {
     return process.schedule(delay, () -> clockwork.execute(task));
   }
 
-  /** The watches of its store that run, those of its {@link #locks} included. */
+  /** Counts the open watches on this process's store, including those of {@link #locks}. */
   long openWatches() {
     Gauge open = meters.find("holdfast.watch.open").gauge();
     return open == null ? 0 : (long) open.value();
   }
 
-  /** Closes the {@link #locks} that were asked for, which gives back what they hold. Idempotent. */
+  /** Closes the lock client, if one was created, which releases its locks. Idempotent. */
   void closeLocks() {
     wake();
     Locks open;
@@ -176,7 +191,7 @@ public final class HoldfastProcess implements Scheduler {
     }
   }
 
-  /** Ends it, with its locks and its connection. Idempotent. */
+  /** Closes the lock client and the connection. Idempotent. */
   void close() {
     closeLocks();
     store.close();

@@ -8,8 +8,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server in this process for any NATS client, on a free port of the loopback address. It serves
- * the store that the same test may have as a parameter. Thread-safe: guarded by this object.
+ * An in-process server that serves the test's store to any NATS client on a free loopback port.
+ * Thread-safe.
  */
 public final class HoldfastServer {
   private final LocalStore store;
@@ -31,12 +31,15 @@ public final class HoldfastServer {
         options, store, new ExtensionService(store, threads, options.maxPayload()));
   }
 
-  /** What clients connect to, such as {@code nats://127.0.0.1:40123}; the same after a restart. */
+  /**
+   * {@return the client URL, such as {@code nats://127.0.0.1:40123}, which stays the same after a
+   * restart}
+   */
   public String url() {
     return "nats://127.0.0.1:" + port;
   }
 
-  /** Sends every client away and serves none, until {@link #start}. The data stays. Idempotent. */
+  /** Disconnects all clients and stops listening until {@link #start}. Data is kept. Idempotent. */
   public synchronized void stop() {
     if (running != null) {
       running.close();
@@ -45,9 +48,9 @@ public final class HoldfastServer {
   }
 
   /**
-   * Serves again, at the same URL. Nothing happens when it serves already.
+   * Restarts the server at the same URL. Does nothing if it is running.
    *
-   * @throws io.holdfast.kv.UnavailableException when another program has taken the port meanwhile
+   * @throws io.holdfast.kv.UnavailableException if another program has taken the port
    */
   public synchronized void start() {
     if (running == null) {

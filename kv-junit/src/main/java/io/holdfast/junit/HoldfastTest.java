@@ -9,7 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The tests of this class get what they have as parameters, each test its own, which ends with it.
+ * Injects Holdfast resources into the parameters of a test class. Each test gets its own resources,
+ * which are closed when it ends.
  *
  * <pre>{@code
  * @HoldfastTest
@@ -22,22 +23,21 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }</pre>
  *
  * <table>
- * <caption>Types of parameters</caption>
- * <tr><td>{@link io.holdfast.kv.KeyValueStore}</td><td>a store in memory</td></tr>
- * <tr><td>{@link io.holdfast.locks.Locks}</td><td>locks in that store</td></tr>
- * <tr><td>{@link HoldfastServer}</td><td>serves that store to NATS clients</td></tr>
- * <tr><td>{@link HoldfastTime}</td><td>the time of that store and its locks, to move on</td></tr>
- * <tr><td>{@link HoldfastProcess}</td><td>one more process in that time</td></tr>
- * <tr><td>{@link HoldfastCluster}</td><td>three nodes that can be stopped and started</td></tr>
+ *   <caption>Parameter types</caption>
+ *   <tr><td>{@link io.holdfast.kv.KeyValueStore}</td><td>an in-memory store</td></tr>
+ *   <tr><td>{@link io.holdfast.locks.Locks}</td><td>locks in that store</td></tr>
+ *   <tr><td>{@link HoldfastServer}</td><td>a NATS server for that store</td></tr>
+ *   <tr><td>{@link HoldfastTime}</td><td>controls the clock of the store and locks</td></tr>
+ *   <tr><td>{@link HoldfastProcess}</td><td>a simulated process on that clock</td></tr>
+ *   <tr><td>{@link HoldfastCluster}</td><td>three nodes that can be stopped and started</td></tr>
  * </table>
  *
- * <p>What a method with {@code @BeforeAll} asks for, or the constructor of a class whose tests
- * share one instance, is shared by the tests of the class, those of nested classes included.
+ * <p>Resources injected into a {@code @BeforeAll} method, or into the constructor of a shared test
+ * instance, are shared by all tests of the class and its nested classes.
  *
- * <p>A test fails that passed and has left something behind in a store or a cluster of its own: a
- * lock or the office of an election that is still held, in whatever bucket, or a watch that is
- * still open. What its own {@code Locks} have is closed for it, but for what they hold. Two seconds
- * are given to threads that are about to tidy up.
+ * <p>An otherwise passing test fails if it leaves a lock or leadership held, or a watch open, in
+ * any bucket of its own store or cluster. The injected {@code Locks} is closed automatically, but
+ * the test must release its locks. Background cleanup gets two seconds to finish.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
@@ -45,16 +45,26 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Documented
 @ExtendWith(HoldfastExtension.class)
 public @interface HoldfastTest {
-  /** Lets a test pass that still holds locks, since the code under test keeps them for life. */
+  /**
+   * Allows a test to end with locks held, for code that holds them for its lifetime.
+   *
+   * @return true to skip the check for held locks
+   */
   boolean mayKeepLocks() default false;
 
-  /** Lets a test pass that leaves watches open. */
+  /**
+   * Allows a test to end with watches open.
+   *
+   * @return true to skip the check for open watches
+   */
   boolean mayKeepWatches() default false;
 
   /**
-   * Whether a test may leave threads behind. With {@code false}, it fails when a thread still runs
-   * that has begun since its first {@code @BeforeEach} method, a daemon or not. Nothing is checked
-   * where tests run side by side, and none with a {@link HoldfastCluster} of its own.
+   * Allows a test to leave threads running. If false, the test fails when any thread started since
+   * its first {@code @BeforeEach} method is still alive, including daemons. The check is skipped
+   * for parallel tests and for tests with a {@link HoldfastCluster}.
+   *
+   * @return true to skip the check for running threads
    */
   boolean mayKeepThreads() default true;
 }

@@ -5,12 +5,12 @@ import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 
 /**
- * The time of a test's store and locks. It passes as ever, and the test can have an hour pass at
- * once, or have it pass while its own process stands still. Thread-safe.
+ * Controls the clock of a test's store and locks. The clock runs at normal speed, and the test can
+ * advance it instantly. Thread-safe.
  *
- * <p>It is a {@link Scheduler}: what a test makes itself lives in the same time, and in the same
- * process, when it is made on this, such as {@code Locks.on(store, LocksOptions.on(time))}. Another
- * process in this time is a {@link HoldfastProcess}. The threads of the test live in ours.
+ * <p>Use it as a {@link Scheduler} to put other components on the same clock and in the same
+ * simulated process: {@code Locks.on(store, LocksOptions.on(time))}. For a second process, use
+ * {@link HoldfastProcess}. The test's own threads run in real time.
  */
 public final class HoldfastTime implements Scheduler {
   private final Clockwork clockwork;
@@ -22,17 +22,23 @@ public final class HoldfastTime implements Scheduler {
   }
 
   /**
-   * Has {@code time} pass at once, with all that happens in it: leases are renewed, keys expire,
-   * attempts time out.
+   * Advances the clock and runs everything that becomes due, such as lease renewals, key expiry and
+   * timeouts.
+   *
+   * @param time how far to advance
+   * @throws InterruptedException if interrupted while waiting
    */
   public void advance(Duration time) throws InterruptedException {
     clockwork.advance(time);
   }
 
   /**
-   * The same, but the test's own process does nothing meanwhile, as in a long garbage collection:
-   * its leases are not renewed. With more than their time to live (10 s by default) all its locks
-   * are lost. Each {@link HoldfastProcess} goes on.
+   * Advances the clock while the test's process is paused, like a long garbage collection. Its
+   * leases are not renewed, so a pause longer than the lease TTL (10 seconds by default) loses all
+   * its locks. Every {@link HoldfastProcess} keeps running.
+   *
+   * @param time the length of the pause
+   * @throws InterruptedException if interrupted while waiting
    */
   public void pause(Duration time) throws InterruptedException {
     own.pause();

@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** What a test that passed must not leave behind, unless it says that it may. */
+/** The resource leak checks that run after a passing test. */
 enum Leftover {
   LOCKS("these locks are still held", "release them", "mayKeepLocks"),
   WATCHES(
       "watches are still open",
       "close them, or the locks, elections or views that they belong to",
       "mayKeepWatches"),
-  THREADS("these threads still run", "end them", "mayKeepThreads");
+  THREADS("these threads are still running", "stop them", "mayKeepThreads");
 
-  /** What another thread is about to end has so long for it. */
+  /** How long background cleanup may take. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private static final long LOOK_AGAIN_MILLIS = 5;
@@ -28,7 +28,7 @@ enum Leftover {
     this.setting = setting;
   }
 
-  /** Names what there is at a moment. */
+  /** Lists the resources that are currently open. */
   @FunctionalInterface
   interface Look {
     List<String> now() throws InterruptedException;
@@ -42,7 +42,7 @@ enum Leftover {
     };
   }
 
-  /** Fails where {@code look} still finds something after a while, and {@code test} forbids it. */
+  /** Fails if resources remain after the grace period, unless the annotation allows them. */
   void check(HoldfastTest test, Look look) throws InterruptedException {
     if (isAllowed(test)) {
       return;

@@ -3,11 +3,11 @@ package io.holdfast.junit;
 import java.util.List;
 import java.util.Set;
 
-/** The threads that ran when a test began. Immutable. */
+/** The threads that were alive when a test started. Immutable. */
 record RunningThreads(Set<Thread> before) {
   /**
-   * Begun by whoever needs them first, or left to end by themselves: those of the JVM, of JUnit and
-   * of Netty, ours, and what closed locks had.
+   * Name prefixes of threads that start lazily or exit on their own: those of the JVM, JUnit,
+   * Netty, this extension and closed lock clients.
    */
   private static final List<String> SHARED =
       List.of(
@@ -19,14 +19,14 @@ record RunningThreads(Set<Thread> before) {
           "holdfast-net",
           Clockwork.THREADS);
 
-  /** Of those who reap processes, and who carry virtual threads. */
+  /** The thread groups of process reapers and virtual thread carriers. */
   private static final Set<String> JVM_GROUPS = Set.of("InnocuousThreadGroup", "CarrierThreads");
 
   static RunningThreads now() {
     return new RunningThreads(Set.copyOf(Thread.getAllStackTraces().keySet()));
   }
 
-  /** The names of those that run now and did not then. */
+  /** Returns the names of live threads started since this snapshot. */
   List<String> since() {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> !before.contains(thread) && !isShared(thread))

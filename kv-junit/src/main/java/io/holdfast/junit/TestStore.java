@@ -15,8 +15,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in memory with all that a test can ask for around it, each made when it is first asked
- * for. Thread-safe: guarded by this object.
+ * An in-memory store and the injectable resources built on it, created on demand. Thread-safe:
+ * guarded by this object.
  */
 final class TestStore implements AutoCloseable {
   private static final Map<Class<?>, Function<TestStore, Object>> PARTS =
@@ -37,7 +37,7 @@ final class TestStore implements AutoCloseable {
   private final CommandLog log = DirectLog.open(state, clockwork);
   private final List<HoldfastProcess> processes = new ArrayList<>();
 
-  /** Those that were dead as far as the test goes: what they leave open is not its fault. */
+  /** Processes that the test left paused. They count as crashed, so their watches are not leaks. */
   private final Set<HoldfastProcess> stoodStill = new HashSet<>();
 
   private final HoldfastProcess own = process("test");
@@ -49,7 +49,7 @@ final class TestStore implements AutoCloseable {
     return PARTS.containsKey(type);
   }
 
-  /** The part of a type that it {@linkplain #has has}. */
+  /** Returns the resource for a {@linkplain #has supported} parameter type. */
   synchronized Object part(Class<?> type) {
     return Objects.requireNonNull(PARTS.get(type), type::getName).apply(this);
   }
@@ -68,7 +68,7 @@ final class TestStore implements AutoCloseable {
     return server;
   }
 
-  /** Who holds a lock in the test's store; a process that stands still may give back its own. */
+  /** Returns the held locks, after resuming paused processes so that they can release theirs. */
   synchronized List<String> heldLocks() throws InterruptedException {
     List<String> held = HeldLocks.in(checks.store());
     if (held.isEmpty()) {
@@ -80,14 +80,14 @@ final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Closes the locks that the test was given, with the watches that are theirs. Those of a process
-   * that stands still stay, as nothing dead can close anything.
+   * Closes the injected lock clients and their watches. Skips paused processes, which count as
+   * crashed.
    */
   synchronized void closeLocks() {
     processes.stream().filter(HoldfastProcess::runs).forEach(HoldfastProcess::closeLocks);
   }
 
-  /** How many watches are open, if there are any. */
+  /** Returns the number of open watches as one element, or an empty list if none. */
   synchronized List<String> openWatches() {
     long open =
         processes.stream()
@@ -97,7 +97,7 @@ final class TestStore implements AutoCloseable {
     return open == 0 ? List.of() : List.of(Long.toString(open));
   }
 
-  /** Ends everything. Idempotent. */
+  /** Closes the server, processes, log and scheduler. Idempotent. */
   @Override
   public synchronized void close() {
     if (server != null) {

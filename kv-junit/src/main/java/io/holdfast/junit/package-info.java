@@ -1,4 +1,4 @@
-/** A store, locks, a server or a cluster for each test that asks for one, with JUnit 5. */
+/** A JUnit 5 extension that injects a store, locks, a server or a cluster into tests. */
 @NullMarked
 package io.holdfast.junit;
 

@@ -138,7 +138,7 @@ class HoldfastTestTest {
   void shouldRefuseLocksThatAreNotWhereTheTestTakesThemToBe() {
     String failure = Ran.of(TwoStores.class).failure();
 
-    assertTrue(failure.contains("uses the cluster's store()"), failure);
+    assertTrue(failure.contains("use the cluster's store()"), failure);
   }
 
   @HoldfastTest

@@ -126,7 +126,7 @@ class LeftoversTest {
   @Test
   void shouldBeNoThreadWhereThatIsAskedFor() {
     try {
-      shouldFail(BusyThread.class, "these threads still run: uploads (");
+      shouldFail(BusyThread.class, "these threads are still running: uploads (");
     } finally {
       BusyThread.OVER.countDown();
     }

@@ -17,10 +17,9 @@ import java.util.Optional;
 /**
  * The ticks of a cron expression in a time zone. Immutable.
  *
- * <p>The library only says which local times match. What these are on days when clocks change is
- * decided here, as cron itself does: a job of certain hours runs once, also when its time is left
- * out (then right after the change) or comes twice (then the first time); one of every hour follows
- * the clock on the wall.
+ * <p>The library only matches local times. This class handles daylight saving changes as cron does.
+ * A job with fixed hours runs once: right after the change if its time is skipped, and at the first
+ * occurrence if its time repeats. A job with a wildcard hour follows the wall clock.
  */
 final class CronTicks implements Ticks {
   private final ExecutionTime times;
@@ -33,7 +32,7 @@ final class CronTicks implements Ticks {
     this.everyHour = cron.retrieve(CronFieldName.HOUR).getExpression().asString().startsWith("*");
   }
 
-  /** See {@link Job#cron}. */
+  /** Parses an expression as described in {@link Job#cron}. */
   static Ticks of(String job, String expression, ZoneId zone) {
     var type = expression.strip().split("\\s+", -1).length == 5 ? CronType.UNIX : CronType.SPRING53;
     CronTicks ticks;
@@ -43,11 +42,11 @@ final class CronTicks implements Ticks {
       ticks = new CronTicks(parser.parse(expression), zone);
       matches = ticks.match(LocalDateTime.of(2000, 1, 1, 0, 0)).isPresent();
     } catch (RuntimeException wrong) {
-      // What the library cannot read fails there in many ways, some of them at the first look.
+      // The library throws various exceptions for bad input, some only on first evaluation.
       throw refused(job, expression, String.valueOf(wrong.getMessage()));
     }
     if (!matches) {
-      throw refused(job, expression, "No day matches it");
+      throw refused(job, expression, "it never matches any date");
     }
     return ticks;
   }
@@ -58,10 +57,11 @@ final class CronTicks implements Ticks {
             + job
             + "': cron expression '"
             + expression
-            + "' is not accepted: "
+            + "' is invalid: "
             + why
-            + ". It is 'minute hour day-of-month month day-of-week', such as '30 3 * * MON-FRI',"
-            + " or the same with seconds in front, or @hourly, @daily, @weekly, @monthly, @yearly");
+            + ". Use 'minute hour day-of-month month day-of-week', such as '30 3 * *"
+            + " MON-FRI', optionally with seconds first, or @hourly, @daily, @weekly,"
+            + " @monthly or @yearly");
   }
 
   @Override
@@ -75,7 +75,7 @@ final class CronTicks implements Ticks {
     while (true) {
       local = next(local);
       var change = rules.getTransition(local);
-      // Of two equal local times, this takes the first.
+      // In an overlap, atZone picks the earlier instant.
       Instant tick =
           change != null && change.isGap() ? change.getInstant() : local.atZone(zone).toInstant();
       if (tick.isAfter(time)) {
@@ -91,7 +91,7 @@ final class CronTicks implements Ticks {
     var change = rules.nextTransition(time);
     Instant tick = next(local).toInstant(offset);
     while (change != null && !tick.isBefore(change.getInstant())) {
-      // Told by the new offset from here on, and the very first time may match.
+      // Continue with the new offset; the instant of the transition itself may match.
       tick = next(change.getDateTimeAfter().minusNanos(1)).toInstant(change.getOffsetAfter());
       change = rules.nextTransition(change.getInstant());
     }
@@ -99,10 +99,11 @@ final class CronTicks implements Ticks {
   }
 
   private LocalDateTime next(LocalDateTime local) {
-    return match(local).orElseThrow(() -> new IllegalStateException("no time matches any more"));
+    return match(local)
+        .orElseThrow(() -> new IllegalStateException("the cron expression has no future match"));
   }
 
-  /** From a whole second on: the library would keep its fraction in what it finds. */
+  /** Finds the next match. Truncates to seconds, since the library would keep the fraction. */
   private Optional<LocalDateTime> match(LocalDateTime after) {
     var second = after.truncatedTo(ChronoUnit.SECONDS).atZone(ZoneOffset.UTC);
     return times.nextExecution(second).map(found -> found.toLocalDateTime());

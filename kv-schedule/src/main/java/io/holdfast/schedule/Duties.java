@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All jobs of one process: has them done while it leads, and wakes them when somebody writes to
- * their keys. Everything but {@link #add}, {@link #drain}, {@link #interrupt} and the calls of the
- * interface is confined to the mailbox, as the duties are.
+ * Runs all jobs while this process is the leader, and wakes a job when its control keys change.
+ * Confined to the mailbox, except for {@link #add}, {@link #drain}, {@link #interrupt} and the
+ * listener callbacks.
  */
 final class Duties implements TermListener {
   private final Map<String, Duty> duties = new LinkedHashMap<>();
@@ -34,18 +34,18 @@ final class Duties implements TermListener {
   private @Nullable Watch calls;
 
   /**
-   * None so far.
+   * Creates a dispatcher with no jobs.
    *
-   * @param open opens the jobs' bucket
+   * @param open opens the jobs bucket
    */
   Duties(Supplier<CompletionStage<Bucket>> open, LocksOptions options, Mailbox mailbox) {
     this.open = open;
     this.scheduler = options.scheduler();
     this.mailbox = mailbox;
-    this.failures = new Failures("open and watch the bucket of jobs", options.random());
+    this.failures = new Failures("open and watch the jobs bucket", options.random());
   }
 
-  /** One more, before anybody is elected. */
+  /** Adds a job. Must be called before joining the election. */
   void add(String job, Duty duty) {
     mailbox.run(() -> duties.put(job, duty));
   }
@@ -59,7 +59,9 @@ final class Duties implements TermListener {
         });
   }
 
-  /** Does not wait until the work has ended: no duty begins anything beside what it still has. */
+  /**
+   * Stops the jobs without waiting. A runner never starts a run while its previous one is active.
+   */
   @Override
   public void onRevoked(Leadership term, Revocation reason) {
     mailbox.run(
@@ -124,7 +126,7 @@ final class Duties implements TermListener {
             });
   }
 
-  /** A job that only a later release has is left to that. */
+  /** Wakes a job's runner. Ignores unknown jobs, which a newer application version may define. */
   private void disturb(String job) {
     var duty = duties.get(job);
     if (duty != null) {
@@ -132,7 +134,7 @@ final class Duties implements TermListener {
     }
   }
 
-  /** Begins nothing any more; completes when nothing is under way. */
+  /** Stops starting runs. The future completes when no run is active. */
   CompletableFuture<Void> drain() {
     var drained = new CompletableFuture<Void>();
     mailbox.run(
@@ -143,7 +145,7 @@ final class Duties implements TermListener {
     return drained;
   }
 
-  /** Asks everything under way to end soon. */
+  /** Interrupts all active runs. */
   void interrupt() {
     mailbox.run(() -> duties.values().forEach(Duty::interrupt));
   }

@@ -18,23 +18,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One job in one process: while the process leads, it looks at what the store says of the job,
- * takes the step that {@link Plan} gives, and looks again. At most one request and one run go on at
- * a time, over all terms of the process. Confined to the mailbox.
+ * Runs one job while this process is the leader. It repeatedly reads the job's state and takes the
+ * step that {@link Plan} chooses. At most one request and one run are active at a time, even across
+ * terms. Confined to the mailbox.
  */
 final class Duty {
   /**
-   * The longest wait without a look, since the time of day may jump and an event may be lost: this
-   * is what either can cost.
+   * The maximum time between polls, which bounds the delay caused by a clock jump or a lost event.
    */
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 
-  /** Until the lead is confirmed, or lost for good. */
+  /** The poll interval while leadership is uncertain. */
   private static final Duration SHORT_WAIT = Duration.ofMillis(500);
 
   private static final Logger log = LoggerFactory.getLogger(Duty.class);
 
-  /** What a duty needs while its process leads. */
+  /** The current leadership and the jobs bucket. */
   record Term(Leadership leadership, Bucket bucket) {}
 
   private final Job job;
@@ -54,7 +53,7 @@ final class Duty {
   private @Nullable Running running;
   private boolean interrupted;
 
-  /** A run that has ended, until the store says so. */
+  /** A finished run whose outcome is not yet stored. */
   private @Nullable Run unrecorded;
 
   Duty(Job job, LocksOptions options, Mailbox mailbox, JobListener events) {
@@ -63,36 +62,36 @@ final class Duty {
     this.scheduler = options.scheduler();
     this.mailbox = mailbox;
     this.events = events;
-    this.failures = new Failures("go on with job '" + job.name() + "'", options.random());
+    this.failures = new Failures("read or update job '" + job.name() + "'", options.random());
   }
 
-  /** This process leads from now on. */
+  /** Starts scheduling in a new term. */
   void lead(Term newTerm) {
     term = newTerm;
     look();
   }
 
-  /** It does not any more. */
+  /** Stops scheduling and interrupts the active run, after leadership is lost. */
   void stop() {
     term = null;
     timer.cancel();
     interrupt();
   }
 
-  /** Somebody wrote to the job's keys. */
+  /** Polls again because the job's control keys changed. */
   void disturb() {
     disturbed = true;
     look();
   }
 
-  /** Begins nothing any more; completes when nothing is under way, and its end is recorded. */
+  /** Stops starting runs. The future completes once the active run has ended and been recorded. */
   CompletableFuture<Void> drain() {
     draining = true;
     look();
     return idle;
   }
 
-  /** Asks the work under way to end soon. */
+  /** Interrupts the active run, if any. */
   void interrupt() {
     if (running != null) {
       interrupted = true;
@@ -135,7 +134,7 @@ final class Duty {
       commit(now, change.change(), change.skipped());
       return;
     }
-    // Only here, since a store that can be read may still refuse each change.
+    // Reset the backoff only here: a readable store may still reject every write.
     failures.end();
     if (step instanceof Plan.Step.Start start && now.leadership.isLeader()) {
       start(start.run());
@@ -150,8 +149,8 @@ final class Duty {
   private void warnOfClocks(@Nullable Run newest, Instant now) {
     if (newest != null && newest.scheduled().isAfter(now.plus(LONGEST_WAIT))) {
       log.warn(
-          "Job '{}' waits until {}: ticks up to then are recorded, so the clock of {} was ahead, or"
-              + " this process's is behind",
+          "Job '{}' is delayed until {}, the time of its last recorded run; either the"
+              + " clock of {} was ahead or the local clock is behind",
           job.name(),
           newest.scheduled(),
           newest.by());
@@ -167,7 +166,7 @@ final class Duty {
         now,
         now.leadership.guard(now.bucket).commitAsync(change),
         result -> {
-          // Refused means that it was done already, or that the state is another one by now.
+          // A refusal means that the change was already applied or the state has moved on.
           if (result instanceof Transaction.Result.Committed && skipped > 0) {
             tell(() -> events.skipped(skipped));
           }
@@ -188,7 +187,7 @@ final class Duty {
                       } else if (error == null) {
                         onValue.accept(value);
                       } else {
-                        // A lead that is lost is no failure of the job, and is told of elsewhere.
+                        // Losing leadership is not a job failure, and the election reports it.
                         lookIn(
                             asked.leadership.isLeader()
                                 ? failures.add(Waiting.causeOf(error))
@@ -221,8 +220,8 @@ final class Duty {
   }
 
   /**
-   * What gave up when it was told to is not over: it stays recorded as begun. Work that returned
-   * may have given up, too, so a job that can be run again is.
+   * Handles the end of a run. An interrupted run that throws stays recorded as begun. So does one
+   * that returns, if the job reruns, because it may have stopped early.
    */
   private void ended(Run run, @Nullable Throwable error, Duration took) {
     if (interrupted && (error != null || job.reruns())) {
@@ -231,13 +230,13 @@ final class Duty {
     }
     Throwable failure = error == null ? null : Waiting.causeOf(error);
     if (failure != null) {
-      log.warn("Job '{}' failed in its run {}", job.name(), run.number(), failure);
+      log.warn("Job '{}' failed in run {}", job.name(), run.number(), failure);
     }
     tell(() -> events.ended(failure == null ? Ending.SUCCEEDED : Ending.FAILED, took));
     unrecorded = run.ended(scheduler.clock().wallTime(), failure);
   }
 
-  /** In a task of its own: what a meter throws is logged, and the job goes on. */
+  /** Reports an event in a separate task, so that a failing meter cannot stop the job. */
   private void tell(Runnable event) {
     mailbox.run(event);
   }

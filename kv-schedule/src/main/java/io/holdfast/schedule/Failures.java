@@ -7,13 +7,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The failures in a row of something that is tried until it succeeds: how long to wait before the
- * next try, and what the log says. Confined to the mailbox.
+ * Tracks consecutive failures of a retried operation, computes the backoff and logs warnings.
+ * Confined to the mailbox.
  */
 final class Failures {
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(500);
 
-  /** So long at most, and half as much, jobs stand still when the store is well again. */
+  /** With jitter, jobs resume at most 1.5 times this long after the store recovers. */
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
 
   private static final Logger log = LoggerFactory.getLogger(Failures.class);
@@ -24,9 +24,9 @@ final class Failures {
   private int inARow;
 
   /**
-   * None so far.
+   * Creates a tracker.
    *
-   * @param what is tried, for the log: "open the bucket"
+   * @param what the operation, for the log, such as "open the bucket"
    */
   Failures(String what, RandomGenerator random) {
     this.what = what;
@@ -38,23 +38,18 @@ final class Failures {
     return new Backoff(SHORTEST_PAUSE, LONGEST_PAUSE, random);
   }
 
-  /** One more. Returns how long to wait before the next try. */
+  /** Records a failure and returns the delay before the next attempt. */
   Duration add(Throwable why) {
     inARow++;
     Duration pause = pauses.next();
-    // Each power of two, so that what fails for hours does not flood the log.
+    // Log only at powers of two, so that a long outage does not flood the log.
     if (Integer.bitCount(inARow) == 1) {
-      log.warn(
-          "Could not {} (failure {}); it is tried again in {} ms",
-          what,
-          inARow,
-          pause.toMillis(),
-          why);
+      log.warn("Could not {} (attempt {}); retrying in {} ms", what, inARow, pause.toMillis(), why);
     }
     return pause;
   }
 
-  /** It has succeeded. */
+  /** Resets the backoff after a success. */
   void end() {
     if (inARow > 0) {
       inARow = 0;

@@ -26,13 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Jobs that the leader of an election runs. Thread-safe: its own state is what {@link #start} and
- * the first end set once; the jobs' is confined to a mailbox.
+ * Implements {@link Jobs} with a leader election. Thread-safe: its fields are set once, on start
+ * and shutdown, and job state is confined to a mailbox.
  */
 final class FleetJobs implements Jobs {
   private static final Logger log = LoggerFactory.getLogger(FleetJobs.class);
 
-  /** What a scheduler can count in nanoseconds: 292 years. */
+  /** The longest delay that fits in a long of nanoseconds: 292 years. */
   private static final Duration LONGEST_DELAY = Duration.ofNanos(Long.MAX_VALUE);
 
   private final KeyValueStore store;
@@ -47,7 +47,7 @@ final class FleetJobs implements Jobs {
   private final AtomicBoolean started = new AtomicBoolean();
   private volatile @Nullable Candidacy candidacy;
 
-  /** Completes once the lead is given up; null: nobody has asked for that. */
+  /** Completes when leadership has been released; null until shutdown starts. */
   private final AtomicReference<@Nullable CompletableFuture<Void>> leaving =
       new AtomicReference<>();
 
@@ -63,7 +63,7 @@ final class FleetJobs implements Jobs {
     this.duties = new Duties(this::openBucket, options, mailbox);
   }
 
-  /** Asking who leads makes the bucket where there is none, fit for an election. */
+  /** Opens the bucket. Querying the leader first creates it with the settings an election needs. */
   private CompletionStage<Bucket> openBucket() {
     return election.leaderAsync().thenCompose(leader -> store.bucketAsync(options.bucket()));
   }
@@ -73,14 +73,15 @@ final class FleetJobs implements Jobs {
     var names = new HashSet<String>();
     for (Job job : jobs) {
       if (!names.add(job.name())) {
-        throw new InvalidArgumentException("two jobs are called '" + job.name() + "'");
+        throw new InvalidArgumentException("duplicate job name '" + job.name() + "'");
       }
     }
     if (names.isEmpty()) {
-      throw new InvalidArgumentException("there is no job to start");
+      throw new InvalidArgumentException("start() requires at least one job");
     }
     if (!started.compareAndSet(false, true)) {
-      throw new IllegalStateException("jobs are started already: start all of them in one call");
+      throw new IllegalStateException(
+          "jobs are already started: pass all jobs in one call to start()");
     }
     for (Job job : jobs) {
       duties.add(job.name(), new Duty(job, options, mailbox, listener(job)));
@@ -134,7 +135,7 @@ final class FleetJobs implements Jobs {
     return within(longest, idle).thenCompose(calm -> leave(idle).thenApply(left -> calm));
   }
 
-  /** Whether {@code idle} completes in time; known once it does, or {@code longest} is over. */
+  /** Completes with true when {@code idle} does, or with false when the timeout expires. */
   private CompletableFuture<Boolean> within(Duration longest, CompletableFuture<Void> idle) {
     var inTime = new CompletableFuture<Boolean>();
     Duration delay = longest.compareTo(LONGEST_DELAY) < 0 ? longest : LONGEST_DELAY;
@@ -149,8 +150,8 @@ final class FleetJobs implements Jobs {
   }
 
   /**
-   * Runs have half of the time to obey their interruption: the rest is for the store, or the lead
-   * would be given up only when {@link #close} has returned, and its caller may have closed that.
+   * Interrupts runs and resigns. Runs get half the close timeout to stop. The other half is for
+   * resigning, which must finish before {@link #close} returns and the caller closes the store.
    */
   private CompletableFuture<Void> leave(CompletableFuture<Void> idle) {
     var left = new CompletableFuture<Void>();
@@ -191,9 +192,11 @@ final class FleetJobs implements Jobs {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException e) {
-      log.warn("The store has not confirmed in time that this process leaves the lead of the jobs");
+      log.warn(
+          "Timed out releasing job leadership; another process can take over once the"
+              + " lease expires");
     } catch (ExecutionException e) {
-      throw new IllegalStateException("closing cannot fail", e);
+      throw new IllegalStateException("unexpected failure while closing the job scheduler", e);
     }
   }
 }

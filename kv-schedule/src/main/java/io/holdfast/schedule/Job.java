@@ -6,14 +6,13 @@ import java.time.Duration;
 import java.time.ZoneId;
 
 /**
- * What is to be run, and when. Immutable; start from {@link #cron} or {@link #every}. Each setting
- * refuses what is out of its range with an {@link InvalidArgumentException}.
+ * A task and its schedule. Immutable; create one with {@link #cron} or {@link #every}.
  *
- * <p>Every process of a fleet should be given the same jobs, since any of them may lead.
+ * <p>Give every process the same jobs, since any of them may become the leader.
  *
- * <p>Unless told otherwise a tick is run <em>at most once</em>: the leader writes it down before it
- * starts the job, so if it dies in between, or while the job runs, that tick is lost. With {@link
- * #rerunning} it is run <em>at least once</em>.
+ * <p>By default each tick (scheduled time) runs <em>at most once</em>. The leader records a run
+ * before starting it, so the tick is lost if the leader crashes before or during the run. With
+ * {@link #rerunning}, a recorded tick runs <em>at least once</em>.
  */
 public final class Job {
   private static final int LONGEST_NAME = 100;
@@ -41,23 +40,26 @@ public final class Job {
     this.kept = kept;
   }
 
-  /** A job with every default, for work that may do without a thread. */
+  /** Creates a job with default settings, whose work need not occupy a thread. */
   static Job of(String name, Ticks ticks, Running.Starter starter) {
     return new Job(name, ticks, starter, false, Duration.ofMinutes(1), 20);
   }
 
   /**
-   * A job that is due when {@code expression} matches the time in {@code zone}.
+   * Creates a job with a cron schedule.
    *
-   * <p>On a day when clocks change, a job of certain hours runs once: right after the change where
-   * its time is left out, and the first time where it comes twice. A job of every hour ({@code *}
-   * in that place) follows the clock on the wall.
+   * <p>When daylight saving time changes, a job with fixed hours runs once: right after the change
+   * if its time is skipped, and at the first occurrence if its time repeats. A job with {@code *}
+   * as its hour follows the wall clock.
    *
-   * @param name 1 to 100 letters, digits, {@code -} and {@code _}
-   * @param expression five fields, {@code minute hour day-of-month month day-of-week}, as cron has
-   *     them; or six, with seconds in front, or {@code @daily} and the like, as Spring has them
-   * @throws InvalidArgumentException when the name or the expression is not accepted, or no day
-   *     matches it
+   * @param name 1 to 100 letters, digits, {@code -} or {@code _}
+   * @param expression five cron fields ({@code minute hour day-of-month month day-of-week}), or
+   *     Spring's six fields with seconds first, or a macro such as {@code @daily}
+   * @param zone the time zone of the expression
+   * @param work the task to run
+   * @return the job
+   * @throws InvalidArgumentException if the name or expression is invalid, or the expression never
+   *     matches
    */
   public static Job cron(String name, String expression, ZoneId zone, Work work) {
     String checked = checkName(name);
@@ -65,11 +67,14 @@ public final class Job {
   }
 
   /**
-   * A job that is due at each multiple of {@code period} since 1970-01-01T00:00Z: every ten minutes
-   * is at :00, :10, :20 and so on.
+   * Creates a job that is due at every multiple of a period since 1970-01-01T00:00Z. A ten-minute
+   * period is due at :00, :10, :20 and so on.
    *
-   * @param name see {@link #cron}
-   * @param period a second or more, in whole milliseconds
+   * @param name 1 to 100 letters, digits, {@code -} or {@code _}
+   * @param period at least one second, in whole milliseconds
+   * @param work the task to run
+   * @return the job
+   * @throws InvalidArgumentException if the name or period is invalid
    */
   public static Job every(String name, Duration period, Work work) {
     String checked = checkName(name);
@@ -80,7 +85,7 @@ public final class Job {
     return (scheduler, run) -> ThreadWork.start(name, work, scheduler, run);
   }
 
-  /** Returns {@code name} if it can be a job's. */
+  /** Validates and returns a job name. */
   static String checkName(String name) {
     if (!name.matches("[A-Za-z0-9_-]{1," + LONGEST_NAME + "}")) {
       throw new InvalidArgumentException(
@@ -90,20 +95,25 @@ public final class Job {
   }
 
   /**
-   * The same job, run at least once: a run that was begun and whose end is not recorded, since its
-   * process died, lost the lead or was closed, is run again by the next leader, before any later
-   * tick. So is one that returns after its interruption, since nobody knows whether it was done. So
-   * the work must bear to be done twice.
+   * Enables at-least-once execution. If a run has no recorded end because its process crashed, lost
+   * leadership or closed, the next leader repeats it before any later tick. A run that returns
+   * after being interrupted is also repeated, since it may be incomplete. The work must be
+   * idempotent.
+   *
+   * @return a copy with this setting
    */
   public Job rerunning() {
     return new Job(name, ticks, starter, true, startingDeadline, kept);
   }
 
   /**
-   * How long after its time a tick may still begin, 1 s to 365 days. If nobody led in time, or the
-   * run before went on, the newest tick that is due is run late, and stands for those before it. If
-   * that is older than this, it is recorded as missed; so a second skips whatever was missed.
-   * Default 1 min.
+   * Sets how late a tick may start. After a leaderless period or a long run, only the latest due
+   * tick is run. If it is older than this deadline, it is recorded as missed instead; one second
+   * effectively skips all late ticks. The default is one minute.
+   *
+   * @param latest the deadline, from 1 second to 365 days
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if the deadline is out of range
    */
   public Job startingDeadline(Duration latest) {
     if (latest.compareTo(Duration.ofSeconds(1)) < 0 || latest.compareTo(Duration.ofDays(365)) > 0) {
@@ -116,7 +126,13 @@ public final class Job {
     return new Job(name, ticks, starter, reruns, latest, kept);
   }
 
-  /** How many runs are kept in the store, for {@link Jobs#statusAsync}: 1 to 100. Default 20. */
+  /**
+   * Sets how many past runs are stored for {@link Jobs#status}. The default is 20.
+   *
+   * @param runs the number of runs, 1 to 100
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if the number is out of range
+   */
   public Job keeping(int runs) {
     if (runs < 1 || runs > MOST_KEPT) {
       throw new InvalidArgumentException(
@@ -125,7 +141,7 @@ public final class Job {
     return new Job(name, ticks, starter, reruns, startingDeadline, runs);
   }
 
-  /** Its name. */
+  /** {@return the job's name} */
   public String name() {
     return name;
   }

@@ -11,19 +11,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What any process of the fleet may do to a job: it writes to the job's keys, and the leader sees
- * it there. Immutable.
+ * Reads and controls jobs from any process by writing keys that the leader watches. Immutable.
  *
- * @param open opens the bucket, and makes it where there is none
+ * @param open opens the bucket, creating it if necessary
  */
 record JobControl(Supplier<CompletionStage<Bucket>> open) {
-  /** The job as it stands; fails where no leader has seen it. */
+  /** Reads a job's state. Fails if no leader has registered the job. */
   CompletableFuture<JobState> state(String job) {
     Job.checkName(job);
     return open.get().thenCompose(bucket -> state(bucket, job)).toCompletableFuture();
   }
 
-  /** Every job that a leader has seen, by name. */
+  /** Reads the state of every registered job, sorted by name. */
   CompletableFuture<List<JobState>> states() {
     return open.get()
         .thenCompose(bucket -> bucket.entriesAsync(JobState.ALL))
@@ -31,9 +30,7 @@ record JobControl(Supplier<CompletionStage<Bucket>> open) {
         .toCompletableFuture();
   }
 
-  /**
-   * Makes the change that {@code change} finds fit, again whenever the job has changed meanwhile.
-   */
+  /** Commits the transaction that {@code change} computes from the state, retrying on conflict. */
   CompletableFuture<Void> change(String job, Function<JobState, Optional<Transaction>> change) {
     Job.checkName(job);
     return open.get().thenCompose(bucket -> change(bucket, job, change)).toCompletableFuture();
@@ -67,7 +64,8 @@ record JobControl(Supplier<CompletionStage<Bucket>> open) {
                         + job
                         + "' is unknown in bucket '"
                         + bucket.name()
-                        + "': check the name, or wait until a process that has it leads");
+                        + "': check the name, or wait until a process that defines it"
+                        + " becomes the leader");
               }
               return state;
             });

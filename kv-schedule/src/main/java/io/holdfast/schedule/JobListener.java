@@ -2,25 +2,27 @@ package io.holdfast.schedule;
 
 import java.time.Duration;
 
-/** Hears what one process does for one job, for meters. Thread-safe; must be quick, not throw. */
+/**
+ * Receives one job's events for metrics. Methods must be thread-safe, return quickly and not throw.
+ */
 interface JobListener {
-  /** Hears nothing, and costs nothing. */
+  /** Ignores all events. */
   JobListener NONE = new JobListener() {};
 
-  /** How work ended. */
+  /** How a run ended. */
   enum Ending {
     SUCCEEDED,
     FAILED,
-    /** It was interrupted, and gave up. */
+    /** The run stopped after an interrupt. */
     INTERRUPTED
   }
 
-  /** A run begins, so long after its time. */
+  /** Called when a run starts, with the delay since its scheduled time. */
   default void started(Duration late) {}
 
-  /** A run has ended. */
+  /** Called when a run ends. */
   default void ended(Ending how, Duration took) {}
 
-  /** So many ticks will not be run. */
+  /** Called when ticks are skipped. */
   default void skipped(int ticks) {}
 }

@@ -9,7 +9,7 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** The meters of one job in this process, all there from the start. Thread-safe, as meters are. */
+/** The meters of one job in this process, registered up front. Thread-safe. */
 final class JobMeters implements JobListener {
   private final Map<Ending, Timer> runs = new EnumMap<>(Ending.class);
   private final Timer lateness;
@@ -20,23 +20,24 @@ final class JobMeters implements JobListener {
       runs.put(
           ending,
           Timer.builder("holdfast.job.run")
-              .description("Runs of a job in this process, from their begin to their end")
+              .description("Duration of job runs in this process")
               .tags("job", job, "outcome", ending.name().toLowerCase(Locale.ROOT))
               .register(registry));
     }
     lateness =
         Timer.builder("holdfast.job.lateness")
-            .description("How long after its time a run began")
+            .description("Delay between a run's scheduled time and its start")
             .tag("job", job)
             .register(registry);
     skipped =
         Counter.builder("holdfast.job.skipped")
-            .description("Ticks not run: nobody led in time, or the run before went on")
+            .description(
+                "Ticks skipped because there was no leader or the previous run was still active")
             .tag("job", job)
             .register(registry);
   }
 
-  /** Those of {@code job}, in the registry of {@code options}, which have one. */
+  /** Registers the meters of {@code job}. The options must have a registry. */
   static JobListener of(LocksOptions options, String job) {
     return new JobMeters(options.meters().orElseThrow(), job);
   }

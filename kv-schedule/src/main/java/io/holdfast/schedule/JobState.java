@@ -17,15 +17,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the store says of one job, as of one revision, and the changes that hold only if that is
- * still so. Immutable.
+ * The stored state of one job at one revision, and compare-and-set transactions based on it.
+ * Immutable.
  *
- * <p>The job's keys are {@code job.<name>.run.<slot>} for its runs, in a ring; {@code
- * job.<name>.trigger} while somebody asks for a run; and {@code job.<name>.ticks}, which says since
- * when ticks count, or that it is paused.
+ * <p>{@code job.<name>.run.<slot>} is a ring buffer of runs. {@code job.<name>.trigger} exists
+ * while a manual run is pending. {@code job.<name>.ticks} holds the time from which ticks count, or
+ * {@code paused}.
  */
 final class JobState {
-  /** Everything of every job. */
+  /** Matches the keys of all jobs. */
   static final String ALL = "job.*.>";
 
   private static final Bytes PAUSED = Bytes.utf8("paused");
@@ -34,7 +34,7 @@ final class JobState {
   private final List<Entry> entries;
   private final List<Run> runs;
 
-  /** {@code entries} are the live ones that match {@link #filter}. */
+  /** Creates the state from the live entries that match {@link #filter}. */
   JobState(String job, List<Entry> entries) {
     this.job = job;
     this.entries = entries;
@@ -47,12 +47,12 @@ final class JobState {
             .toList();
   }
 
-  /** Everything of a job. */
+  /** Returns a filter that matches all keys of a job. */
   static String filter(String job) {
     return "job." + job + ".>";
   }
 
-  /** Those that a leader has seen, by name; {@code entries} are the live ones of {@link #ALL}. */
+  /** Groups the live entries that match {@link #ALL} into registered jobs, sorted by name. */
   static List<JobState> each(List<Entry> entries) {
     var byJob = new TreeMap<String, List<Entry>>();
     entries.forEach(
@@ -63,32 +63,31 @@ final class JobState {
         .toList();
   }
 
-  /** As callers see it. */
   JobStatus status() {
     return new JobStatus(job, isPaused(), runs);
   }
 
-  /** What somebody writes who wants something of the leader, whatever the job. */
+  /** Returns options to watch the trigger and pause keys of all jobs. */
   static WatchOptions calls() {
     return WatchOptions.matching("job.*.trigger", "job.*.ticks").withoutMarkers().withoutValues();
   }
 
-  /** The job whose key {@code key} is. */
+  /** Extracts the job name from a key. */
   static String jobOf(String key) {
     return key.split("\\.", 3)[1];
   }
 
-  /** All that are kept, the newest first. */
+  /** Returns the stored runs, newest first. */
   List<Run> runs() {
     return runs;
   }
 
-  /** The newest run; null before the first. */
+  /** Returns the newest run, or null if there is none. */
   @Nullable Run newest() {
     return runs.isEmpty() ? null : runs.get(0);
   }
 
-  /** Whether {@code run} is the newest, and its end is not recorded. */
+  /** Returns whether {@code run} is the newest run and has no recorded end. */
   boolean awaitsEndOf(Run run) {
     Run newest = newest();
     return newest != null
@@ -97,7 +96,7 @@ final class JobState {
         && newest.token().equals(run.token());
   }
 
-  /** Whether a leader has seen the job. */
+  /** Returns whether a leader has registered the job. */
   boolean isKnown() {
     return entry(ticksKey()).isPresent();
   }
@@ -106,7 +105,7 @@ final class JobState {
     return entry(ticksKey()).filter(ticks -> ticks.value().equals(PAUSED)).isPresent();
   }
 
-  /** Since when ticks count; null when nobody has said so yet. */
+  /** Returns the time from which ticks count, or null if the job is paused or unregistered. */
   @Nullable Instant since() {
     try {
       return entry(ticksKey()).map(ticks -> Instant.parse(ticks.value().utf8())).orElse(null);
@@ -119,17 +118,17 @@ final class JobState {
     return entry(triggerKey()).isPresent();
   }
 
-  /** Lets the ticks after {@code since} be run. */
+  /** Returns a transaction that enables the ticks after {@code since}. */
   Transaction countTicks(Instant since) {
     return put(ticksKey(), Bytes.utf8(since.toString()));
   }
 
-  /** Keeps ticks from being run. */
+  /** Returns a transaction that pauses the job. */
   Transaction pause() {
     return put(ticksKey(), PAUSED);
   }
 
-  /** Asks for a run. */
+  /** Returns a transaction that requests a manual run. */
   Transaction trigger() {
     return put(triggerKey(), Bytes.EMPTY);
   }
@@ -138,12 +137,12 @@ final class JobState {
     return Transaction.when(unchanged(key)).then(Operation.Put.of(key, value)).build();
   }
 
-  /** Records {@code run} in the slot of its number; the run that was there is forgotten. */
+  /** Returns a transaction that stores {@code run}, overwriting its ring buffer slot. */
   Transaction record(Run run, int kept) {
     return recording(run, kept).build();
   }
 
-  /** Records {@code run}, which answers the trigger. */
+  /** Returns a transaction that stores {@code run} and consumes the trigger. */
   Transaction answerTrigger(Run run, int kept) {
     String trigger = triggerKey();
     return recording(run, kept).and(unchanged(trigger)).then(Operation.Purge.of(trigger)).build();

@@ -3,14 +3,14 @@ package io.holdfast.schedule;
 import java.util.List;
 
 /**
- * What the store says of one job. Immutable.
+ * The stored status of a job. Immutable.
  *
- * @param job its name
- * @param paused whether its ticks are not run
- * @param runs those that are kept, the newest first; see {@link Job#keeping}
+ * @param job the job's name
+ * @param paused whether scheduled runs are suspended
+ * @param runs the stored runs, newest first; see {@link Job#keeping}
  */
 public record JobStatus(String job, boolean paused, List<Run> runs) {
-  /** Copies the list. */
+  /** Creates a status with a copy of the runs. */
   public JobStatus {
     runs = List.copyOf(runs);
   }

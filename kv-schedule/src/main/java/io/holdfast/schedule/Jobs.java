@@ -10,32 +10,38 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * The jobs of a fleet of processes, each tick of which is run by one of them. Thread-safe; make one
- * per process and close it at the end.
+ * Schedules jobs across several processes so that only one of them runs each tick. Thread-safe;
+ * create one per process and close it on shutdown.
  *
- * <p>The processes elect a leader, which runs all jobs. Any process can ask for a run, pause a job
- * or look at its runs, also one that runs none. These calls fail with {@link
- * io.holdfast.kv.NotFoundException} where no leader has seen a job of that name yet, and else as
- * those of a {@link io.holdfast.kv.Bucket} do.
+ * <p>The processes elect a leader, which runs all jobs. Any process can trigger, pause or inspect a
+ * job, even without calling {@link #start}. Those operations fail like those of a {@link
+ * io.holdfast.kv.Bucket}, and with {@link io.holdfast.kv.NotFoundException} if no leader has
+ * registered the job yet.
  */
 public interface Jobs extends AutoCloseable {
-  /** The bucket that jobs and their election use unless told otherwise. */
+  /** The default bucket for jobs and their election. */
   String BUCKET = "jobs";
 
   /**
-   * The jobs in {@code store}, with every default and threads of its own.
+   * Creates a job scheduler with default options and its own threads.
    *
-   * @throws io.holdfast.kv.InvalidArgumentException when the store lacks what elections need
+   * @param store the store that the processes share
+   * @return the job scheduler
+   * @throws io.holdfast.kv.InvalidArgumentException if the store does not support owned keys and
+   *     transactions
    */
   static Jobs on(KeyValueStore store) {
     return on(store, options -> options);
   }
 
   /**
-   * The jobs in {@code store}, with threads of their own and what {@code adjust} makes of the
-   * default options: {@code options -> options.owner("host-1")}.
+   * Creates a job scheduler with its own threads.
    *
-   * @throws io.holdfast.kv.InvalidArgumentException when the store lacks what elections need
+   * @param store the store that the processes share
+   * @param adjust customizes the default options, as in {@code options -> options.owner("host-1")}
+   * @return the job scheduler
+   * @throws io.holdfast.kv.InvalidArgumentException if the store does not support owned keys and
+   *     transactions
    */
   static Jobs on(KeyValueStore store, UnaryOperator<LocksOptions> adjust) {
     var scheduler = ThreadScheduler.create("holdfast-jobs");
@@ -44,90 +50,146 @@ public interface Jobs extends AutoCloseable {
   }
 
   /**
-   * The jobs in {@code store}, in the bucket {@link #BUCKET} unless {@code options} name another,
-   * which must be the same in the whole fleet and that of nothing else. Each job under way takes a
-   * thread of their scheduler. {@link LocksOptions#leaseTtl} is how long nobody runs jobs after the
-   * leader's death.
+   * Creates a job scheduler on the caller's threads; each active run occupies one. The bucket
+   * defaults to {@link #BUCKET}. It must be the same in all processes and used for nothing else.
+   * After the leader crashes, no jobs run for {@link LocksOptions#leaseTtl}.
    *
-   * @throws io.holdfast.kv.InvalidArgumentException when the store lacks what elections need
+   * @param store the store that the processes share
+   * @param options the election options, including the scheduler
+   * @return the job scheduler
+   * @throws io.holdfast.kv.InvalidArgumentException if the store does not support owned keys and
+   *     transactions
    */
   static Jobs on(KeyValueStore store, LocksOptions options) {
     return new FleetJobs(store, options.bucketUnlessSet(BUCKET), () -> {});
   }
 
   /**
-   * Stands for election from now on, and runs {@code jobs} while this process leads. To be called
-   * once, with the same jobs in each process.
+   * Joins the election and runs the jobs whenever this process is the leader.
    *
-   * @throws io.holdfast.kv.InvalidArgumentException when two have the same name, or there is none
-   * @throws IllegalStateException when it was called before
+   * @param jobs the jobs, which should be the same in every process
+   * @throws io.holdfast.kv.InvalidArgumentException if there are no jobs or two have the same name
+   * @throws IllegalStateException if already started
    */
   void start(Job... jobs);
 
   /**
-   * Asks for one run of {@code job} as soon as it is not running, whoever leads, also while it is
-   * paused. Completes when that is written down; what is asked for again before the run begins is
-   * the same run, and so is a tick that is due by then.
+   * Requests one run as soon as the job is idle, even if it is paused. Repeated requests, and a
+   * tick that is due by then, are merged into that run.
+   *
+   * @param job the job's name
+   * @return a future that completes when the request is stored
    */
   CompletableFuture<Void> triggerAsync(String job);
 
-  /** See {@link #triggerAsync}. */
+  /**
+   * Requests one run and returns when the request is stored; see {@link #triggerAsync}.
+   *
+   * @param job the job's name
+   * @throws InterruptedException if interrupted while waiting
+   */
   default void trigger(String job) throws InterruptedException {
     Waiting.on(triggerAsync(job));
   }
 
   /**
-   * Keeps the whole fleet from running ticks of {@code job}, and what was cut short, until {@link
-   * #resumeAsync}. A run under way goes on.
+   * Suspends scheduled runs and reruns in all processes until {@link #resumeAsync}. An active run
+   * continues.
+   *
+   * @param job the job's name
+   * @return a future that completes when the job is paused
    */
   CompletableFuture<Void> pauseAsync(String job);
 
-  /** See {@link #pauseAsync}. */
+  /**
+   * Pauses a job; see {@link #pauseAsync}.
+   *
+   * @param job the job's name
+   * @throws InterruptedException if interrupted while waiting
+   */
   default void pause(String job) throws InterruptedException {
     Waiting.on(pauseAsync(job));
   }
 
-  /** Ends a pause: ticks from now on are run, those before are not. Without effect on others. */
+  /**
+   * Resumes a job from its next tick. Ticks during the pause are not run. Does nothing if the job
+   * is not paused.
+   *
+   * @param job the job's name
+   * @return a future that completes when the job is resumed
+   */
   CompletableFuture<Void> resumeAsync(String job);
 
-  /** See {@link #resumeAsync}. */
+  /**
+   * Resumes a paused job; see {@link #resumeAsync}.
+   *
+   * @param job the job's name
+   * @throws InterruptedException if interrupted while waiting
+   */
   default void resume(String job) throws InterruptedException {
     Waiting.on(resumeAsync(job));
   }
 
-  /** Whether {@code job} is paused, and its last runs. */
+  /**
+   * Reads a job's recent runs and whether it is paused.
+   *
+   * @param job the job's name
+   * @return a future with the status
+   */
   CompletableFuture<JobStatus> statusAsync(String job);
 
-  /** See {@link #statusAsync}. */
+  /**
+   * Reads a job's recent runs and whether it is paused.
+   *
+   * @param job the job's name
+   * @return the status
+   * @throws InterruptedException if interrupted while waiting
+   */
   default JobStatus status(String job) throws InterruptedException {
     return Waiting.on(statusAsync(job));
   }
 
-  /** The {@linkplain #statusAsync status} of every job that a leader has seen, by name. */
+  /**
+   * Reads the status of every job that a leader has registered.
+   *
+   * @return a future with the statuses, sorted by name
+   */
   CompletableFuture<List<JobStatus>> statusesAsync();
 
-  /** See {@link #statusesAsync}. */
+  /**
+   * Reads the status of every job that a leader has registered.
+   *
+   * @return the statuses, sorted by name
+   * @throws InterruptedException if interrupted while waiting
+   */
   default List<JobStatus> statuses() throws InterruptedException {
     return Waiting.on(statusesAsync());
   }
 
   /**
-   * An orderly end: begins no run any more, gives those under way {@code longest} to end, then
-   * interrupts them, and leaves the lead to another process.
+   * Shuts down gracefully: stops starting runs, waits for active ones, interrupts any that remain,
+   * and releases leadership.
    *
-   * @return whether every run ended by itself
+   * @param longest how long to wait before interrupting
+   * @return a future with true if all runs finished in time
    */
   CompletableFuture<Boolean> drainAsync(Duration longest);
 
-  /** See {@link #drainAsync}. */
+  /**
+   * Shuts down gracefully; see {@link #drainAsync}.
+   *
+   * @param longest how long to wait before interrupting active runs
+   * @return true if all runs finished in time
+   * @throws InterruptedException if interrupted while waiting
+   */
   default boolean drain(Duration longest) throws InterruptedException {
     return Waiting.on(drainAsync(longest));
   }
 
   /**
-   * Interrupts what is under way and leaves the lead to another process, within {@link
-   * LocksOptions#closeTimeout}. Work that still runs after half of that goes on beside the next
-   * leader's, and only {@link Run#token} protects what it writes. Idempotent.
+   * Interrupts active runs and releases leadership within {@link LocksOptions#closeTimeout}. A run
+   * that is still active after half that time can overlap with the next leader's runs; only {@link
+   * Run#token} then protects its writes. Idempotent.
    */
   @Override
   void close();

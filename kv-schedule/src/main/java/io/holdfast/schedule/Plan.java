@@ -9,39 +9,38 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what the leader of one term does next for a job, from what the store says alone: a
- * function of its arguments. Immutable.
+ * Chooses the leader's next step for a job, as a pure function of the stored state and the time.
+ * Immutable.
  *
- * <p>A run is started only when the store names it as begun by this very term. So it does not
- * matter whose answer was lost on the way there, and what was begun twice by mistake would have had
- * to be written over an entry that is checked.
+ * <p>A run starts only once the store shows it as begun in this term. Lost replies are therefore
+ * harmless, and a duplicate start would fail its compare-and-set.
  *
- * @param job what it is about
- * @param epoch of the term
- * @param by the label of this process
+ * @param job the job
+ * @param epoch the fencing token of the term
+ * @param by the owner label of this process
  */
 record Plan(Job job, FencingToken epoch, String by) {
-  /** What to do. After a change, ask again. */
+  /** The next action. After a change, read the state and plan again. */
   sealed interface Step {
     /**
-     * Commit {@code change}, if this term still leads.
+     * Commits {@code change} if the term is still current.
      *
-     * @param skipped how many ticks it gives up
+     * @param skipped the number of ticks that it skips
      */
     record Change(Transaction change, int skipped) implements Step {}
 
-    /** Start {@code run}, which is recorded. */
+    /** Starts a run that is already recorded. */
     record Start(Run run) implements Step {}
 
-    /** There is nothing to do before {@code until}, unless somebody writes to the job's keys. */
+    /** Waits until the given time or until the job's control keys change. */
     record Wait(Instant until) implements Step {}
   }
 
   /**
-   * The next step.
+   * Returns the next step.
    *
-   * @param now on the clock of this process, which may be behind that of an earlier leader: what is
-   *     recorded counts
+   * @param now this process's time; if it is behind an earlier leader's, the recorded times take
+   *     precedence
    */
   Step next(JobState state, Instant now) {
     Run newest = state.newest();
@@ -54,7 +53,7 @@ record Plan(Job job, FencingToken epoch, String by) {
       }
     }
     Instant since = state.since();
-    // Nobody has said it yet, or a clock that was ahead did, which would hold the job back.
+    // The start time is unset, or came from a fast clock and would delay the job.
     if (!state.isPaused() && (since == null || since.isAfter(now))) {
       return new Step.Change(state.countTicks(now), 0);
     }
@@ -62,12 +61,12 @@ record Plan(Job job, FencingToken epoch, String by) {
     if (!(tick instanceof Step.Wait) || !state.isTriggered()) {
       return tick;
     }
-    // Never before the last run, or a clock that is behind would have ticks run again.
+    // Never earlier than the last run, or a slow clock would cause ticks to repeat.
     Instant at = newest == null ? now : later(now, newest.scheduled());
     return begin(state, begun(newest, Cause.TRIGGER, at, now, 0));
   }
 
-  /** Ticks up to the last run's are settled; of those after it that are due, the newest counts. */
+  /** Plans the latest due tick after the last recorded run. */
   private Step tick(JobState state, @Nullable Run newest, Instant since, Instant now) {
     Instant settled = newest == null ? since : later(newest.scheduled(), since);
     Instant due = job.ticks().newest(settled, now);
@@ -85,8 +84,8 @@ record Plan(Job job, FencingToken epoch, String by) {
   }
 
   /**
-   * Whatever it begins for, {@code run} is the one that somebody has asked for: where a tick is due
-   * after each run, nothing else would ever have its turn.
+   * Records a run. Any run consumes a pending trigger, which would otherwise starve if a tick were
+   * always due.
    */
   private Step begin(JobState state, Run run) {
     return state.isTriggered()

@@ -5,21 +5,22 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a job, as the store has it and as the job is told of it. Immutable.
+ * One run of a job, as stored and as passed to its {@link Work}. Immutable.
  *
- * @param number counts the job's runs, from 1
- * @param cause why it began
- * @param scheduled the tick that it is for; for {@link Cause#TRIGGER} when its trigger was found
- * @param started when it began, on the clock of the process that runs it
- * @param ended when it ended; null when that is not recorded: it goes on, or its process died or
- *     lost the lead
- * @param outcome what came of it
- * @param skipped how many ticks were due since the run before and were not run, since a newer one
- *     was due too, or since it was too late for this one; at most 1,000 are counted
- * @param token the leader's epoch: larger than that of every earlier leader. Guard what the job
- *     writes with it
- * @param by the label of the process that ran it
- * @param error what it failed with; empty unless {@link Outcome#FAILED}
+ * @param number the sequence number, starting at 1
+ * @param cause why the run started
+ * @param scheduled the time of its tick or, for {@link Cause#TRIGGER}, when the leader saw the
+ *     request
+ * @param started the start time, on the clock of the process that ran it
+ * @param ended the end time, or null if it is still running or its process crashed or lost
+ *     leadership
+ * @param outcome the result
+ * @param skipped how many ticks since the previous run were superseded or missed their deadline,
+ *     capped at 1,000
+ * @param token the leader's fencing token, greater than that of every earlier leader; send it with
+ *     the job's writes
+ * @param by the owner label of the process that ran it
+ * @param error the failure, or empty unless the outcome is {@link Outcome#FAILED}
  */
 public record Run(
     long number,
@@ -32,39 +33,38 @@ public record Run(
     FencingToken token,
     String by,
     String error) {
-  /** Why a run began. */
+  /** The reason a run started. */
   public enum Cause {
-    /** Its time had come. */
+    /** The schedule was due. */
     TICK,
-    /** The run before it was cut short; see {@link Job#rerunning}. */
+    /** The previous run did not finish; see {@link Job#rerunning}. */
     RERUN,
-    /** Somebody asked for it; see {@link Jobs#triggerAsync}. */
+    /** The run was requested with {@link Jobs#trigger}. */
     TRIGGER
   }
 
-  /** What came of a run. */
+  /** The result of a run. */
   public enum Outcome {
-    /** It began, and its end is not recorded. */
+    /** The run started and has no recorded end. */
     BEGUN,
-    /** It returned. */
+    /** The work returned normally. */
     SUCCEEDED,
-    /** It threw something. */
+    /** The work threw an exception. */
     FAILED,
-    /** It never began: when a leader saw that it was due, it was too late. */
+    /** The run never started because its starting deadline had passed. */
     MISSED
   }
 
-  /** Whether the job does again what was begun before, perhaps in part. */
+  /** {@return whether this run repeats an earlier one, which may have been partly done} */
   public boolean isRerun() {
     return cause == Cause.RERUN;
   }
 
-  /** Whether its end is not recorded. */
   boolean isOpen() {
     return outcome == Outcome.BEGUN;
   }
 
-  /** This run at its end. */
+  /** Returns the run with its end time and outcome set. */
   Run ended(Instant now, @Nullable Throwable failure) {
     return new Run(
         number,

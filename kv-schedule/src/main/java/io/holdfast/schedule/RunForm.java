@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A run as text, a line for each of its parts, so that people can read it in the store. */
+/** Encodes a run as readable text with one field per line. */
 final class RunForm {
   private static final int LONGEST_ERROR = 500;
 
@@ -45,10 +45,7 @@ final class RunForm {
         .append('\n');
   }
 
-  /**
-   * Reads what {@link #write} wrote; null for anything else. Lines that it does not know are later
-   * ones'.
-   */
+  /** Parses a run, or returns null if it is malformed. Ignores fields added by later versions. */
   static @Nullable Run read(Bytes value) {
     Map<String, String> lines = new HashMap<>();
     for (String line : value.utf8().lines().toList()) {

@@ -3,18 +3,18 @@ package io.holdfast.schedule;
 import io.holdfast.kv.time.Scheduler;
 import java.util.concurrent.CompletionStage;
 
-/** Work under way. Thread-safe. */
+/** A handle to running work. Thread-safe. */
 interface Running {
-  /** How work is started; returns at once. */
+  /** Starts work without blocking. */
   @FunctionalInterface
   interface Starter {
     /** Starts the work for {@code run}, with threads and time from {@code scheduler}. */
     Running start(Scheduler scheduler, Run run);
   }
 
-  /** Completes when nothing of it goes on any more, with what it failed with, if it did. */
+  /** Returns a stage that completes when the work has stopped, exceptionally if it failed. */
   CompletionStage<Void> ended();
 
-  /** Asks it to end soon. Idempotent. */
+  /** Requests that the work stop. Idempotent. */
   void interrupt();
 }

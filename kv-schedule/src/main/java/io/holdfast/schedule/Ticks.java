@@ -6,35 +6,32 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The times at which a job is due: the same ones in every process, at least a second apart.
- * Immutable.
- */
+/** A job's schedule. Ticks are the same in every process and at least a second apart. Immutable. */
 @FunctionalInterface
 interface Ticks {
-  /** A count stops here, so that a job by the second that nobody led for a month costs no time. */
+  /** Caps counting, so that a frequent job is cheap to resume after a long outage. */
   int MOST_COUNTED = 1_000;
 
-  /** The first one after {@code time}, never at it. */
+  /** Returns the first tick strictly after {@code time}. */
   Instant after(Instant time);
 
   /**
-   * Whole multiples of {@code period} since 1970-01-01T00:00Z, so that no process has to know when
-   * another one began.
+   * Returns ticks at multiples of {@code period} since the epoch, so that all processes agree
+   * regardless of when they started.
    */
   static Ticks every(String job, Duration period) {
     if (period.compareTo(Duration.ofSeconds(1)) < 0 || period.toNanosPart() % 1_000_000 != 0) {
       throw new InvalidArgumentException(
           "job '"
               + job
-              + "': a period is a second or more, in whole milliseconds, got "
+              + "': the period must be at least one second, in whole milliseconds, got "
               + DurationText.of(period));
     }
     long millis = period.toMillis();
     return time -> Instant.ofEpochMilli((Math.floorDiv(time.toEpochMilli(), millis) + 1) * millis);
   }
 
-  /** How many there are after {@code from} up to {@code to}, or {@link #MOST_COUNTED}. */
+  /** Counts the ticks in {@code (from, to]}, up to {@link #MOST_COUNTED}. */
   default int count(Instant from, Instant to) {
     int count = 0;
     for (Instant tick = after(from);
@@ -46,8 +43,8 @@ interface Ticks {
   }
 
   /**
-   * The newest one after {@code from} up to {@code to}; null when there is none. Looks back from
-   * {@code to} in growing steps, since {@code from} may be long ago.
+   * Returns the latest tick in {@code (from, to]}, or null. Searches backwards in doubling steps,
+   * since {@code from} may be long ago.
    */
   default @Nullable Instant newest(Instant from, Instant to) {
     if (!from.isBefore(to)) {

@@ -1,14 +1,15 @@
 package io.holdfast.schedule;
 
-/** What a job does. */
+/** The task that a {@link Job} runs. */
 @FunctionalInterface
 public interface Work {
   /**
-   * Does it once, on a thread of the scheduler, where blocking is allowed. Runs of one job never
-   * overlap in a process. Send {@link Run#token} with whatever is written, and end soon when
-   * interrupted: this process does not lead any more, or is closing.
+   * Performs one run on a scheduler thread, and may block. Runs of one job never overlap within a
+   * process. Send {@link Run#token} with every write. Stop promptly when interrupted: the process
+   * has lost leadership or is closing.
    *
-   * @throws Exception anything: the run is recorded as failed, and the next tick comes all the same
+   * @param run the current run
+   * @throws Exception to record the run as failed; later ticks still run
    */
   void run(Run run) throws Exception;
 }

@@ -1,7 +1,6 @@
 /**
- * Jobs that run once in a fleet of processes. The leader of an election reads what the store says
- * of each job ({@code JobState}), decides by it ({@code Plan}), and writes each run down before it
- * starts it ({@code Duty}).
+ * Scheduled jobs that run on one process of a fleet. An elected leader records each run in the
+ * store before starting it. Start with {@link io.holdfast.schedule.Jobs}.
  */
 @NullMarked
 package io.holdfast.schedule;

@@ -110,7 +110,7 @@ class CronTicksTest {
     "0 25 * * *, 'Value 25 not in range [0, 23]'",
     "every day, 'contains 2 parts'",
     "'', Empty expression",
-    "0 0 31 2 *, No day matches it",
+    "0 0 31 2 *, it never matches any date",
     "0 3|4 * * *, ''",
     "0 3 * 2 1-/, ''",
     "0 0 1 31W 6 *, JUNE 31"

@@ -31,7 +31,7 @@ class DutiesTest {
     try (var log = new LogText()) {
       time.advance(Duration.ofMinutes(2));
 
-      assertEquals(1, log.lines("Could not open and watch the bucket of jobs (failure 1)"));
+      assertEquals(1, log.lines("Could not open and watch the jobs bucket (attempt 1)"));
       assertTrue(log.lines("Could not") < 8, log.all());
     }
   }

@@ -481,8 +481,8 @@ class JobsTest {
     try (var log = new LogText()) {
       passTo("00:03:00");
 
-      assertTrue(log.lines("Could not go on with job 'poll' (failure 1)") == 1, log.all());
-      assertTrue(log.lines("Could not go on with job 'poll'") < 8, log.all());
+      assertTrue(log.lines("Could not read or update job 'poll' (attempt 1)") == 1, log.all());
+      assertTrue(log.lines("Could not read or update job 'poll'") < 8, log.all());
     }
     get(store.updateBucketAsync(config));
     passTo("00:03:20");

@@ -15,29 +15,29 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 
 /**
- * Has ShedLock keep its locks in a Holdfast store. Thread-safe; make one per process and close it
- * at the end, which gives back what is still locked.
+ * A ShedLock provider backed by a Holdfast store. Thread-safe; create one per process and close it
+ * on shutdown to release any remaining locks.
  *
- * <p>What the times of a lock mean, counted from when it is granted:
+ * <p>Durations count from when the lock is granted:
  *
  * <ul>
- *   <li><b>{@code lockAtLeastFor}</b>: no task gets the lock before this has passed, whatever
- *       becomes of the one that had it: it ends early, or its process dies in the middle of it or
- *       right after it. The store keeps this time, and counts it on its own clock.
- *   <li><b>{@code lockAtMostFor}</b>: a task that takes longer loses the lock, and another may
- *       begin beside it. Its process counts this time, on the monotonic clock.
- *   <li>In between, the lock is held until the task ends, or until its process has been silent for
- *       {@link LocksOptions#leaseTtl} (default 10 s): it died, it hangs, or it is cut off. The lock
- *       of a dead process is so free much earlier than after {@code lockAtMostFor}. A task that is
- *       cut off may still run then: where that does harm, use {@link #currentToken}, or a {@code
- *       lockAtLeastFor} as long as the task may take.
+ *   <li><b>{@code lockAtLeastFor}</b>: no other task gets the lock during this time, even if the
+ *       holder finishes early or crashes. The store enforces it on its own clock.
+ *   <li><b>{@code lockAtMostFor}</b>: a task that runs longer loses the lock, and another task may
+ *       start. The holder's process enforces it on its monotonic clock.
+ *   <li>In between, the lock is held until the task ends or its process fails to renew its lease
+ *       for {@link LocksOptions#leaseTtl} (10 seconds by default) because it crashed, hung or lost
+ *       its connection. A crashed process's lock is thus freed long before {@code lockAtMostFor}. A
+ *       disconnected task may still be running; if that is harmful, use {@link #currentToken} or
+ *       set {@code lockAtLeastFor} to the task's maximum duration.
  * </ul>
  *
- * <p>Nobody's time of day is asked for, so clocks may be wrong. An unlock that comes late, after
- * the lock was lost, does nothing to whoever has it now.
+ * <p>Wall clocks are not used, so clock skew is harmless. Unlocking a lost lock does not affect its
+ * new holder.
  *
- * <p>The locks are those of {@link Locks#mutex} of the same names, so a task does not begin while
- * other code, or {@code holdfast lock}, holds its lock. The shortest time is between tasks only.
+ * <p>Each lock is the {@link Locks#mutex} of the same name, so a task does not start while other
+ * code or {@code holdfast lock} holds it. {@code lockAtLeastFor} applies only between ShedLock
+ * tasks.
  */
 public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoCloseable {
   private final Locks locks;
@@ -46,7 +46,7 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
   private final Runnable afterClose;
 
   private HoldfastLockProvider(KeyValueStore store, LocksOptions options, Runnable afterClose) {
-    store.capabilities().requireOwnedKeysAndTransactions("locks of ShedLock");
+    store.capabilities().requireOwnedKeysAndTransactions("ShedLock locks");
     this.locks = Locks.on(store, options);
     this.shortestTimes = new ShortestTimes(store, options.bucket());
     this.scheduler = options.scheduler();
@@ -54,9 +54,12 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
   }
 
   /**
-   * Locks in {@code store}, with every default and threads of their own.
+   * Creates a provider with default options and its own threads.
    *
-   * @throws io.holdfast.kv.InvalidArgumentException when the store lacks what locks need
+   * @param store the store that holds the locks
+   * @return the provider
+   * @throws io.holdfast.kv.InvalidArgumentException if the store does not support owned keys and
+   *     transactions
    */
   public static HoldfastLockProvider on(KeyValueStore store) {
     var threads = ThreadScheduler.create("holdfast-shedlock");
@@ -64,22 +67,26 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
   }
 
   /**
-   * Locks in {@code store}, as {@code options} say.
+   * Creates a provider on the caller's scheduler.
    *
-   * @throws io.holdfast.kv.InvalidArgumentException when the store lacks what locks need
+   * @param store the store that holds the locks
+   * @param options the lock options, including the scheduler
+   * @return the provider
+   * @throws io.holdfast.kv.InvalidArgumentException if the store does not support owned keys and
+   *     transactions
    */
   public static HoldfastLockProvider on(KeyValueStore store, LocksOptions options) {
     return new HoldfastLockProvider(store, options, () -> {});
   }
 
   /**
-   * The fencing token of the lock that this thread's task has; of the innermost one where a task
-   * runs within another. Larger than that of every earlier task under the same lock: send it with
-   * each write, so that the data can refuse a task that lost its lock. It stays the same when the
-   * lock is extended, and when it is lost.
+   * Returns the fencing token of the current thread's task, or of the innermost task if they are
+   * nested. Send it with each write so that the resource can reject a task that has lost its lock.
+   * The token does not change when the lock is extended or lost.
    *
-   * @throws IllegalStateException when this thread runs no task under a lock of Holdfast; a task
-   *     has to hand the token to the threads that it uses
+   * @return a token greater than that of every earlier task under the same lock
+   * @throws IllegalStateException if this thread is not running a task under a Holdfast lock; a
+   *     task must pass the token to other threads itself
    */
   public static FencingToken currentToken() {
     return ThreadTasks.innermost()
@@ -89,18 +96,18 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
                 new IllegalStateException(
                     "thread '"
                         + Thread.currentThread().getName()
-                        + "' runs no task under a lock of Holdfast"));
+                        + "' is not running a task under a Holdfast lock"));
   }
 
   /**
-   * Takes the lock if it is free and its shortest time has passed. Waits for nobody but the store,
-   * {@link LocksOptions#leaseTtl} at most for the lock and a request's time-out for each step after
-   * that.
+   * Acquires the lock if it is free and the previous {@code lockAtLeastFor} has elapsed. Waits only
+   * for the store: up to {@link LocksOptions#leaseTtl} for the lock, and one request timeout for
+   * each later step.
    *
-   * @return empty when others have it
-   * @throws LockException when the store cannot be asked, or refuses, so that it is not known
-   *     whether others have it; the task does not run then. Where an answer was lost, it may not
-   *     run before {@code lockAtLeastFor} has passed either
+   * @param asked the lock's name and durations
+   * @return the lock, or empty if it is taken
+   * @throws LockException if the store is unreachable or rejects the request, in which case the
+   *     task does not run; after a lost reply, it may stay blocked for {@code lockAtLeastFor}
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration asked) {
@@ -109,10 +116,10 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
       return held.isEmpty() ? Optional.empty() : begin(held.get(), asked);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new LockException("interrupted while taking lock '" + asked.getName() + "'", e);
+      throw new LockException("interrupted while acquiring lock '" + asked.getName() + "'", e);
     } catch (HoldfastException e) {
       throw new LockException(
-          "lock '" + asked.getName() + "' could not be taken: " + e.getMessage(), e);
+          "lock '" + asked.getName() + "' could not be acquired: " + e.getMessage(), e);
     }
   }
 
@@ -134,7 +141,7 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
     }
   }
 
-  /** Gives back every lock; tasks that still run have lost theirs. Idempotent; bounded in time. */
+  /** Releases all locks, including those of running tasks. Idempotent; returns in bounded time. */
   @Override
   public void close() {
     locks.close();

@@ -13,12 +13,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * Keeps tasks apart for the shortest time of their lock: by a key beside it that lives for that
- * time. It is written before the task begins, and no lease owns it, so it needs nobody who
- * survives. Only the holder of the lock looks at it and writes it. Immutable, so thread-safe.
+ * Enforces {@code lockAtLeastFor} with a key that has that TTL. The key is written before the task
+ * starts and is not tied to a lease, so it outlives a crashed process. Only the lock's holder reads
+ * or writes it. Immutable.
  */
 final class ShortestTimes {
-  /** As for the markers of the locks themselves. */
+  /** The same marker TTL that the locks use. */
   private static final Ttl MARKER = Ttl.of(Duration.ofSeconds(5));
 
   private final KeyValueStore store;
@@ -29,7 +29,7 @@ final class ShortestTimes {
     this.bucket = bucket;
   }
 
-  /** Begins the time of {@code held}; false where that of an earlier task has not passed. */
+  /** Starts the minimum hold time. Returns false if an earlier task's has not elapsed. */
   boolean begin(MutexHandle held, Duration shortest) throws InterruptedException {
     if (store.bucket(bucket).get(key(held.name())).isPresent()) {
       return false;
@@ -41,9 +41,9 @@ final class ShortestTimes {
   }
 
   /**
-   * Lets the time of {@code held} be {@code shortest} from now on, whatever it was.
+   * Restarts the minimum hold time from now.
    *
-   * @throws io.holdfast.locks.LockLostException when it is not held any more
+   * @throws io.holdfast.locks.LockLostException if the lock has been lost
    */
   void replace(MutexHandle held, Duration shortest) throws InterruptedException {
     write(
@@ -63,12 +63,12 @@ final class ShortestTimes {
         .withTtl(Ttl.of(shortest));
   }
 
-  /** The store counts in milliseconds. */
+  /** Tests for at least one millisecond, the resolution of the store's TTLs. */
   private static boolean isSome(Duration shortest) {
     return shortest.toMillis() > 0;
   }
 
-  /** The lock's name is escaped as in the lock's own key, see {@code docs/lock-protocol.md}. */
+  /** Escapes the name as in the lock's own key; see {@code docs/lock-protocol.md}. */
   private static String key(String lock) {
     return "shedlock."
         + URLEncoder.encode(lock, StandardCharsets.UTF_8)

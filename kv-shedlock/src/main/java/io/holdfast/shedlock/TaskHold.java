@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lock as one task has it, over all its extensions. Thread-safe: what changes is in the handle
- * and in the limit, but for the volatile mark of the end.
+ * One task's hold on a lock, across all extensions. Thread-safe: mutable state is in the handle,
+ * the time limit and one volatile flag.
  */
 final class TaskHold {
   private static final Logger log = LoggerFactory.getLogger(TaskHold.class);
@@ -35,12 +35,12 @@ final class TaskHold {
     return held.token();
   }
 
-  /** Whether the task has given it back; false when it was lost, until then. */
+  /** Returns whether the task has called unlock. Losing the lock does not count. */
   boolean unlocked() {
     return unlocked;
   }
 
-  /** Counts both times anew, from now; false when the lock is not held any more. */
+  /** Restarts both durations from now. Returns false if the lock is no longer held. */
   boolean extend(Duration longest, Duration shortest) throws InterruptedException {
     if (!held.held() || !limit.restart(longest)) {
       return false;
@@ -53,18 +53,21 @@ final class TaskHold {
     }
   }
 
-  /** Does nothing to the lock where it was lost before. */
+  /** Releases the lock, unless it was already lost. */
   void unlock() {
     unlocked = true;
     limit.cancel();
     held.close();
   }
 
-  /** Also of a hold that is in doubt: a renewal may confirm it, and nothing else would end it. */
+  /**
+   * Releases the lock even if it is at risk, since a renewal could otherwise keep it held forever.
+   */
   private void timeUp() {
     if (!(held.state() instanceof HoldState.Lost)) {
       log.warn(
-          "The task under lock '{}' (token {}) takes longer than lockAtMostFor: others may begin",
+          "The task holding lock '{}' (token {}) exceeded lockAtMostFor; releasing the"
+              + " lock, so another task may start",
           held.name(),
           held.token());
       var unused = held.releaseAsync();

@@ -8,8 +8,8 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 
 /**
- * A task's lock as ShedLock sees it: good for one unlock, or for one extension, which gives the
- * next one. Where an extension is refused, it can still be unlocked. Thread-safe.
+ * ShedLock's handle to a lock. It can be unlocked once, or extended once to get a new handle. It
+ * can still be unlocked after a failed extension. Thread-safe.
  */
 final class TaskLock implements SimpleLock {
   private final TaskHold hold;
@@ -29,11 +29,11 @@ final class TaskLock implements SimpleLock {
   }
 
   /**
-   * Counts both times anew, from now.
+   * Restarts both durations from now.
    *
-   * @return empty when the lock was lost, or its longest time has passed
-   * @throws LockException when the store cannot be asked; the lock is still held then, perhaps for
-   *     the new times
+   * @return a new handle, or empty if the lock was lost or {@code lockAtMostFor} has elapsed
+   * @throws LockException if the store is unreachable; the lock is still held, possibly with the
+   *     new durations
    */
   @Override
   public Optional<SimpleLock> extend(Duration lockAtMostFor, Duration lockAtLeastFor) {

@@ -5,8 +5,8 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * The locks that each thread took for its tasks, the innermost first. A thread sees its own only;
- * one that another thread gave back goes when its own thread looks next.
+ * A per-thread stack of task locks, innermost first. A lock released by another thread is removed
+ * the next time its own thread reads the stack.
  */
 final class ThreadTasks {
   private static final ThreadLocal<Deque<TaskHold>> HOLDS =
@@ -24,7 +24,10 @@ final class ThreadTasks {
     return innermost;
   }
 
-  /** Leaves nothing on a thread without tasks: it may belong to a pool that outlives us. */
+  /**
+   * Removes released locks, and clears the empty thread-local so that pooled threads do not leak
+   * it.
+   */
   static void forgetUnlocked() {
     var holds = HOLDS.get();
     holds.removeIf(TaskHold::unlocked);

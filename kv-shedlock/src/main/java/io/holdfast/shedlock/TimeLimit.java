@@ -5,8 +5,8 @@ import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 
 /**
- * Ends something after a time, which may be counted anew until it has passed: of the end and a new
- * count only one happens. Thread-safe: guarded by this object, which is free while the end runs.
+ * A restartable timeout. If expiry and a restart race, exactly one wins. Thread-safe: guarded by
+ * this object, which is not locked while the action runs.
  */
 final class TimeLimit {
   private final Scheduler scheduler;
@@ -23,9 +23,9 @@ final class TimeLimit {
   }
 
   /**
-   * Counts {@code longest} from now on.
+   * Starts a timeout.
    *
-   * @param end run at most once, on the scheduler's threads
+   * @param end the action, run at most once on a scheduler thread
    */
   static TimeLimit begin(Scheduler scheduler, Duration longest, Runnable end) {
     var limit = new TimeLimit(scheduler, end);
@@ -33,7 +33,7 @@ final class TimeLimit {
     return limit;
   }
 
-  /** Counts {@code longest} from now on instead; false when the time before has passed. */
+  /** Restarts the timeout. Returns false if it has already expired or been cancelled. */
   synchronized boolean restart(Duration longest) {
     if (over || isPast()) {
       return false;
@@ -42,13 +42,15 @@ final class TimeLimit {
     return true;
   }
 
-  /** Nothing ends any more. */
+  /** Cancels the timeout permanently. */
   synchronized void cancel() {
     over = true;
     timer.cancel();
   }
 
-  /** Ends what is to end, if it is time; a timer that was called off late finds that it is not. */
+  /**
+   * Runs the action if the deadline has passed. A timer that was cancelled too late has no effect.
+   */
   void look() {
     if (endsNow()) {
       end.run();

@@ -1,7 +1,6 @@
 /**
- * Locks for the scheduled tasks of ShedLock. A task has its lock by a mutex, which ends with its
- * process; the shortest time for which the lock stays taken is a key of its own, which the store
- * alone ends.
+ * A ShedLock provider. Each task holds a mutex, which is released if its process dies. A separate
+ * key with a TTL enforces {@code lockAtLeastFor}.
  */
 @NullMarked
 package io.holdfast.shedlock;

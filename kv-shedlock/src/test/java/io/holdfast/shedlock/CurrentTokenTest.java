@@ -79,7 +79,8 @@ class CurrentTokenTest {
 
     var refusal = assertThrows(IllegalStateException.class, HoldfastLockProvider::currentToken);
 
-    assertTrue(String.valueOf(refusal.getMessage()).contains("runs no task"), refusal::toString);
+    assertTrue(
+        String.valueOf(refusal.getMessage()).contains("is not running a task"), refusal::toString);
   }
 
   /** ShedLock has wrappers that unlock on threads of their own. */

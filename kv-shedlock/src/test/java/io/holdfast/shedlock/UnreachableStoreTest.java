@@ -75,7 +75,8 @@ class UnreachableStoreTest {
     var refusal = assertInstanceOf(LockException.class, failure.getCause());
     assertInstanceOf(UnavailableException.class, refusal.getCause());
     assertTrue(
-        String.valueOf(refusal.getMessage()).startsWith("lock 'report 1.5*' could not be taken: "),
+        String.valueOf(refusal.getMessage())
+            .startsWith("lock 'report 1.5*' could not be acquired: "),
         refusal::toString);
   }
 

@@ -31,7 +31,9 @@ import java.util.Set;
 /** Package dependency rules that the module POMs cannot express. */
 @AnalyzeClasses(packages = "io.holdfast", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-  private static final String[] FOREIGN = {"com.alipay.sofa..", "io.nats..", "io.netty..", "io.holdfast..internal.."};
+  private static final String[] FOREIGN = {
+    "com.alipay.sofa..", "io.nats..", "io.netty..", "io.holdfast..internal.."
+  };
   private static final String[] HANDED_TIME = {
     "io.holdfast.locks..",
     "io.holdfast.election..",
@@ -100,7 +102,9 @@ class ArchitectureTest {
               "io.holdfast.net.server",
               "io.holdfast.net.remote",
               "io.holdfast.kv..")
-          .and().resideOutsideOfPackages("..internal..", "io.holdfast.cli", "io.holdfast.bench").and(areOpenToUsers())
+          .and()
+          .resideOutsideOfPackages("..internal..", "io.holdfast.cli", "io.holdfast.bench")
+          .and(areOpenToUsers())
           .should(new NameNoForeignTypes())
           .because("a library named in a signature is one that users depend on");
 
@@ -135,11 +139,22 @@ class ArchitectureTest {
           .callConstructorWhere(target(owner(assignableTo(IllegalArgumentException.class))))
           .because("a caller catches one family: HoldfastException, here InvalidArgumentException");
 
-  /** An API package creates the internal classes that implement it, and the root command lists its subcommands. All other references go one way. */
-@ArchTest static final ArchRule packagesDependOneWay = slices().matching("io.holdfast.(**)").should().beFreeOfCycles()
-.ignoreDependency(resideInAPackage("io.holdfast.cli.."), resideInAPackage("io.holdfast.cli.."))
-.ignoreDependency(DescribedPredicate.not(resideInAPackage("..internal..")), resideInAPackage("..internal.."))
-.because("a layer must be understandable without the layers above it");
+  /**
+   * An API package creates the internal classes that implement it, and the root command lists its
+   * subcommands. All other references go one way.
+   */
+  @ArchTest
+  static final ArchRule packagesDependOneWay =
+      slices()
+          .matching("io.holdfast.(**)")
+          .should()
+          .beFreeOfCycles()
+          .ignoreDependency(
+              resideInAPackage("io.holdfast.cli.."), resideInAPackage("io.holdfast.cli.."))
+          .ignoreDependency(
+              DescribedPredicate.not(resideInAPackage("..internal..")),
+              resideInAPackage("..internal.."))
+          .because("a layer must be understandable without the layers above it");
 
   /** Public, and inside public types only: a member of an interface is public by the language. */
   private static DescribedPredicate<JavaClass> areOpenToUsers() {

@@ -95,7 +95,7 @@ class BadStartIT {
     assertEquals(ExitCode.USAGE, url.status(), url.errors());
     assertTrue(url.errors().contains("URL is empty"), url.errors());
     assertEquals(ExitCode.USAGE, data.status(), data.errors());
-    assertTrue(data.errors().contains("name is empty"), data.errors());
+    assertTrue(data.errors().contains("path is empty"), data.errors());
   }
 
   @Test

@@ -31,11 +31,11 @@ class DemoIT {
         "starting 3 workers",
         ") holds the mutex for the first time",
         "worker-1 was killed",
-        "worker-1 is started again",
+        "worker-1 was restarted",
         "took over after",
         "is killed (SIGKILL) in mid-run",
-        "is back on the same data",
-        "grants go on");
+        "restarted with its data",
+        "grants resumed");
     assertTrue(shown.contains("was killed (SIGKILL) while it held the mutex"), shown);
     assertTrue(shown.contains("✓ tokens are strictly increasing"), shown);
     assertFalse(shown.contains("\tat "), shown);
@@ -53,12 +53,12 @@ class DemoIT {
         shown,
         "starting 3 durable servers",
         "a cluster of 3 nodes is serving on nats://",
-        "which leads, is killed (SIGKILL)",
+        "the leader, is killed (SIGKILL)",
         " leads ",
-        "is started again on its data",
-        "which leads, is killed (SIGKILL)",
-        "is started again on its data",
-        "✓ the cluster went on 2 times without its leader");
+        "is restarting with its data",
+        "the leader, is killed (SIGKILL)",
+        "is restarting with its data",
+        "✓ the cluster survived 2 leader crashes");
     assertFalse(shown.contains("\tat "), shown);
   }
 
@@ -70,17 +70,17 @@ class DemoIT {
 
     assertInOrder(
         shown,
-        "100 services follow limits.parallel",
-        "200 changes: known to a service",
+        "100 services watch limits.parallel",
+        "200 changes reached the services",
         "'limits.parallel' is 'many' and must be a whole number",
         "rolled back to revision",
         "is killed (SIGKILL)",
         "starts without the server, from its local copy: 290",
         "✓ every service saw every change, in order",
-        "✓ nonsense changed nothing",
-        "✓ one roll-back mended it everywhere",
+        "✓ every service rejected the invalid value",
+        "✓ one rollback restored every service",
         "✓ a service started while the server was down",
-        "✓ and caught up when it was back");
+        "✓ that service caught up when the server returned");
     assertFalse(shown.contains("\tat "), shown);
   }
 
@@ -95,9 +95,9 @@ class DemoIT {
         "starting 3 processes",
         " was run by process-",
         "which runs the job, was killed (SIGKILL)",
-        "the job goes on after",
-        " runs, no second was run twice",
-        "✓ the store has every run");
+        "the job resumed after",
+        " runs, no tick ran twice",
+        "✓ the store recorded every run");
     assertFalse(shown.contains("\tat "), shown);
   }
 

@@ -80,7 +80,7 @@ class LauncherIT {
 
     assertEquals(128 + 15, launcher.waitFor());
     String said = Files.readString(home.resolve("errors"));
-    assertTrue(said.contains("interrupted; the next start takes it up again"), said);
+    assertTrue(said.contains("interrupted; run the command again to resume"), said);
     assertFalse(said.contains("failed"), said);
     assertTrue(
         said.startsWith("Building holdfast (once, a minute or two)")

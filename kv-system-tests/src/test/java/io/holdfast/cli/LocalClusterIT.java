@@ -148,7 +148,7 @@ class LocalClusterIT {
     done("kill", "n2");
     assertEquals("n2 killed", shown().strip());
     assertFalse(ProcessHandle.of(before).filter(LocalClusterIT::runs).isPresent());
-    refused(ExitCode.UNREACHABLE, "n2 does not run", "kill", "n2");
+    refused(ExitCode.UNREACHABLE, "n2 is not running", "kill", "n2");
     put(url(urls, "n3"), "two");
     done("restart", "n2");
     assertTrue(shown().startsWith("n2 serves at " + url(urls, "n2")), shown());
@@ -214,7 +214,7 @@ class LocalClusterIT {
     done("stop");
     remove(directory.resolve("n2"));
 
-    refused(ExitCode.LOCAL_FAULT, "n2 has ended instead of serving: ", "start");
+    refused(ExitCode.LOCAL_FAULT, "n2 exited during startup: ", "start");
 
     assertTrue(errors().contains("forgotten for whom it voted"), errors());
     for (String node : List.of("n1", "n2", "n3")) {
@@ -247,7 +247,7 @@ class LocalClusterIT {
     refused(ExitCode.USAGE, "has 1 nodes, not 3", "start", "--local", "3");
     refused(ExitCode.USAGE, "is on port 4222, not 4333", "start", "--port", "4333");
     Files.writeString(directory.resolve("cluster.json"), "{}");
-    refused(ExitCode.USAGE, "is not what 'holdfast cluster start' writes", "start");
+    refused(ExitCode.USAGE, "is not a valid file from 'holdfast cluster start'", "start");
   }
 
   private static List<String> names(Path folder) throws IOException {

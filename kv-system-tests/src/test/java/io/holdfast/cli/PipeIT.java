@@ -67,7 +67,8 @@ class PipeIT {
 
         assertEquals(ExitCode.LOCAL_FAULT, shell.waitFor(), command + errors());
         assertEquals(
-            "holdfast: standard output could not be written: No space left on device; the command itself did its work",
+            "holdfast: standard output could not be written: No space left on device; the"
+                + " operation itself succeeded",
             errors().strip(),
             command);
       }
@@ -104,7 +105,8 @@ class PipeIT {
       node.store().createBucket(BucketConfig.of("b"));
 
       assertEquals(ExitCode.USAGE, shell(node, LAUNCHER + " kv put b k - <&-").waitFor(), errors());
-      assertTrue(errors().contains("holdfast: the value '-' means standard input"), errors());
+      assertTrue(
+          errors().contains("holdfast: cannot read the value from standard input"), errors());
     }
   }
 

@@ -219,12 +219,12 @@ class ServerConfigIT {
 
         Files.writeString(config, Files.readString(config).replace("reader", "READER: {"));
         server.signal("HUP");
-        awaitLog("Nothing was read again, everything stays as it was: " + config + ":");
+        awaitLog("Reload failed; keeping the previous configuration: " + config + ":");
         assertEquals("1", settings.get("a").getValueAsString());
 
         config("write", "next");
         server.signal("HUP");
-        awaitLog("Read again: users and certificates");
+        awaitLog("Reloaded users and certificates");
         assertTrue(lost.await(30, TimeUnit.SECONDS), "whose permissions changed is still there");
         assertEquals(Connection.Status.CONNECTED, admin.getStatus(), "who changed nothing");
         assertTrue(admin.keyValue("settings").put("b", "3") > 0);

@@ -2,11 +2,11 @@ package io.holdfast.samples;
 
 import io.holdfast.kv.FencingToken;
 
-/** A resource outside of the store: a balance that is read and overwritten. */
+/** An external resource: a balance that can be read and overwritten. */
 interface Account {
-  /** The balance, for whoever was granted {@code token}. */
+  /** Reads the balance on behalf of the holder of {@code token}. */
   long read(FencingToken token);
 
-  /** Overwrites the balance; false when it refused to. */
+  /** Overwrites the balance. Returns false if the write is rejected. */
   boolean write(long newBalance, FencingToken token);
 }

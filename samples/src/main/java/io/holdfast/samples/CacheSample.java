@@ -6,11 +6,11 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.time.ThreadScheduler;
 
-/** Prices in a bucket that is too large to hold all of it: those asked for stay in memory. */
+/** Caches frequently read prices from a bucket that is too large to keep in memory. */
 public final class CacheSample {
   private CacheSample() {}
 
-  /** {@code --url URL}: the server to use; without it, one in this process. */
+  /** Runs against the server given by {@code --url URL}, or an embedded one. */
   public static void main(String[] args) throws InterruptedException {
     try (var server = SampleServer.from(args);
         var store = server.connect();
@@ -22,7 +22,7 @@ public final class CacheSample {
 
   static String run(Bucket prices, ThreadScheduler threads) throws InterruptedException {
     try (var cached = CachedBucket.of(prices, CacheOptions.on(threads).maxKeys(50_000))) {
-      cached.get("sku-1"); // Asks the server, and remembers that there is none.
+      cached.get("sku-1"); // Reads from the server and caches the miss.
       long revision = prices.put("sku-1", "12.50");
       return cached.get("sku-1", revision).orElseThrow().value().utf8(); // Sees that write.
     }

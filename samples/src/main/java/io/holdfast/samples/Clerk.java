@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A program that adds to a balance under a mutex: it reads, computes and writes, as one does with a
- * resource that cannot add by itself. Confined to the thread that runs the simulation.
+ * Deposits into an account with a read-modify-write under a mutex. Confined to the simulation
+ * thread.
  */
 final class Clerk {
   private final String name;
@@ -35,17 +35,17 @@ final class Clerk {
                 .random(new SplittableRandom(name.hashCode())));
   }
 
-  /** Its threads and clocks. */
+  /** Returns the scheduler of this simulated process. */
   ClientScheduler process() {
     return process;
   }
 
-  /** Whether it has made up its mind, and only has to write. */
+  /** Returns whether it has checked its lock and is about to write. */
   boolean isAboutToWrite() {
     return aboutToWrite;
   }
 
-  /** Adds {@code amount}, from the start again if the account refuses it; the balance then. */
+  /** Adds {@code amount}, retrying if the write is rejected, and yields the new balance. */
   CompletableFuture<Long> deposit(long amount) {
     return locks
         .mutex("account")
@@ -55,8 +55,7 @@ final class Clerk {
 
   private CompletableFuture<Long> addTo(long balance, long amount, MutexHandle held) {
     say("holds the mutex with token " + held.token().revision() + " and reads " + balance);
-    // It has looked whether it holds the mutex, and it does. What counts is the moment at which the
-    // write arrives, and that one no program can know.
+    // The mutex is held now, but no check can tell whether it will be when the write arrives.
     aboutToWrite = held.held();
     return CompletableFuture.supplyAsync(() -> write(balance + amount, held.token()), process)
         .thenCompose(taken -> held.releaseAsync().thenApply(outcome -> taken))

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** Mail that one instance of a service collects at a time, also while the instances restart. */
+/** Collects mail on one instance of a service at a time, across a rolling restart. */
 public final class CollectorSample {
   private CollectorSample() {}
 
-  /** Two instances on a store in memory; the first one stops. */
+  /** Runs two instances on an in-memory store and stops the first. */
   public static void main(String[] args) throws InterruptedException {
     try (var node = HoldfastNode.builder().memory().start()) {
       run(node.store()).forEach(System.out::println);
@@ -49,7 +49,7 @@ public final class CollectorSample {
             });
   }
 
-  /** A piece of mail, who collected it, and in which epoch. */
+  /** A message, the instance that collected it, and that leader's epoch. */
   record Mail(String subject, String by, FencingToken epoch) {
     @Override
     public String toString() {
@@ -57,12 +57,12 @@ public final class CollectorSample {
     }
   }
 
-  /** What waits and what was collected. Thread-safe, as the queues are. */
+  /** The pending and collected mail. Thread-safe. */
   private static final class Inbox {
     final BlockingQueue<String> waiting = new LinkedBlockingQueue<>();
     final BlockingQueue<Mail> collected = new LinkedBlockingQueue<>();
 
-    /** Waits for the next piece; an interruption ends that. */
+    /** Collects the next message, blocking until one arrives or the thread is interrupted. */
     void collectNext(String by, FencingToken epoch) throws InterruptedException {
       collected.add(new Mail(waiting.take(), by, epoch));
     }

@@ -9,14 +9,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Configuration that changes while the program runs: a thread pool follows a value, and a value
- * that makes no sense changes nothing.
- */
+/** Resizes a thread pool from a live setting, and shows that an invalid value is ignored. */
 public final class ConfigSample {
   private ConfigSample() {}
 
-  /** {@code --url URL}: the server to use; without it, one in this process. */
+  /** Runs against the server given by {@code --url URL}, or an embedded one. */
   public static void main(String[] args) throws InterruptedException {
     var pool = new ThreadPoolExecutor(1, 64, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(100));
     try (var server = SampleServer.from(args);
@@ -33,7 +30,7 @@ public final class ConfigSample {
   static void run(Bucket settings, ConfigView config, ThreadPoolExecutor pool)
       throws InterruptedException {
     ConfigValue<Integer> limit = follow(config, pool);
-    // Called behind the pool's listener, so whoever takes a size finds the pool resized.
+    // This listener runs after the pool's, so the pool is resized when take() returns.
     var sizes = new LinkedBlockingQueue<Integer>();
     limit.use(sizes::add);
     sizes.take();
@@ -43,7 +40,7 @@ public final class ConfigSample {
     sizes.take();
     System.out.println("limits.parallel is 16: " + pool.getCorePoolSize() + " threads");
 
-    // Listeners of keys are told once every value has taken account of them.
+    // Key listeners are notified after all bound values have been updated.
     var changes = new LinkedBlockingQueue<String>();
     config.onChange("limits.parallel", diff -> changes.add(diff.toString()));
     settings.put("limits.parallel", "many");

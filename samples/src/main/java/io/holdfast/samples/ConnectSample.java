@@ -8,11 +8,11 @@ import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import java.time.Duration;
 
-/** What a program has when it starts: one connection, and the recipes on it. */
+/** Opens one connection and shares it among locks, elections and configuration. */
 public final class ConnectSample {
   private ConnectSample() {}
 
-  /** {@code --url URL}: the server to use; without it, one in this process. */
+  /** Runs against the server given by {@code --url URL}, or an embedded one. */
   public static void main(String[] args) throws InterruptedException {
     try (var server = SampleServer.from(args)) {
       System.out.println(run(server.url()));

@@ -12,28 +12,28 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Why a lock alone protects nothing: a program stops while it holds the lock, for longer than its
- * lease lasts. The lock goes to the next one, as it should; then the first goes on, as if nothing
- * had happened. Time is virtual, so both runs take milliseconds and are the same each time.
+ * Shows why locks need fencing. A holder pauses for longer than its lease, the lock passes to
+ * another client, and the first holder then resumes and writes. Time is simulated, so both runs are
+ * fast and deterministic.
  */
 public final class FencingSample {
   private static final Duration BOUND = Duration.ofMinutes(5);
 
   private FencingSample() {}
 
-  /** Takes no arguments. */
+  /** Runs the sample. */
   public static void main(String[] args) throws SQLException {
-    System.out.println("An account that takes every write:");
+    System.out.println("An account that accepts every write:");
     long lossy = run(new OpenAccount());
-    System.out.println("  in the end: " + lossy + ", deposits were 10 + 5: an update is lost");
-    System.out.println("An account in a database, whose row refuses old fencing tokens:");
+    System.out.println("  final balance: " + lossy + ", deposits were 10 + 5: an update is lost");
+    System.out.println("An account in a database row that rejects stale fencing tokens:");
     try (var database = DriverManager.getConnection("jdbc:h2:mem:")) {
       long exact = run(new FencedAccount(database));
-      System.out.println("  in the end: " + exact + ", deposits were 10 + 5: nothing is lost");
+      System.out.println("  final balance: " + exact + ", deposits were 10 + 5: nothing is lost");
     }
   }
 
-  /** Two clerks deposit 10 and 5; the balance in the end. */
+  /** Deposits 10 and 5 from two clients and returns the final balance. */
   static long run(Account account) {
     var time = new VirtualScheduler(1);
     var store = InMemoryStore.open(time);
@@ -42,20 +42,20 @@ public final class FencingSample {
 
     var ten = slow.deposit(10);
     time.runUntil(slow::isAboutToWrite, BOUND);
-    System.out.println("  slow stops for a minute, just before it writes");
+    System.out.println("  slow pauses for a minute, just before it writes");
     slow.process().pause();
 
     var five = quick.deposit(5);
     time.runUntil(five::isDone, Duration.ofMinutes(1));
 
-    System.out.println("  slow goes on");
+    System.out.println("  slow resumes");
     slow.process().resume();
     time.runUntil(ten::isDone, BOUND);
     five.join();
     return ten.join();
   }
 
-  /** Takes whatever comes. */
+  /** An account that accepts every write. */
   static final class OpenAccount implements Account {
     private long balance;
 
@@ -71,7 +71,7 @@ public final class FencingSample {
     }
   }
 
-  /** A row that refuses whoever held the mutex before the last one it has seen. */
+  /** An account in a database row that rejects stale fencing tokens. */
   static final class FencedAccount implements Account {
     private final JdbcFence accounts = new JdbcFence("account", "id", "fence");
     private final Connection database;
@@ -85,7 +85,9 @@ public final class FencingSample {
       }
     }
 
-    /** Shows the token first: what is read then is not overwritten by an earlier holder. */
+    /**
+     * Records the token before reading, so that an earlier holder cannot overwrite the value read.
+     */
     @Override
     public long read(FencingToken token) {
       try (var select = database.prepareStatement("SELECT balance FROM account WHERE id = 7")) {

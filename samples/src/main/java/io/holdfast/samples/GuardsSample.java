@@ -21,15 +21,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The fence where the data is: in a table, behind HTTP, in files, at the end of a queue and in
- * buckets. A mutex has gone from one holder to the next, and the earlier one still writes.
+ * Shows fencing for a database table, an HTTP service, files, a message queue and buckets. In each
+ * case a former holder writes after the mutex has passed to a new one.
  */
 public final class GuardsSample {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private GuardsSample() {}
 
-  /** Takes no arguments. */
+  /** Runs the sample. */
   public static void main(String[] args) throws Exception {
     Path folder = Files.createTempDirectory("holdfast-sample");
     try (var node = HoldfastNode.builder().memory().start()) {
@@ -37,12 +37,12 @@ public final class GuardsSample {
     }
   }
 
-  /** Writes to one resource; returns what became of it. */
+  /** Writes to one resource and describes the outcome. */
   private interface Write {
     String under(MutexHandle held) throws Exception;
   }
 
-  /** What became of the earlier holder's write to each resource, after the later one's. */
+  /** Returns the outcome of the former holder's late write to each resource. */
   static List<String> run(KeyValueStore store, Path folder) throws Exception {
     try (var locks = Locks.on(store);
         var printer = new PrinterService();
@@ -87,7 +87,7 @@ public final class GuardsSample {
 
   private static List<String> asTheEarlierHolder(Locks locks, List<Write> writes) throws Exception {
     MutexHandle earlier = locks.mutex("month-end").acquire(PATIENCE);
-    // As after a pause that outlasted its lease: the store gives the mutex to the next one.
+    // Eviction simulates a pause that outlasts the lease.
     var holder = locks.status("month-end").holder().orElseThrow();
     locks.evictAsync("month-end", holder).join();
     MutexHandle later = locks.mutex("month-end").acquire(PATIENCE);
@@ -103,12 +103,12 @@ public final class GuardsSample {
     return outcomes;
   }
 
-  /** Any bucket: the token stays with the value, and the next writer is compared with it. */
+  /** Fences a write to any bucket by storing the token with the value and comparing it. */
   static void setRate(Bucket settings, Hold held) throws InterruptedException {
     new FencedBucket(settings).put("rate", held.token(), Bytes.utf8("1.19"));
   }
 
-  /** The bucket of the locks: the store itself looks whether the lock is held. */
+  /** Guards a write to the lock bucket: the store checks atomically that the lock is held. */
   static void countRun(Bucket locks, MutexHandle held) throws InterruptedException {
     var count = Transaction.always().then(Operation.Put.of("runs", Bytes.utf8("11"))).build();
     new GuardedBucket(locks, held).commit(count);

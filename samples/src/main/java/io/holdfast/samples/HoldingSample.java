@@ -10,14 +10,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A backup that runs once a night in a fleet, and makes sure of its lock before each step. */
+/** Runs a nightly backup on one process, checking its lock before each step. */
 public final class HoldingSample {
   private static final List<String> TABLES = List.of("accounts", "invoices", "payments");
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private HoldingSample() {}
 
-  /** Takes no arguments. */
+  /** Runs the sample. */
   public static void main(String[] args) throws Exception {
     var archive = new Archive();
     try (var node = HoldfastNode.builder().memory().start();
@@ -25,7 +25,7 @@ public final class HoldingSample {
       backUp(locks, archive);
       locks.semaphore("restores", 2).resize(3);
       System.out.println("copied under one lock: " + archive.copied());
-      System.out.println("another one can begin at once: " + canBegin(node.store()));
+      System.out.println("another backup can start immediately: " + canBegin(node.store()));
     }
   }
 
@@ -54,14 +54,15 @@ public final class HoldingSample {
     }
   }
 
-  /** Where copies go, each within a time that it is given. Thread-safe. */
+  /** The backup destination; each copy takes a token and a timeout. Thread-safe. */
   static final class Archive {
     private final List<String> copied = new ArrayList<>();
     private FencingToken highest = new FencingToken(0, 0);
 
     synchronized void copy(String table, FencingToken token, Duration longest) {
       if (highest.isAfter(token) || longest.compareTo(Duration.ofSeconds(30)) > 0) {
-        throw new IllegalStateException("token " + token + ", time " + longest);
+        throw new IllegalStateException(
+            "stale token " + token + " or excessive timeout " + longest);
       }
       highest = token;
       copied.add(table);

@@ -7,14 +7,11 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 
-/**
- * A mutex in a microservice: two instances of one service are given the same invoices, and every
- * invoice is collected once.
- */
+/** Uses a mutex per invoice, so that two service instances collect each invoice only once. */
 public final class InvoiceSample {
   private InvoiceSample() {}
 
-  /** {@code --url URL}: the server to use; without it, one in this process. */
+  /** Runs against the server given by {@code --url URL}, or an embedded one. */
   public static void main(String[] args) throws Exception {
     var ledger = new Ledger();
     try (var server = SampleServer.from(args)) {
@@ -39,7 +36,7 @@ public final class InvoiceSample {
     }
   }
 
-  /** One instance of the service, with a connection of its own, as on a machine of its own. */
+  /** One service instance with its own connection, as if on a separate machine. */
   private record Instance(String name, String url, Ledger ledger, List<String> invoices)
       implements Callable<String> {
     @Override
@@ -55,7 +52,7 @@ public final class InvoiceSample {
 
     private void collect(Locks locks, String invoice) throws InterruptedException {
       try (MutexHandle held = locks.mutex("invoice/" + invoice).acquire(Duration.ofSeconds(30))) {
-        // Looking and writing are two steps: without the mutex both instances could do the first.
+        // Without the mutex, both instances could see the invoice as unpaid.
         if (!ledger.isPaid(invoice)) {
           ledger.pay(invoice, held.token(), name);
         }

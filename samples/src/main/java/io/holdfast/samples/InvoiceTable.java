@@ -7,7 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 
-/** A table that a lock protects: row by row, or with everything that one transaction does. */
+/** Fences writes to a database table, per row or per transaction. */
 final class InvoiceTable {
   private static final JdbcFence INVOICES = new JdbcFence("invoice", "id", "fence");
 
@@ -24,7 +24,7 @@ final class InvoiceTable {
     }
   }
 
-  /** One row, in one statement. */
+  /** Fences an update of one row in a single statement. */
   void pay(int invoice, Hold held) throws SQLException {
     boolean found = INVOICES.update(database, invoice, held.token(), Map.of("state", "paid"));
     if (!found) {
@@ -32,7 +32,7 @@ final class InvoiceTable {
     }
   }
 
-  /** Many rows, or other tables, in one transaction. */
+  /** Fences a transaction that can change many rows or tables. */
   void archivePaid(Hold held) throws SQLException {
     database.setAutoCommit(false);
     try (var statement = database.createStatement()) {

@@ -10,11 +10,11 @@ import io.holdfast.node.HoldfastNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Works only while it leads, and tells each step's epoch to whoever receives the work. */
+/** Works only while it is the leader, and passes its epoch with each step. */
 public final class LeaderSample {
   private LeaderSample() {}
 
-  /** Leads once, on a store in memory. */
+  /** Runs one leadership term on an in-memory store. */
   public static void main(String[] args) throws InterruptedException {
     try (var node = HoldfastNode.builder().memory().start()) {
       System.out.println("worked while leading, in epochs " + run(node.store(), new Work(3)));
@@ -33,7 +33,7 @@ public final class LeaderSample {
     return work.epochs();
   }
 
-  /** A few steps of work. Confined to one thread. */
+  /** A task with a fixed number of steps. Not thread-safe. */
   static final class Work {
     private final List<FencingToken> epochs = new ArrayList<>();
     private final int steps;

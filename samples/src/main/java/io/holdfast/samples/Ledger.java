@@ -7,16 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Stands for the database that a service writes to. It does the one thing that only the resource
- * itself can do: refuse whoever held the lock before the last one it heard of. In SQL that is a
- * column and a condition: {@code UPDATE … SET token = ? WHERE invoice = ? AND token <= ?}, and no
- * row changed means refused. Guarded by this object.
+ * Simulates a database that rejects stale fencing tokens, a check that only the resource itself can
+ * make. In SQL, use {@code UPDATE … SET token = ? WHERE invoice = ? AND token <= ?} and treat zero
+ * updated rows as a rejection. Thread-safe.
  */
 class Ledger {
   private final Map<String, FencingToken> newest = new HashMap<>();
   private final List<Payment> payments = new ArrayList<>();
 
-  /** A payment as the ledger took it. */
+  /** A recorded payment. */
   record Payment(String invoice, FencingToken token, String by) {
     @Override
     public String toString() {
@@ -24,15 +23,14 @@ class Ledger {
     }
   }
 
-  /** Whether the invoice has been paid. */
   boolean isPaid(String invoice) {
     return payments().stream().anyMatch(payment -> payment.invoice().equals(invoice));
   }
 
   /**
-   * Takes down a payment.
+   * Records a payment.
    *
-   * @throws IllegalStateException when a later holder of the invoice's lock has been here
+   * @throws IllegalStateException if a later holder of the invoice's lock has already written
    */
   synchronized void pay(String invoice, FencingToken token, String by) {
     var seen = newest.getOrDefault(invoice, token);
@@ -44,7 +42,7 @@ class Ledger {
     payments.add(new Payment(invoice, token, by));
   }
 
-  /** Every payment, in order. */
+  /** Returns all payments, in order. */
   synchronized List<Payment> payments() {
     return List.copyOf(payments);
   }

@@ -16,11 +16,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 
-/** A node, a client and every recipe, shown in one registry of meters. */
+/**
+ * Publishes the metrics of a node, a client, locks, elections and configuration to one registry.
+ */
 public final class MetersSample {
   private MetersSample() {}
 
-  /** Prints a few meters while a lock and an office are held. */
+  /** Prints a few metrics while holding a lock and a leadership. */
   public static void main(String[] args) throws InterruptedException {
     System.out.println(run(new SimpleMeterRegistry()));
   }
@@ -48,7 +50,7 @@ public final class MetersSample {
       throws InterruptedException {
     try (var held = locks.mutex("door").acquire(Duration.ofSeconds(10));
         var term = election.campaign(Bytes.utf8("app"))) {
-      return "'%s' is held, '%s' is led, %d settings: %d locks and %d offices at once"
+      return "holding '%s', leading '%s', %d settings; active: %d locks, %d leaderships"
           .formatted(
               held.name(),
               term.election(),

@@ -15,7 +15,7 @@ import java.util.List;
 public final class MutexSample {
   private MutexSample() {}
 
-  /** Takes the directory for the data; without it, a new one that it leaves behind. */
+  /** Runs with the given data directory, or with a new temporary one that is not deleted. */
   public static void main(String[] args) throws Exception {
     Path directory =
         args.length > 0 ? Path.of(args[0]) : Files.createTempDirectory("holdfast-sample");
@@ -35,7 +35,7 @@ public final class MutexSample {
     }
   }
 
-  /** What a lock protects: it refuses writes whose token is lower than the highest it has seen. */
+  /** The protected resource. It rejects a token lower than the highest it has seen. */
   static final class FencedStorage {
     private final List<String> accepted = new ArrayList<>();
     private FencingToken highest = new FencingToken(0, 0);

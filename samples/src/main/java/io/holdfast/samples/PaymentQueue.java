@@ -11,22 +11,20 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/**
- * Messages that are sent under a lock. The queue stands for a broker's, with headers as all have.
- */
+/** Fences messages sent under a lock. The queue simulates a broker that supports headers. */
 final class PaymentQueue {
   private final Queue<Message> messages = new ConcurrentLinkedQueue<>();
 
   private record Message(Map<String, String> headers, String body) {}
 
-  /** The sender's side. */
+  /** Sends a payment with the fencing token in a header. */
   void send(String payment, Hold held) {
     var headers = new HashMap<String, String>();
     FenceHeaders.write(held.token(), headers::put);
     messages.add(new Message(headers, payment));
   }
 
-  /** Takes all that is there, and tells what became of each. */
+  /** Processes all queued messages and describes each outcome. */
   String receive(Connection database) throws SQLException {
     var told = new StringBuilder();
     for (var next = messages.poll(); next != null; next = messages.poll()) {
@@ -35,7 +33,7 @@ final class PaymentQueue {
     return told.toString();
   }
 
-  /** The receiver's side: false when a later holder's message was booked before. */
+  /** Records a payment. Returns false if a later holder's message was already recorded. */
   private boolean book(Connection database, Message message) throws SQLException {
     database.setAutoCommit(false);
     try (var insert = database.prepareStatement("INSERT INTO payment (text) VALUES (?)")) {

@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A service behind HTTP, the only process that uses a printer; and how to call it under a lock. */
+/** An HTTP service that fences access to a printer that only it uses, and a client for it. */
 final class PrinterService implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -38,7 +38,7 @@ final class PrinterService implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/");
   }
 
-  /** The caller's side; returns the status and what the service said. */
+  /** Sends a print request with the fencing token. Returns the status and response body. */
   static String print(URI url, String text, Hold held) throws IOException, InterruptedException {
     var request = HttpRequest.newBuilder(url).timeout(PATIENCE);
     request.POST(BodyPublishers.ofString(text));
@@ -60,7 +60,7 @@ final class PrinterService implements AutoCloseable {
     }
   }
 
-  /** The service's side: the check and the printing are one step. */
+  /** Checks the token and prints, as one atomic step. */
   private void print(HttpExchange request) throws IOException, InterruptedException {
     var text = new String(request.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     var token = FenceHeaders.require(request.getRequestHeaders()::getFirst);

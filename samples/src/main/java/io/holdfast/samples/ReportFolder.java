@@ -9,20 +9,20 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * A report in a folder that many machines share. A folder cannot refuse anybody, so a late writer
- * is let in and ignored: each holder writes a file of its own, named by its token.
+ * Fences a report in a shared directory. A file system cannot reject a stale writer, so each holder
+ * writes a file named after its token and readers use the highest.
  *
- * @param folder for this report alone
+ * @param folder a directory used only for this report
  */
 record ReportFolder(Path folder) {
-  /** Writes the report beside those of earlier holders; a reader sees all of it or nothing. */
+  /** Writes this holder's version of the report atomically. */
   void write(String report, Hold held) throws IOException {
     Path draft = Files.createTempFile(folder, "report", ".draft");
     Files.writeString(draft, report);
     Files.move(draft, folder.resolve(held.token() + ".txt"), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** The report of the latest holder: names sort as their tokens do. */
+  /** Returns the latest holder's report. File names sort in token order. */
   Optional<Path> newest() throws IOException {
     try (var files = Files.list(folder)) {
       return files

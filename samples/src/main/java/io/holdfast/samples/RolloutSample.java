@@ -11,13 +11,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** A setting that one of two instances tries first, before it is that of both. */
+/** Stages a setting for one of two instances, then promotes it to both. */
 public final class RolloutSample {
   private static final String BUCKET = "sample-rollout";
 
   private RolloutSample() {}
 
-  /** {@code --url URL}: the server to use; without it, one in this process. */
+  /** Runs against the server given by {@code --url URL}, or an embedded one. */
   public static void main(String[] args) throws InterruptedException {
     try (var server = SampleServer.from(args);
         var store = server.connect()) {
@@ -38,7 +38,7 @@ public final class RolloutSample {
       rollout.stage(
           ConfigWriter.on(settings).edit().put("limits.parallel", 16),
           Audience.percent(100).labels(Map.of("ring", "canary")).mostRefusals(0));
-      System.out.println("staged: seen by " + changes.take() + " alone");
+      System.out.println("staged: seen by " + changes.take() + " only");
 
       rollout.promote();
       System.out.println("promoted: seen by " + changes.take() + ", too");

@@ -9,27 +9,28 @@ import io.holdfast.node.HoldfastNode;
 import java.util.Optional;
 
 /**
- * The server that a sample talks to: the one that {@code --url URL} names, or one of its own in
- * memory.
+ * The server that a sample uses: the one given by {@code --url URL}, or an embedded in-memory one.
  *
- * @param url what clients connect to
- * @param own the server to end with the sample, if it is the sample's
+ * @param url the client URL
+ * @param own the embedded server, if any, which is closed with the sample
  */
 record SampleServer(String url, Optional<HoldfastNode> own) implements AutoCloseable {
-  /** The server that the arguments of a sample ask for. */
+  /** Selects or starts a server according to a sample's arguments. */
   static SampleServer from(String... args) {
     if (args.length == 2 && args[0].equals("--url")) {
       return new SampleServer(args[1], Optional.empty());
     }
     if (args.length > 0) {
       throw new IllegalArgumentException(
-          "arguments " + String.join(" ", args) + ": give --url URL, or none for a server in here");
+          "unexpected arguments "
+              + String.join(" ", args)
+              + ": use --url URL, or none for an embedded server");
     }
     var node = HoldfastNode.builder().memory().listen(0).start();
     return new SampleServer(node.url().orElseThrow(), Optional.of(node));
   }
 
-  /** A connection of its own, as from a process of its own. */
+  /** Opens a new connection, as a separate process would. */
   KeyValueStore connect() throws InterruptedException {
     return connect(url);
   }
@@ -38,7 +39,7 @@ record SampleServer(String url, Optional<HoldfastNode> own) implements AutoClose
     return RemoteStore.connect(RemoteOptions.to(url).build());
   }
 
-  /** The bucket, with nothing left in it from a sample that ran before. */
+  /** Recreates a bucket to remove data from earlier runs. */
   static Bucket emptyBucket(KeyValueStore store, BucketConfig config) throws InterruptedException {
     store.deleteBucket(config.name());
     return store.createBucket(config);

@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.concurrent.CountDownLatch;
 
-/** One instance of the fleet: has the same jobs as the others, and runs them while it leads. */
+/** One process of {@link ScheduleSample}. It runs the jobs while it is the leader. */
 public final class ScheduleInstance {
   private ScheduleInstance() {}
 
-  /** Takes the server's URL and the instance's name, and goes on until it is killed. */
+  /** Runs until killed. The arguments are the server URL and the instance name. */
   public static void main(String[] args) throws InterruptedException {
     String name = args[1];
     try (var threads = ThreadScheduler.create(name);
@@ -21,7 +21,7 @@ public final class ScheduleInstance {
         var jobs =
             Jobs.on(
                 store,
-                // Short, so that the next leader does not keep people waiting when this one dies.
+                // A short lease makes failover quick in this sample.
                 LocksOptions.on(threads)
                     .bucket(ScheduleSample.JOBS)
                     .owner(name)
@@ -29,7 +29,7 @@ public final class ScheduleInstance {
       var readings = store.bucket(ScheduleSample.READINGS);
       var berlin = ZoneId.of("Europe/Berlin");
       jobs.start(
-          // A second reading of the same time would be refused.
+          // create() would fail if a tick ever ran twice.
           Job.every(
               "read-meters",
               Duration.ofSeconds(1),

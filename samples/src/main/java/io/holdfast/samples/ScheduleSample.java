@@ -15,10 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Jobs that run once across a fleet: three processes have the same ones. The process that runs them
- * is killed, and another one goes on.
- */
+/** Schedules the same jobs in three processes, kills the leader and shows another taking over. */
 public final class ScheduleSample {
   static final String JOBS = "sample-jobs";
   static final String READINGS = "sample-readings";
@@ -29,14 +26,14 @@ public final class ScheduleSample {
 
   private ScheduleSample() {}
 
-  /** A run of the job that reads meters, as it is seen from outside. */
+  /** A value written by one run of the meter-reading job. */
   record Reading(String time, String by) {
     private static Reading of(Entry entry) {
       return new Reading(entry.key(), entry.value().utf8());
     }
   }
 
-  /** {@code --url URL}: the server to use; without it, one in this process. */
+  /** Runs against the server given by {@code --url URL}, or an embedded one. */
   public static void main(String[] args) throws Exception {
     try (var server = SampleServer.from(args);
         var store = server.connect()) {
@@ -45,7 +42,7 @@ public final class ScheduleSample {
     }
   }
 
-  /** Runs the fleet, and kills the process that runs its jobs; returns the readings in order. */
+  /** Starts the processes, kills the leader and returns the readings in order. */
   static List<Reading> run(String url, KeyValueStore store) throws Exception {
     store.deleteBucket(JOBS);
     var bucket = SampleServer.emptyBucket(store, BucketConfig.of(READINGS));
@@ -77,7 +74,7 @@ public final class ScheduleSample {
       throws InterruptedException {
     var reading = arriving.poll(60, TimeUnit.SECONDS);
     if (reading == null) {
-      throw new IllegalStateException("nobody has read the meters for a minute");
+      throw new IllegalStateException("the meter-reading job has not run for a minute");
     }
     System.out.println(reading.time() + " by " + reading.by());
     readings.add(reading);

@@ -16,11 +16,10 @@ import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * A service whose settings are a record: there when the server is not, changed together, refused
- * when they are wrong, and rolled back.
+ * Binds settings to a record, and shows offline startup, atomic changes, validation and rollback.
  */
 public final class SettingsSample {
-  /** How the service sends mail. */
+  /** The service's mail settings. */
   record Mail(
       String host,
       @Default("25") int port,
@@ -35,7 +34,7 @@ public final class SettingsSample {
 
   private SettingsSample() {}
 
-  /** {@code --url URL}: the server to use; without it, one in this process. */
+  /** Runs against the server given by {@code --url URL}, or an embedded one. */
   public static void main(String[] args) throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("holdfast-settings");
     Path file = folder.resolve("settings.copy");
@@ -49,8 +48,8 @@ public final class SettingsSample {
           .put("mail.password", "not shown")
           .commit();
       System.out.println("with a server: " + start(server.url(), file));
-      // Nobody listens at port 1.
-      System.out.println("without one: " + start("nats://127.0.0.1:1", file));
+      // Nothing listens on port 1, which simulates an outage.
+      System.out.println("without a server: " + start("nats://127.0.0.1:1", file));
       change(settings);
     } finally {
       Files.deleteIfExists(file);
@@ -58,7 +57,7 @@ public final class SettingsSample {
     }
   }
 
-  /** The start of the service, whether the server is there or not. */
+  /** Starts the service, falling back to the local copy if the server is unreachable. */
   static String start(String url, Path file) throws InterruptedException {
     try (var config =
         ConfigView.connecting(
@@ -67,11 +66,11 @@ public final class SettingsSample {
             options -> options.localCopy(file))) {
       ConfigView.State state = config.ready(Duration.ofSeconds(5));
       ConfigValue<Mail> mail = config.bind("mail", Mail.class);
-      return "mail goes to " + mail.get().host() + ", which is " + state;
+      return "mail goes to " + mail.get().host() + ", view state " + state;
     }
   }
 
-  /** What an operator does, and what the service sees of it. */
+  /** Changes and rolls back settings, printing what the service sees. */
   static void change(Bucket settings) throws InterruptedException {
     try (var config = ConfigView.on(settings)) {
       config.ready(Duration.ofSeconds(5));
@@ -86,12 +85,13 @@ public final class SettingsSample {
       long bad = writer.edit().put("mail.port", 0).put("mail.host", "").commit();
       changes.take();
       System.out.println("refused: " + mail.rejection().orElseThrow().reason());
-      System.out.println("in force: port " + mail.get().port() + " of " + mail.get().host());
+      System.out.println("in effect: port " + mail.get().port() + " of " + mail.get().host());
 
-      System.out.println("to be undone: " + writer.diff(good, bad).changes());
+      System.out.println("undoing: " + writer.diff(good, bad).changes());
       writer.rollBack(good);
       changes.take();
-      System.out.println("rolled back: " + (mail.rejection().isEmpty() ? "all is well" : "no"));
+      System.out.println(
+          "rolled back: " + (mail.rejection().isEmpty() ? "settings are valid again" : "no"));
     }
   }
 }

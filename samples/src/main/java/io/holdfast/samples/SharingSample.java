@@ -13,14 +13,14 @@ import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/** Prices that many read and one changes, and exports of which no more than two run at a time. */
+/** Protects prices with a read-write lock, and limits concurrent exports with a semaphore. */
 public final class SharingSample {
   private static final int EXPORTS = 6;
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private SharingSample() {}
 
-  /** Takes no arguments. */
+  /** Runs the sample. */
   public static void main(String[] args) throws Exception {
     try (var node = HoldfastNode.builder().memory().start()) {
       var prices = new Prices();
@@ -51,7 +51,8 @@ public final class SharingSample {
   }
 
   /**
-   * Nobody else can change the prices before the new ones are printed, but others can read them.
+   * Raises the price, then downgrades to a read lock so that it cannot change before it is
+   * announced.
    */
   private static void raise(Locks locks, Prices prices, Printer printer)
       throws InterruptedException {
@@ -72,7 +73,7 @@ public final class SharingSample {
     }
   }
 
-  /** What the lock protects: it refuses writers that come too late. Thread-safe. */
+  /** The protected resource, which rejects stale fencing tokens. Thread-safe. */
   static final class Prices {
     private FencingToken highest = new FencingToken(0, 0);
     private int current = 100;
@@ -90,7 +91,7 @@ public final class SharingSample {
     }
   }
 
-  /** What can do a few things at once, and counts them. Thread-safe. */
+  /** A resource that records its peak concurrency. Thread-safe. */
   static final class Printer {
     private static final int PAGES = 20;
 
@@ -103,7 +104,7 @@ public final class SharingSample {
       announced = price;
     }
 
-    /** Prints page after page while {@code mayGoOn}. */
+    /** Prints pages as long as {@code mayGoOn} returns true. */
     void print(BooleanSupplier mayGoOn) {
       begin();
       int pages = 0;

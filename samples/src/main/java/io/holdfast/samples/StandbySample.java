@@ -13,13 +13,13 @@ import io.holdfast.node.HoldfastNode;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** A component and a listener that follow leadership, and an owner that pauses and resumes it. */
+/** Ties a component and a listener to leadership, and pauses and resumes a candidacy. */
 public final class StandbySample {
   private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
 
   private StandbySample() {}
 
-  /** Takes no arguments. */
+  /** Runs the sample. */
   public static void main(String[] args) throws InterruptedException {
     try (var node = HoldfastNode.builder().memory().start();
         var elections = Elections.on(node.store())) {
@@ -40,14 +40,14 @@ public final class StandbySample {
                 server,
                 RunPolicy.DEFAULT.whenFailed(RunPolicy.Then.RUN_AGAIN))) {
       String started = said.take();
-      candidacy.pause(); // Before a deployment, say: another instance leads now.
+      candidacy.pause(); // Lets another instance lead, for example during a deployment.
       String stopped = said.take();
       candidacy.resume();
       return started + ", " + stopped + ", " + said.take();
     }
   }
 
-  /** Hears of each term itself. */
+  /** Receives a callback when each term starts and ends. */
   String listener(Elections elections) throws InterruptedException {
     var listener =
         new TermListener() {
@@ -70,11 +70,11 @@ public final class StandbySample {
     }
   }
 
-  /** Something that runs by itself from its creation to its end. */
+  /** A component that runs from construction until it is closed. */
   private static final class Importer implements AutoCloseable {
     private final BlockingQueue<String> said;
 
-    /** Sends {@code epoch} with all that it writes. */
+    /** Starts the importer. A real one would send {@code epoch} with every write. */
     Importer(FencingToken epoch, BlockingQueue<String> said) {
       this.said = said;
       said.add("imports in epoch " + epoch);

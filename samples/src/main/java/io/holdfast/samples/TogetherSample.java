@@ -17,8 +17,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Three clerks, each with a connection of its own, begin together and pass money around in a
- * circle, each of them from one account to the next; the books are closed when all are done.
+ * Coordinates three clients that transfer money in a circle. A barrier starts them together, a
+ * multi-lock protects each transfer, and a latch signals completion.
  */
 public final class TogetherSample {
   private static final List<String> ACCOUNTS = List.of("anna", "ben", "cleo");
@@ -27,7 +27,7 @@ public final class TogetherSample {
 
   private TogetherSample() {}
 
-  /** Takes no arguments. */
+  /** Runs the sample. */
   public static void main(String[] args) throws Exception {
     try (var node = HoldfastNode.builder().memory().start()) {
       var bank = new Bank();
@@ -88,7 +88,7 @@ public final class TogetherSample {
     return done;
   }
 
-  /** Balances, each of which refuses whoever held its lock before. Thread-safe. */
+  /** Account balances that each reject stale fencing tokens. Thread-safe. */
   static final class Bank {
     private final Map<String, Integer> balances = new HashMap<>();
     private final Map<String, FencingToken> highest = new HashMap<>();

@@ -27,10 +27,10 @@ class RunSamplesIT {
     "Invoice, '6 of 6 invoices collected, each once'",
     "Schedule, '6 readings, one at a time'",
     "Config, the last good value stays: 16 threads",
-    "Settings, 'without one: mail goes to smtp.example.com, which is RESTORED'",
+    "Settings, 'without a server: mail goes to smtp.example.com, view state RESTORED'",
     "Rollout, 'promoted: seen by web-2, too'",
-    "Meters, 'is led, 0 settings: 2 locks and 1 offices at once'",
-    "Fencing, 'in the end: 15, deposits were 10 + 5: nothing is lost'",
+    "Meters, '0 settings; active: 2 locks, 1 leaderships'",
+    "Fencing, 'final balance: 15, deposits were 10 + 5: nothing is lost'",
     "Guards, refuses fencing token",
   })
   void shouldRunByItself(String sample, String shown) throws Exception {

@@ -29,15 +29,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures a server through the clients that its users have. */
+/** Benchmarks servers through their standard client libraries. */
 @Command(
     name = "bench",
     mixinStandardHelpOptions = true,
     description = {
-      "Measure a server through unmodified NATS clients.",
-      "Without --url it starts a durable server of its own in a temporary directory, and removes both."
+      "Benchmark a server through unmodified NATS clients.",
+      "Without --url, starts a durable server in a temporary directory and removes it afterwards."
     },
-    footer = "%nExit status 1 when operations failed.")
+    footer = "%nExits with 1 if any operation failed.")
 public final class BenchCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private BenchOptions options;
@@ -45,27 +45,25 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description =
-          "Measure the Holdfast or NATS server that runs there, in buckets that are removed afterwards.")
+      description = "Benchmark this running Holdfast or NATS server, using temporary buckets.")
   private @Nullable String url;
 
   @Option(
       names = "--server-pid",
       paramLabel = "PID",
-      description = "With --url: the server's process on this machine, to show what it uses.")
+      description = "Local process ID of the --url server, to report its CPU and memory use.")
   private @Nullable Long serverPid;
 
   @Option(
       names = "--peers",
       description =
-          "Measure etcd, ZooKeeper, Redis and NATS beside it, those that are installed, in alternating rounds.")
+          "Also benchmark etcd, ZooKeeper, Redis and NATS, if installed, in alternating rounds.")
   private boolean peers;
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description =
-          "Measure clusters of so many nodes, 3 or 5, all on this machine; not the workload start.")
+      description = "Benchmark local clusters of 3 or 5 nodes. Excludes the 'start' workload.")
   private int nodes = 1;
 
   @Option(
@@ -74,7 +72,8 @@ public final class BenchCommand implements Callable<Integer> {
       converter = DirectoryConverter.class,
       defaultValue = "${sys:java.io.tmpdir}",
       description =
-          "Existing directory on the disk to use for data (default: the system's temporary directory).")
+          "Existing directory on the disk to use for data (default: the system's"
+              + " temporary directory).")
   private Path data = Path.of("");
 
   @Option(names = "--json", description = "Print JSON, one object for each row and server.")
@@ -97,7 +96,8 @@ public final class BenchCommand implements Callable<Integer> {
               .println(
                   "holdfast: note: "
                       + data
-                      + " is in memory, where a forced write costs nothing; choose a disk with --data");
+                      + " is an in-memory file system, where fsync costs nothing; choose"
+                      + " a disk with --data");
         }
         Report report = report();
         report.begin(setting(plan, contenders, disk));
@@ -113,25 +113,26 @@ public final class BenchCommand implements Callable<Integer> {
 
   private void check() {
     if (json && markdown) {
-      throw new InvalidArgumentException("--json and --markdown exclude each other");
+      throw new InvalidArgumentException("--json and --markdown cannot be used together");
     }
     if (nodes != 1 && nodes != 3 && nodes != 5) {
       throw new InvalidArgumentException(
-          "--nodes must be 1, 3 or 5, got " + nodes + ": clusters of other sizes gain nothing");
+          "--nodes must be 1, 3 or 5, got " + nodes + ": other cluster sizes are not benchmarked");
     }
     if (nodes > 1 && url != null) {
       throw new InvalidArgumentException(
-          "--nodes says how many nodes to start, and --url names a server that runs: choose one");
+          "--nodes starts a new cluster and --url uses a running server: choose one");
     }
     if (serverPid != null && url == null) {
-      throw new InvalidArgumentException("--server-pid belongs to --url");
+      throw new InvalidArgumentException("--server-pid requires --url");
     }
     if (serverPid != null && ProcessHandle.of(serverPid).isEmpty()) {
-      throw new InvalidArgumentException("no process " + serverPid + " is running here");
+      throw new InvalidArgumentException(
+          "no process " + serverPid + " is running on this machine: check --server-pid");
     }
     if (!Files.isDirectory(data)) {
       throw new InvalidArgumentException(
-          data + " is not a directory: --data names an existing one on the disk to use");
+          data + " is not a directory: set --data to an existing directory");
     }
   }
 
@@ -156,16 +157,17 @@ public final class BenchCommand implements Callable<Integer> {
         ServiceLoader.load(ServerKind.class).stream().map(ServiceLoader.Provider::get).toList();
     if (kinds.isEmpty()) {
       throw new InvalidArgumentException(
-          "the adapters of the peers are not on the class path: start the bench with ./holdfast, which builds them for --peers");
+          "the peer adapters are not on the class path: run the benchmark with"
+              + " ./holdfast, which builds them for --peers");
     }
     List<ServerKind> here = new ArrayList<>();
     for (ServerKind kind : kinds) {
       Optional<String> missing =
           nodes > 1 && !kind.clusters()
-              ? Optional.of("it keeps no write on a majority of " + nodes + " nodes")
+              ? Optional.of("it does not replicate writes to a majority of " + nodes + " nodes")
               : kind.missing();
       missing.ifPresentOrElse(
-          why -> err().println("holdfast: " + kind.name() + " is left out: " + why),
+          why -> err().println("holdfast: " + kind.name() + " is skipped: " + why),
           () -> here.add(kind));
     }
     return here;

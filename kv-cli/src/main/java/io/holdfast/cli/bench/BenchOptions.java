@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What is to be measured, as the command line says it. */
+/** The options that select and size benchmark workloads. */
 final class BenchOptions {
   private static final int START_KEYS = 100_000;
   private static final List<Workload> QUEUES =
@@ -24,28 +24,34 @@ final class BenchOptions {
       split = ",",
       paramLabel = "WORKLOAD",
       description =
-          "What to measure: put, get, counter, create-delete, lock, contended-lock, election, watch, fan-out, start (default: all of these); queue-mutex, queue-semaphore, queue-readers, or queue for those three.")
+          "Workloads to run: put, get, counter, create-delete, lock, contended-lock,"
+              + " election, watch, fan-out, start (default: all of these); queue-mutex,"
+              + " queue-semaphore, queue-readers, or queue for those three.")
   private List<String> workloads = List.of();
 
   @Option(
       names = "--callers",
       paramLabel = "N",
       description =
-          "Callers, 1 to 1024; watchers in fan-out (default: put and lock with 1 and with 64, get and create-delete 64, counter 8, contended-lock 16, election 3, fan-out 100).")
+          "Concurrent callers, or watchers for fan-out, 1 to 1024 (default: both 1 and 64"
+              + " for put and lock, 64 for get and create-delete, 8 for counter, 16 for"
+              + " contended-lock, 3 for election, 100 for fan-out).")
   private @Nullable Integer callers;
 
   @Option(
       names = "--connections",
       paramLabel = "N",
       description =
-          "Connections that the callers share, 1 to 256 (default: 8; contended-lock, election and fan-out one each; queue with 1 and with 100).")
+          "Connections that the callers share, 1 to 256 (default: 8; one per caller for"
+              + " contended-lock, election and fan-out; both 1 and 100 for queue).")
   private @Nullable Integer connections;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       description =
-          "Send at this many operations a second, of all callers together, and count latencies from the intended time (default: each caller sends when it has its answer; watch 500).")
+          "Total operations per second; latency is measured from the scheduled send time"
+              + " (default: closed loop; 500 for watch).")
   private long rate;
 
   @Option(
@@ -68,21 +74,21 @@ final class BenchOptions {
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Rounds of each row, 1 to 100 (default: ${DEFAULT-VALUE}).")
+      description = "Rounds per row, 1 to 100 (default: ${DEFAULT-VALUE}).")
   private int rounds;
 
   @Option(
       names = "--keys",
       paramLabel = "N",
       description =
-          "Keys that put and get choose from, 1 to 1000000 (default: 10000; start 100000).")
+          "Number of keys for put and get, 1 to 1000000 (default: 10000; 100000 for start).")
   private @Nullable Integer keys;
 
   @Option(
       names = "--value-size",
       paramLabel = "BYTES",
       defaultValue = "128",
-      description = "Bytes of each value, 0 to 65536 (default: ${DEFAULT-VALUE}).")
+      description = "Value size in bytes, 0 to 65536 (default: ${DEFAULT-VALUE}).")
   private int valueBytes;
 
   @Option(
@@ -102,10 +108,10 @@ final class BenchOptions {
   private Duration queueTimeout = Duration.ZERO;
 
   /**
-   * The plan.
+   * Validates the options and builds the plan.
    *
-   * @param startable whether servers are started by this process
-   * @throws InvalidArgumentException when a number is out of its range or options do not fit
+   * @param startable whether this process starts the servers
+   * @throws InvalidArgumentException if a number is out of range or options conflict
    */
   BenchPlan plan(boolean startable) {
     List<Workload> chosen = chosen(startable);
@@ -158,7 +164,8 @@ final class BenchOptions {
     }
     if (chosen.contains(Workload.START) && !startable) {
       throw new InvalidArgumentException(
-          "workload 'start' needs a server that the bench starts itself: leave out --url");
+          "workload 'start' needs a single server that the benchmark starts itself: omit"
+              + " --url and --nodes");
     }
     if (chosen.isEmpty()) {
       chosen.addAll(List.of(Workload.values()));
@@ -171,12 +178,12 @@ final class BenchOptions {
         .ifPresent(
             one -> {
               throw new InvalidArgumentException(
-                  "workload '" + one.word() + "' has no rate: leave out --rate");
+                  "workload '" + one.word() + "' does not support a fixed rate: omit --rate");
             });
     return chosen;
   }
 
-  /** Without a number of callers, some workloads have a row for one and a row for many. */
+  /** Returns a workload's rows. By default some workloads run with both one caller and many. */
   private List<Row> rows(Workload workload) {
     if (QUEUES.contains(workload)) {
       int length = waiters == null ? workload.callers() : waiters;

@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What is to be measured.
+ * The rows and settings of a benchmark run.
  *
- * @param warmUp of each server in each row, not counted
- * @param round length of one
- * @param rounds of each server in each row
- * @param startKeys keys that a server has when it is killed and must recover
- * @param queueTimeout limit for filling and serving one queue
+ * @param warmUp the unmeasured time per server and row
+ * @param round the length of one round
+ * @param rounds the number of rounds per server and row
+ * @param startKeys the number of keys loaded before measuring crash recovery
+ * @param queueTimeout the time limit for filling and serving one queue
  */
 record BenchPlan(
     List<Row> rows,

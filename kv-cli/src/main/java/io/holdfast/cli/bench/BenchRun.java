@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes every row of a plan to every contender. Rounds go in turns, each time beginning with
- * another contender, so that none has the quiet minute for itself. Confined to one thread.
+ * Runs every row of a plan against every server. Rounds are interleaved in rotating order, so that
+ * machine noise affects all servers alike. Not thread-safe.
  */
 final class BenchRun {
   private static final Logger logger = LoggerFactory.getLogger(BenchRun.class);
@@ -39,9 +39,7 @@ final class BenchRun {
   private final DiskFloor disk;
   private final Progress progress;
 
-  /**
-   * @param contenders ours first
-   */
+  /** Creates a run. The first contender is the one that the others are compared with. */
   BenchRun(
       BenchPlan plan,
       Workplace place,
@@ -56,9 +54,9 @@ final class BenchRun {
   }
 
   /**
-   * Measures everything.
+   * Measures and reports all rows.
    *
-   * @return operations that failed
+   * @return the number of failed operations
    */
   long report(Report report) throws Exception {
     long errors = 0;
@@ -100,7 +98,7 @@ final class BenchRun {
     }
   }
 
-  /** Nothing is prepared for a row that the target has not. */
+  /** Prepares and warms up a load, unless the server does not support the workload. */
   private void prepare(Row row, Contender contender, Map<Contender, Load> loads) throws Exception {
     progress.show(row.words(), contender.name(), "warm-up");
     BenchTarget target = contender.start();
@@ -136,7 +134,7 @@ final class BenchRun {
 
   private Map<Contender, List<RoundResult>> starts() throws Exception {
     if (!plan.warmUp().isZero()) {
-      // Of the clients in this process: the servers of this workload are always fresh.
+      // Warms up only the clients; this workload always starts fresh servers.
       var unmeasured = new StartProbe(place, 1, plan.load().valueBytes(), Duration.ZERO);
       for (Contender contender : contenders) {
         progress.show("start", contender.name(), "warm-up");
@@ -149,7 +147,7 @@ final class BenchRun {
     return results;
   }
 
-  /** A failure shows in the rounds that count. */
+  /** Runs an unmeasured probe. Failures are ignored here, since the measured rounds report them. */
   private static void warmUp(StartProbe probe, Contender contender) throws InterruptedException {
     try {
       probe.measure(contender.kind());
@@ -186,7 +184,7 @@ final class BenchRun {
     void addTo(List<RoundResult> own) throws Exception;
   }
 
-  /** What goes wrong with one server is its own result; the others' figures are worth having. */
+  /** Runs a step. A failure is recorded for that server only, so the others are still measured. */
   private void attempt(Map<Contender, List<RoundResult>> results, Contender contender, Step step)
       throws Exception {
     List<RoundResult> own = Objects.requireNonNull(results.get(contender));

@@ -8,10 +8,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A server that takes part: one that runs already, or a kind that is started when first needed.
- * Confined to the thread of the run.
- */
+/** A server to benchmark, either already running or started on first use. Not thread-safe. */
 final class Contender implements AutoCloseable {
   private final @Nullable ServerKind kind;
   private final Workplace place;
@@ -42,15 +39,15 @@ final class Contender implements AutoCloseable {
     return kind == null ? target().durability() : kind.durability();
   }
 
-  /** The running server. */
+  /** Returns the running server. */
   BenchTarget target() {
     if (running == null) {
-      throw new IllegalStateException("not started");
+      throw new IllegalStateException("the server has not been started");
     }
     return running;
   }
 
-  /** Starts it where it is not running. */
+  /** Starts the server if necessary and returns it. */
   BenchTarget start() throws Exception {
     if (running == null && kind != null) {
       running = kind.start(place, place.folder(kind.name()), nodes);
@@ -58,13 +55,14 @@ final class Contender implements AutoCloseable {
     return target();
   }
 
-  /** The kind, to start further ones; a server that runs already has none. */
+  /** Returns the kind of server, for starting more instances. Fails for an external server. */
   ServerKind kind() {
     return Optional.ofNullable(kind)
         .orElseThrow(
             () ->
                 new InvalidArgumentException(
-                    "workload 'start' needs a server that the bench starts itself: leave out --url"));
+                    "workload 'start' needs a server that the benchmark starts itself:"
+                        + " omit --url"));
   }
 
   @Override

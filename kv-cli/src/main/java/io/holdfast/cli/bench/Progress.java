@@ -2,13 +2,13 @@ package io.holdfast.cli.bench;
 
 import java.io.PrintWriter;
 
-/** A moving line that says what runs, where somebody watches. Confined to one thread. */
+/** Shows the current step on one updating terminal line. Not thread-safe. */
 final class Progress {
   private final PrintWriter err;
   private final boolean terminal;
   private String current = "";
 
-  /** The launcher knows whether a terminal is there. */
+  /** Creates a progress line, which stays silent unless the launcher detected a terminal. */
   Progress(PrintWriter err) {
     this.err = err;
     this.terminal = System.getenv("HOLDFAST_TERMINAL") != null;

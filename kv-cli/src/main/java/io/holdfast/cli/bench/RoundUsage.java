@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What server and callers used during a round. Immutable.
+ * Measures the CPU and memory use of the server and clients during a round. Immutable.
  *
- * @param server empty where its process is not known
+ * @param server the server's processes, or empty if unknown
  */
 record RoundUsage(
     Optional<ProcessUsage> server, Duration serverBefore, Duration clientBefore, long beganNanos) {

@@ -18,12 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Starts a fresh server and measures how soon it takes a write, what it occupies idle and loaded,
- * and how soon it answers again after kill -9.
+ * Measures a fresh server's time to first write, its idle and loaded memory, and its recovery time
+ * after SIGKILL.
  *
- * @param keys to load before the kill
- * @param valueBytes of each
- * @param idle time between the first write and the look at its memory
+ * @param keys the number of keys to load before the kill
+ * @param valueBytes the size of each value
+ * @param idle the delay between the first write and sampling idle memory
  */
 record StartProbe(Workplace place, int keys, int valueBytes, Duration idle) {
   private static final int CONNECTIONS = 8;
@@ -87,7 +87,7 @@ record StartProbe(Workplace place, int keys, int valueBytes, Duration idle) {
     void on(BenchClient client) throws Exception;
   }
 
-  /** Milliseconds from {@code started} to the first call that succeeds. */
+  /** Returns the milliseconds from {@code started} to the first successful call. */
   private static double untilDone(BenchTarget target, FirstCall call, long started)
       throws Exception {
     while (true) {
@@ -99,14 +99,14 @@ record StartProbe(Workplace place, int keys, int valueBytes, Duration idle) {
       } catch (Exception notYet) {
         if (!target.pids().stream().allMatch(StartProbe::alive)) {
           throw new UnavailableException(
-              target.name() + " ended while it started: " + target.lastWords(), notYet);
+              target.name() + " exited during startup: " + target.lastWords(), notYet);
         }
         if (System.nanoTime() - started > LONGEST_START.toNanos()) {
           throw new UnavailableException(
               target.name()
-                  + " did not answer within 30 s of its start: "
+                  + " did not respond within 30 s of starting: "
                   + notYet.getMessage()
-                  + "; it said last: "
+                  + "; last log output: "
                   + target.lastWords(),
               notYet);
         }

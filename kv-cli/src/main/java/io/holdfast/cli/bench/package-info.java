@@ -1,7 +1,5 @@
 /**
- * The {@code holdfast bench} command. A command line becomes a plan of rows; a run takes each row
- * to every target, round by round in turns, so that all of them meet the same machine; a report
- * prints rows as they are finished.
+ * The {@code holdfast bench} command, which turns its options into a plan for the kv-bench module.
  */
 @NullMarked
 package io.holdfast.cli.bench;

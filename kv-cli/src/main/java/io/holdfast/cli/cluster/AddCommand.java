@@ -9,17 +9,17 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "add",
     mixinStandardHelpOptions = true,
-    description = "Add a node, and print the token that it is to be started with.",
+    description = "Add a node and print its join token.",
     footer = {
-      "%nStart the node with 'holdfast server --node NODE --join TOKEN' on an empty directory: it gets everything"
-          + " from the leader before it has a vote. With two nodes a cluster stands still when either is"
-          + " gone: from one, add two and start both."
+      "%nStart the node on an empty directory with 'holdfast server --node NODE --join"
+          + " TOKEN'. It catches up from the leader before it can vote. A two-node cluster"
+          + " tolerates no failure, so grow from one node to three."
     })
 final class AddCommand extends TokenWork {
   @Parameters(
       index = "1",
       paramLabel = "HOST:PORT",
-      description = "Where it listens for the other nodes.")
+      description = "Address on which the node listens for other nodes.")
   private String address;
 
   @Override

@@ -14,8 +14,8 @@ import picocli.CommandLine.Spec;
     name = "cluster",
     mixinStandardHelpOptions = true,
     description = {
-      "Show and change the nodes of a cluster, at any of them.",
-      "With --dir: start, stop and restart one on this machine, for a trial."
+      "Inspect and change a cluster's membership through any of its nodes.",
+      "With --dir, start, stop and restart a trial cluster on this machine."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {

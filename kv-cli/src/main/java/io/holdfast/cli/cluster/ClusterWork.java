@@ -13,7 +13,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What every command on a cluster shares: where one of its nodes is, and how to print. */
+/**
+ * The base class of cluster administration commands: connects, sends a request and prints the
+ * result.
+ */
 abstract class ClusterWork<T> implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
@@ -30,10 +33,10 @@ abstract class ClusterWork<T> implements Callable<Integer> {
     }
   }
 
-  /** Asks for it. */
+  /** Sends the request. */
   abstract CompletionStage<T> ask(ClusterControl cluster);
 
-  /** Shows what came of it. */
+  /** Prints the result. */
   abstract void print(T outcome, PrintWriter out);
 
   final boolean json() {

@@ -9,10 +9,11 @@ import picocli.CommandLine.Command;
     name = "heal",
     mixinStandardHelpOptions = true,
     description =
-        "Replace a node that has lost its directory, or whose directory is damaged: print the token that its successor is to be started with.",
+        "Replace a node whose data directory is lost or damaged, and print the join token"
+            + " for its replacement.",
     footer = {
-      "%nStop the node and move its directory away, then start it with --join TOKEN: it gets everything from the"
-          + " leader. The directory that was moved away never has a vote again."
+      "%nStop the node and move its directory aside, then start it with --join TOKEN to"
+          + " copy the data from the leader. The old directory can never vote again."
     })
 final class HealCommand extends TokenWork {
   @Override

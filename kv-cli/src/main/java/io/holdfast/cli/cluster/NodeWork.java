@@ -7,14 +7,14 @@ import picocli.CommandLine.Parameters;
 
 /** A command on one node of a cluster. */
 abstract class NodeWork<T> extends ClusterWork<T> {
-  @Parameters(index = "0", paramLabel = "NODE", description = "Its name.")
+  @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
   private String node;
 
   final String node() {
     return node;
   }
 
-  /** What came of it as JSON, under the name {@code field}. */
+  /** Prints the node's name and one result field as JSON. */
   final void printJson(String field, Object outcome, PrintWriter out) {
     var fields = new LinkedHashMap<String, Object>();
     fields.put("node", node);

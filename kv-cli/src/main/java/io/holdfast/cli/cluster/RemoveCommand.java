@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "remove",
     mixinStandardHelpOptions = true,
-    description = "Remove a node, which may be gone already.")
+    description = "Remove a node, whether or not it is running.")
 final class RemoveCommand extends NodeWork<Void> {
   @Override
   CompletionStage<Void> ask(ClusterControl cluster) {

@@ -11,12 +11,11 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 
-/** Shows how the nodes are. */
+/** Shows the role and progress of each node. */
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,
-    description =
-        "Show the nodes: who leads, who follows, who is joining, and who does not answer.")
+    description = "Show each node's role and whether it is reachable.")
 final class StatusCommand extends ClusterWork<ClusterStatus> {
   @Override
   CompletionStage<ClusterStatus> ask(ClusterControl cluster) {
@@ -29,7 +28,7 @@ final class StatusCommand extends ClusterWork<ClusterStatus> {
       out.println(Json.line(fields(status)));
     } else {
       out.printf(
-          "cluster %s, term %d, list of nodes %d%n",
+          "cluster %s, term %d, membership version %d%n",
           status.cluster(), status.term(), status.version());
       for (NodeStatus node : status.nodes()) {
         out.printf(

@@ -2,7 +2,7 @@ package io.holdfast.cli.cluster;
 
 import java.io.PrintWriter;
 
-/** A command that prints the token that a node is to be started with. */
+/** The base class of commands that print a join token. */
 abstract class TokenWork extends NodeWork<String> {
   @Override
   final void print(String token, PrintWriter out) {

@@ -5,8 +5,11 @@ import java.io.PrintWriter;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 
-/** Hands the lead over. */
-@Command(name = "transfer", mixinStandardHelpOptions = true, description = "Have a node lead.")
+/** Transfers Raft leadership to a node. */
+@Command(
+    name = "transfer",
+    mixinStandardHelpOptions = true,
+    description = "Transfer leadership to a node.")
 final class TransferCommand extends NodeWork<Void> {
   @Override
   CompletionStage<Void> ask(ClusterControl cluster) {

@@ -10,13 +10,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of a cluster, as a flag or a configuration names them. Immutable.
+ * Cluster settings from flags or the configuration file. Unset values are null or empty. Immutable.
  *
- * @param node which of them this one is; null: not said
- * @param nodes where each listens for the others, by its name; empty: not said
- * @param advertise what clients of the others are told to connect to; null: not said
- * @param tls how they encrypt what they tell each other; null: not said
- * @param electionTimeout how long they wait for a silent leader; null: not said
+ * @param node this node's name
+ * @param nodes the peer address of each node, by name
+ * @param advertise the client address that other nodes advertise for this node
+ * @param tls the TLS settings for traffic between nodes
+ * @param electionTimeout how long followers wait for a silent leader
  */
 public record ClusterKeys(
     @Nullable String node,
@@ -26,14 +26,13 @@ public record ClusterKeys(
     @Nullable Duration electionTimeout) {
   static final ClusterKeys NONE = new ClusterKeys(null, Map.of(), null, null, null);
 
-  /** Copies the map. */
   public ClusterKeys {
     nodes = Map.copyOf(nodes);
   }
 
   /**
-   * {@code cluster { node: n1, nodes { n1: "HOST:PORT", … }, tls { cert_file, key_file, ca_file },
-   * election_timeout: 300ms }}, and {@code client_advertise} beside it.
+   * Parses {@code client_advertise} and the {@code cluster} section: {@code node}, {@code nodes},
+   * {@code tls} and {@code election_timeout}.
    */
   static ClusterKeys of(Fields fields) {
     String advertise = fields.text("client_advertise");
@@ -54,7 +53,8 @@ public record ClusterKeys(
               (name, at) ->
                   nodes.put(
                       name,
-                      named.at(at, name, () -> PeerAddress.parse("it", named.text(at, name)))));
+                      named.at(
+                          at, name, () -> PeerAddress.parse("the address", named.text(at, name)))));
     }
     return new ClusterKeys(node, nodes, advertise, tls, electionTimeout);
   }
@@ -75,9 +75,9 @@ public record ClusterKeys(
   }
 
   /**
-   * The nodes of {@code n1=HOST:PORT,n2=HOST:PORT,…}.
+   * Parses {@code n1=HOST:PORT,n2=HOST:PORT,…}.
    *
-   * @throws InvalidArgumentException when that is something else
+   * @throws InvalidArgumentException if the list is malformed
    */
   public static Map<String, InetSocketAddress> nodes(String list) {
     var nodes = new LinkedHashMap<String, InetSocketAddress>();
@@ -86,7 +86,7 @@ public record ClusterKeys(
       int equals = text.indexOf('=');
       if (equals < 1) {
         throw new InvalidArgumentException(
-            "--cluster has '%s' in it, expected NAME=HOST:PORT: write n1=10.0.0.1:6222,n2=…"
+            "invalid --cluster entry '%s', expected NAME=HOST:PORT, as in n1=10.0.0.1:6222,n2=…"
                 .formatted(text));
       }
       String name = text.substring(0, equals);

@@ -9,38 +9,38 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 
-/** The files that a configuration is made of. */
+/** Reads configuration files and resolves the paths in them. */
 final class ConfigFiles {
   private static final long LARGEST = 4L << 20;
 
   private ConfigFiles() {}
 
-  /** The text of {@code file}. */
+  /** Reads a UTF-8 file, without its byte order mark. */
   static String read(Path file) throws IOException {
     if (Files.isRegularFile(file) && Files.size(file) > LARGEST) {
       throw new InvalidArgumentException(
-          file + " is larger than 4 MiB, so it is no configuration: name another file");
+          file + " is larger than 4 MiB, the limit for a configuration file: check the path");
     }
     try {
       String text = Files.readString(file);
       return text.startsWith("\uFEFF") ? text.substring(1) : text;
     } catch (CharacterCodingException e) {
       throw new InvalidArgumentException(
-          file + " is not text in UTF-8: save it as such, or name another file", e);
+          file + " is not valid UTF-8: convert it, or check the path", e);
     }
   }
 
-  /** What {@code name} stands for in {@code file}: relative names begin in its folder. */
+  /** Resolves {@code name} against the directory that contains {@code file}. */
   static Path beside(Path file, String name) {
     Path parent = file.getParent();
     try {
       return parent == null ? Path.of(name) : parent.resolve(name);
     } catch (InvalidPathException e) {
-      throw new InvalidArgumentException("'" + name + "' is no file name: " + e.getReason(), e);
+      throw new InvalidArgumentException("'" + name + "' is not a valid path: " + e.getReason(), e);
     }
   }
 
-  /** Whether somebody else than its owner's group may read it. */
+  /** Returns whether the file is world-readable. */
   static boolean readableByOthers(Path file) {
     var view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
     try {

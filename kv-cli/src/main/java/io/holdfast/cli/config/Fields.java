@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * One section of a configuration file, asked for key by key; what was never asked for is refused at
- * the end, so that no key is passed over. Keys are looked for in any letter case, as in NATS. To be
- * used once, by one thread.
+ * Reads typed values from one section of a configuration file. {@link #end} rejects keys that were
+ * never requested, so none is silently ignored. Keys are case-insensitive, as in NATS. Single-use
+ * and not thread-safe.
  */
 final class Fields {
   private static final Set<String> TRUE = Set.of("true", "yes", "on");
   private static final Set<String> FALSE = Set.of("false", "no", "off");
 
-  /** What NATS servers have, and this one has not. */
+  /** NATS server settings that Holdfast does not support. */
   private static final Set<String> OF_NATS =
       Set.of(
           "accounts",
@@ -40,10 +40,7 @@ final class Fields {
   private final String path;
   private final Set<String> known = new LinkedHashSet<>();
 
-  /**
-   * The keys of {@code section}; {@code path} is what goes before them in messages, such as {@code
-   * "tls."}.
-   */
+  /** Creates a reader; {@code path} prefixes keys in messages, such as {@code "tls."}. */
   Fields(Node.Section section, String path) {
     this.section = section;
     this.path = path;
@@ -53,7 +50,7 @@ final class Fields {
     return section.place();
   }
 
-  /** The first of {@code keys} that is there; two of them are one too many. */
+  /** Looks up a key by any of its aliases. Fails if more than one alias is present. */
   @Nullable Node node(String... keys) {
     Node found = null;
     for (String key : keys) {
@@ -64,11 +61,7 @@ final class Fields {
             throw entry
                 .getValue()
                 .place()
-                .wrong(
-                    "'"
-                        + path
-                        + entry.getKey()
-                        + "' means the same as a key before it: remove one");
+                .wrong("'" + path + entry.getKey() + "' duplicates an equivalent key: remove one");
           }
           found = entry.getValue();
         }
@@ -82,7 +75,7 @@ final class Fields {
     return node == null ? null : text(node, keys[0]);
   }
 
-  /** The text of {@code node}, found under {@code key}; never empty. */
+  /** Returns the non-blank text of {@code node}; {@code key} is used in errors. */
   String text(Node node, String key) {
     if (!(node instanceof Node.Text text)) {
       throw wrong(node, key, "is " + node.kind() + ", expected one value");
@@ -93,7 +86,7 @@ final class Fields {
     return text.text();
   }
 
-  /** One text, or a list of them. */
+  /** Reads a single value or a list of values. */
   List<String> texts(Node node, String key) {
     if (!(node instanceof Node.Items list)) {
       return List.of(text(node, key));
@@ -108,11 +101,11 @@ final class Fields {
     return node == null ? null : ConfigFiles.beside(node.place().file(), text(node, key));
   }
 
-  /** A file that {@code of}, which is this section, cannot do without. */
+  /** Reads a required file path. A missing key is reported at {@code of}, this section's node. */
   Path requiredPath(Node of, String key) {
     Path file = path(key);
     if (file == null) {
-      throw wrong(of, key, "is missing: name a file in PEM form");
+      throw wrong(of, key, "is missing: specify a PEM file");
     }
     return file;
   }
@@ -129,7 +122,7 @@ final class Fields {
         return number;
       }
     } catch (NumberFormatException e) {
-      // Refused below.
+      // Reported below.
     }
     throw wrong(node, key, "is '" + text + "', expected a number from " + least + " to " + most);
   }
@@ -146,7 +139,7 @@ final class Fields {
     return TRUE.contains(word);
   }
 
-  /** A size in bytes: {@code 500}, {@code 64k} or {@code 64kb}, {@code 256m}, {@code 1g}. */
+  /** Reads a size in bytes: {@code 500}, {@code 64k} or {@code 64kb}, {@code 256m}, {@code 1g}. */
   @Nullable Long size(long least, long most, String key) {
     Node node = node(key);
     if (node == null) {
@@ -157,7 +150,7 @@ final class Fields {
     try {
       bytes = new SizeConverter().convert(text.replaceFirst("(?<=[kmg])i?b$", ""));
     } catch (TypeConversionException e) {
-      throw wrong(node, key, "cannot be read: " + e.getMessage());
+      throw wrong(node, key, "is invalid: " + e.getMessage());
     }
     if (bytes < least || bytes > most) {
       throw wrong(node, key, "is " + bytes + " bytes, expected " + least + " to " + most);
@@ -165,7 +158,7 @@ final class Fields {
     return bytes;
   }
 
-  /** A duration, {@code 250ms}; a plain number counts seconds, as in NATS. */
+  /** Reads a duration such as {@code 250ms}. A plain number means seconds, as in NATS. */
   @Nullable Duration duration(Duration least, String key) {
     Node node = node(key);
     return node == null ? null : duration(node, least, key);
@@ -180,7 +173,7 @@ final class Fields {
               ? Duration.ofMillis(Math.round(Double.parseDouble(text) * 1000))
               : new DurationConverter().convert(text);
     } catch (TypeConversionException e) {
-      throw wrong(node, key, "cannot be read: " + e.getMessage());
+      throw wrong(node, key, "is invalid: " + e.getMessage());
     }
     if (found.compareTo(least) < 0) {
       throw wrong(
@@ -196,7 +189,7 @@ final class Fields {
     return node == null ? null : section(node, key);
   }
 
-  /** The section that {@code node} is, found under {@code key}. */
+  /** Reads {@code node} as a section; {@code key} is used in errors. */
   Fields section(Node node, String key) {
     if (node instanceof Node.Section inner) {
       return new Fields(inner, path + key + ".");
@@ -204,7 +197,7 @@ final class Fields {
     throw wrong(node, key, "is " + node.kind() + ", expected a section: " + key + " { … }");
   }
 
-  /** The sections of the list {@code key}, each with its number in messages; none: empty. */
+  /** Reads a list of sections, numbered in messages. Returns null if the key is absent. */
   @Nullable List<Fields> sections(String key) {
     Node node = node(key);
     if (node == null) {
@@ -220,17 +213,17 @@ final class Fields {
     return all;
   }
 
-  /** The keys of this section with their values, for one whose keys are names. */
+  /** Returns all entries, for sections whose keys are user-defined names. */
   Map<String, Node> entries() {
     return section.entries();
   }
 
-  /** A refusal of {@code key}; {@code what} goes after its name. */
+  /** Creates an error that names {@code key}, followed by {@code what}. */
   InvalidArgumentException wrong(Node node, String key, String what) {
     return node.place().wrong("'" + path + key + "' " + what);
   }
 
-  /** What {@code made} says is wrong, told with the place of {@code node}. */
+  /** Calls the supplier and adds the location of {@code node} to any validation error. */
   <T> T at(Node node, String key, java.util.function.Supplier<T> made) {
     try {
       return made.get();
@@ -240,7 +233,7 @@ final class Fields {
     }
   }
 
-  /** Refuses every key that nobody has asked for. */
+  /** Rejects any key that was not requested. */
   void end() {
     section
         .entries()
@@ -252,8 +245,8 @@ final class Fields {
                     node,
                     key,
                     path.isEmpty() && OF_NATS.contains(lower)
-                        ? "is known to NATS servers and not served here: remove it"
-                        : "is unknown; known here: " + String.join(", ", known));
+                        ? "is a NATS server setting that Holdfast does not support: remove it"
+                        : "is unknown; valid keys: " + String.join(", ", known));
               }
             });
   }

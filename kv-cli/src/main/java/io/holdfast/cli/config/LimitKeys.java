@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What clients are held to; null: the server's default. Immutable. */
+/** The server's limits on clients. A null component means the default. Immutable. */
 record LimitKeys(
     @Nullable String serverName,
     @Nullable Long maxPayload,
@@ -37,7 +37,7 @@ record LimitKeys(
     Node payload = fields.node("max_payload");
     Node named = place == null ? payload : place;
     if (named != null) {
-      // What two keys are together is the options' own to check.
+      // ServerOptions validates the combination of the two keys.
       fields.at(named, place == null ? "max_payload" : "max_pending", found::options);
     }
     return found;

@@ -3,12 +3,15 @@ package io.holdfast.cli.config;
 import java.util.List;
 import java.util.Map;
 
-/** What stands behind a key of a configuration file. Immutable; never prints a value. */
+/**
+ * A parsed value in a configuration file. Immutable. {@code toString} hides values, which may be
+ * secrets.
+ */
 sealed interface Node {
-  /** Where it begins. */
+  /** Returns where the value starts. */
   Place place();
 
-  /** A word, number or text; what it means is up to who asks. */
+  /** A scalar, whose type is decided when it is read. */
   record Text(Place place, String text) implements Node {
     @Override
     public String toString() {
@@ -16,18 +19,18 @@ sealed interface Node {
     }
   }
 
-  /** Values in square brackets. */
+  /** A list in square brackets. */
   record Items(Place place, List<Node> items) implements Node {
-    /** Copies the list. */
+
     public Items {
       items = List.copyOf(items);
     }
   }
 
-  /** Keys and values in braces, or the whole file; in the order of the file. */
+  /** A section in braces, or the whole file. Entries keep their file order. */
   record Section(Place place, Map<String, Node> entries) implements Node {}
 
-  /** What it is, for messages. */
+  /** Describes the kind of value, for error messages. */
   default String kind() {
     return this instanceof Section
         ? "a section in braces"

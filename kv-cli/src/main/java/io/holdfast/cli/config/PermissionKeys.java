@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a user may do: {@code buckets}, one word for each, and {@code permissions} by subject, as in
- * NATS.
+ * Parses a user's access rights: {@code buckets} by bucket, and NATS-style {@code permissions} by
+ * subject.
  */
 final class PermissionKeys {
   private static final Permissions NOTHING =
@@ -20,21 +20,21 @@ final class PermissionKeys {
 
   private PermissionKeys() {}
 
-  /** What {@code user} has of its own; {@code otherwise}, when it has nothing. */
+  /** Returns the user's permissions, or {@code otherwise} if none are configured. */
   static Permissions of(Fields user, Permissions otherwise) {
     Map<String, BucketRight> rights = buckets(user);
     if (rights.isEmpty()) {
       return bySubject(user, "permissions", otherwise, SubjectRules.ALL);
     }
-    // Buckets name all that is allowed, so a side that subjects do not name is closed, not open.
+    // With a bucket allow-list, an omitted publish or subscribe rule grants nothing extra.
     return bySubject(user, "permissions", NOTHING, SubjectRules.NONE).and(rights);
   }
 
   /**
-   * Permissions by subject under {@code key}.
+   * Reads the subject permissions under {@code key}.
    *
-   * @param otherwise when there are none
-   * @param side when one side of them is missing
+   * @param otherwise the result if the key is absent
+   * @param side the rules to use if publish or subscribe is omitted
    */
   static Permissions bySubject(
       Fields fields, String key, Permissions otherwise, SubjectRules side) {
@@ -66,7 +66,7 @@ final class PermissionKeys {
     return fields.at(node, key, () -> new SubjectRules(allowed, denied));
   }
 
-  /** Who only denies allows the rest. */
+  /** Returns the implied allow-list: a rule with only a deny-list allows everything else. */
   private static List<String> otherwise(@Nullable Node deny) {
     return deny == null ? List.of() : List.of(">");
   }

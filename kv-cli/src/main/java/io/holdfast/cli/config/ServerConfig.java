@@ -14,39 +14,38 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a configuration file says about a server. Immutable; never prints a secret.
+ * A parsed server configuration file. Immutable. {@code toString} shows no secrets.
  *
- * @param settings what a running server cannot change
- * @param access who may connect
- * @param tls how connections are encrypted; null: not at all
- * @param warnings what is allowed and still should be changed, in sentences
+ * @param settings the settings that require a restart to change
+ * @param access the users and their permissions
+ * @param tls the TLS settings for clients, or null for none
+ * @param warnings messages about valid but unsafe settings
  */
 public record ServerConfig(
     Settings settings, AccessRules access, @Nullable TlsOptions tls, List<String> warnings) {
-  /** Without a file. */
+  /** The configuration used when no file is given. */
   public static final ServerConfig NONE =
       new ServerConfig(Settings.NONE, AccessRules.OPEN, null, List.of());
 
-  /** Copies the list. */
   public ServerConfig {
     warnings = List.copyOf(warnings);
   }
 
   /**
-   * What a running server cannot change; null: not said.
+   * The settings that require a restart to change. Unset values are null.
    *
-   * @param host to listen on
-   * @param port to listen on
-   * @param httpHost to serve pages on
-   * @param httpPort to serve pages on
-   * @param data directory that keeps everything
+   * @param host the client listen address
+   * @param port the client port
+   * @param httpHost the HTTP listen address
+   * @param httpPort the HTTP port
+   * @param data the data directory
    * @param logLevel debug, info, warn or error
-   * @param insecure whether addresses beyond loopback are allowed without users and TLS
-   * @param quota on the size of the state, in bytes
-   * @param scrubEvery rest between two passes over the data files
-   * @param hungDiskAfter longest call to the disk
-   * @param cluster the nodes of its cluster
-   * @param limits what clients are held to
+   * @param insecure whether non-loopback addresses are allowed without authentication and TLS
+   * @param quota the maximum size of the state, in bytes
+   * @param scrubEvery the pause between integrity checks of the data files
+   * @param hungDiskAfter the timeout for one disk operation
+   * @param cluster the cluster settings
+   * @param limits the limits on clients
    */
   public record Settings(
       @Nullable String host,
@@ -76,23 +75,23 @@ public record ServerConfig(
             ClusterKeys.NONE,
             new LimitKeys(null, null, null, null, null, null, null, null, null, null));
 
-    /** Sets what clients are held to. */
+    /** Applies the client limits to {@code options}. */
     public void limit(ServerOptions.Builder options) {
       limits.applyTo(options);
     }
   }
 
   /**
-   * Reads {@code file}.
+   * Parses a configuration file.
    *
-   * @throws InvalidArgumentException naming file, line and key, when something in it is wrong
-   * @throws IOException when it cannot be read
+   * @throws InvalidArgumentException if it is invalid; the message names the file, line and key
+   * @throws IOException if it cannot be read
    */
   public static ServerConfig read(Path file) throws IOException {
     return read(file, System.getenv()::get);
   }
 
-  /** The same, with the variables of {@code environment}. */
+  /** Parses a configuration file, resolving variables with {@code environment}. */
   static ServerConfig read(Path file, UnaryOperator<@Nullable String> environment)
       throws IOException {
     var fields = new Fields(Syntax.read(file, environment), "");
@@ -151,8 +150,9 @@ public record ServerConfig(
         .map(
             file ->
                 file
-                    + " has a password or token in clear and can be read by everybody on this"
-                    + " machine: make a hash of it with 'holdfast hash', or run chmod o-r on it")
+                    + " contains a plaintext password or token and is world-readable:"
+                    + " hash the secret with 'holdfast hash', or run chmod o-r on the"
+                    + " file")
         .toList();
   }
 }

@@ -11,10 +11,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the syntax of NATS server's configuration, which includes JSON: {@code key: value}, {@code
- * key = value} or {@code key value}; sections in braces, lists in brackets; comments from {@code #}
- * or {@code //}; {@code include FILE}; {@code $NAME} from the environment. For one thread, and one
- * text.
+ * Parses the NATS server configuration syntax, a superset of JSON: {@code key: value}, {@code key =
+ * value} or {@code key value}; sections in braces; lists in brackets; {@code #} and {@code //}
+ * comments; {@code include FILE}; and {@code $NAME} environment variables. Single-use and not
+ * thread-safe.
  */
 final class Syntax {
   private static final int DEEPEST = 16;
@@ -36,11 +36,11 @@ final class Syntax {
   }
 
   /**
-   * Reads {@code file} and what it includes.
+   * Parses a file and its includes.
    *
-   * @param environment the value of a variable, or null
-   * @throws InvalidArgumentException naming file and line, when the syntax is wrong
-   * @throws IOException when a file cannot be read
+   * @param environment returns a variable's value, or null
+   * @throws InvalidArgumentException if the syntax is invalid; the message names the file and line
+   * @throws IOException if a file cannot be read
    */
   static Node.Section read(Path file, UnaryOperator<@Nullable String> environment)
       throws IOException {
@@ -59,7 +59,7 @@ final class Syntax {
       Node.Section whole = section();
       skipBlank();
       if (!atEnd()) {
-        throw here().wrong("something follows the '}' that ends the file's section: remove it");
+        throw here().wrong("unexpected text after the final '}': remove it");
       }
       return whole;
     }
@@ -78,7 +78,7 @@ final class Syntax {
   private void deeper(Place where) {
     if (++nesting + depth > DEEPEST) {
       throw where.wrong(
-          "sections and lists are nested more than " + DEEPEST + " deep: remove some");
+          "sections and lists are nested more than " + DEEPEST + " deep: reduce the nesting");
     }
   }
 
@@ -88,13 +88,13 @@ final class Syntax {
       skipBlank();
       if (atEnd()) {
         if (braced) {
-          throw begin.wrong("the '{' here has no '}' that ends it: add one");
+          throw begin.wrong("unclosed '{': add a matching '}'");
         }
         return new Node.Section(begin, entries);
       }
       if (peek() == '}') {
         if (!braced) {
-          throw here().wrong("'}' without a '{' before it: remove it");
+          throw here().wrong("unmatched '}': remove it");
         }
         at++;
         return new Node.Section(begin, entries);
@@ -119,11 +119,11 @@ final class Syntax {
   private void include(Place where, Map<String, Node> entries) throws IOException {
     beginValue(INCLUDE);
     if (!(value(INCLUDE) instanceof Node.Text name)) {
-      throw where.wrong("include needs the name of a file: write include \"users.conf\"");
+      throw where.wrong("include needs a file name, as in include \"users.conf\"");
     }
     if (depth + 1 > DEEPEST) {
       throw where.wrong(
-          "files include each other more than " + DEEPEST + " deep: break the circle");
+          "includes are nested more than " + DEEPEST + " deep: check for a circular include");
     }
     Node.Section included = read(ConfigFiles.beside(file, name.text()), environment, depth + 1);
     included.entries().forEach((key, node) -> put(entries, key, node));
@@ -137,7 +137,7 @@ final class Syntax {
           .wrong(
               "key '"
                   + key
-                  + "' is there twice, first at "
+                  + "' is defined twice, first at "
                   + before.place()
                   + ": remove one of them");
     }
@@ -153,12 +153,12 @@ final class Syntax {
       at++;
     }
     if (begin == at) {
-      throw here().wrong("'" + first + "' stands where a key should: write key: value");
+      throw here().wrong("'" + first + "' found where a key was expected: use key: value");
     }
     return text.substring(begin, at);
   }
 
-  /** Only a section or a list may begin on a later line than its key. */
+  /** Skips to a key's value. Only a section or list may start on a later line. */
   private void beginValue(String key) {
     Place where = here();
     skipSpaces();
@@ -180,10 +180,9 @@ final class Syntax {
     if (!atEnd() && !endsLine() && ",;}]".indexOf(peek()) < 0) {
       throw here()
           .wrong(
-              "something follows the value of '"
+              "unexpected text after the value of '"
                   + key
-                  + "' on its line: put a value with blanks in"
-                  + " quotes, and a key on a line of its own");
+                  + "': quote values that contain spaces, and put each key on its own line");
     }
   }
 
@@ -205,7 +204,7 @@ final class Syntax {
     while (true) {
       skipBlank();
       if (atEnd()) {
-        throw begin.wrong("the '[' here has no ']' that ends it: add one");
+        throw begin.wrong("unclosed '[': add a matching ']'");
       }
       if (peek() == ']') {
         at++;
@@ -214,7 +213,10 @@ final class Syntax {
       }
       if (peek() == '}') {
         throw here()
-            .wrong("'}' within the list that begins at line " + begin.line() + ": end it by ']'");
+            .wrong(
+                "unexpected '}' in the list that starts at line "
+                    + begin.line()
+                    + ": close the list with ']'");
       }
       items.add(value(key));
       endValue(key);
@@ -229,9 +231,9 @@ final class Syntax {
     }
     String word = text.substring(begin, at);
     if (word.isEmpty()) {
-      throw where.wrong("the value of '" + key + "' is none: put it in quotes");
+      throw where.wrong("the value of '" + key + "' is invalid: put it in quotes");
     }
-    // A bcrypt hash begins with $2 and is no variable.
+    // A word that starts with $2 is a bcrypt hash, not a variable.
     return word.startsWith("$") && !word.startsWith("$2")
         ? variable(where, word.substring(1))
         : word;
@@ -241,10 +243,9 @@ final class Syntax {
     String value = environment.apply(name);
     if (value == null) {
       throw where.wrong(
-          "the environment has no variable '"
+          "environment variable '"
               + name
-              + "': set it, or put a value that begins with"
-              + " '$' in quotes");
+              + "' is not set: set it, or quote a literal value that starts with '$'");
     }
     return value;
   }
@@ -258,7 +259,7 @@ final class Syntax {
       value.append(next == '\\' && quote == '"' ? escaped(begin, what) : next);
     }
     if (atEnd() || peek() != quote) {
-      throw begin.wrong(what + " has no " + quote + " at its end: add one on the same line");
+      throw begin.wrong(what + " has no closing " + quote + ": add one on the same line");
     }
     at++;
     return value.toString();
@@ -275,8 +276,8 @@ final class Syntax {
       default ->
           throw where.wrong(
               what
-                  + " has a '\\' before something else than \" \\ / n r t u: write \\\\ for one, or"
-                  + " use single quotes");
+                  + " has an invalid escape (valid after '\\': \" \\ / n r t u): use \\\\"
+                  + " for a backslash, or use single quotes");
     };
   }
 
@@ -312,7 +313,7 @@ final class Syntax {
     }
   }
 
-  /** Everything that separates: blanks, line ends, commas, semicolons, comments. */
+  /** Skips whitespace, commas, semicolons and comments. */
   private void skipBlank() {
     while (!atEnd()) {
       if (peek() == '#' || text.startsWith("//", at)) {

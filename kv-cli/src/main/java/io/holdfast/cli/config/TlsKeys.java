@@ -8,22 +8,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The section {@code tls}.
+ * The parsed {@code tls} section.
  *
- * @param mapped whether a user is whoever's name is in the client's certificate
+ * @param mapped whether the client certificate determines the user
  */
 record TlsKeys(@Nullable TlsOptions options, boolean mapped) {
   private static final Duration FALLBACK = Duration.ofMillis(50);
   private static final Set<String> WORDS = Set.of("true", "yes", "on", "false", "no", "off");
 
-  /** Reads {@code tls}, and {@code allow_non_tls} beside it. */
+  /** Reads the top-level keys {@code tls} and {@code allow_non_tls}. */
   static TlsKeys of(Fields top) {
     Node node = top.node("tls");
     boolean offered = top.flag("allow_non_tls");
     if (node == null) {
       Node alone = top.node("allow_non_tls");
       if (offered && alone != null) {
-        throw top.wrong(alone, "allow_non_tls", "has no tls beside it: add it, or remove the key");
+        throw top.wrong(
+            alone, "allow_non_tls", "requires a tls section: add one, or remove the key");
       }
       return new TlsKeys(null, false);
     }
@@ -38,13 +39,11 @@ record TlsKeys(@Nullable TlsOptions options, boolean mapped) {
     boolean verify = fields.flag("verify") || mapped;
     if (verify && authorities == null) {
       throw fields.wrong(
-          node, "ca_file", "is missing: name the certificates that clients' must come from");
+          node, "ca_file", "is missing: specify the CA that signs client certificates");
     }
     if (!verify && authorities != null) {
       throw fields.wrong(
-          node,
-          "verify",
-          "is not true, so that ca_file would do nothing: add it, or remove ca_file");
+          node, "verify", "must be true when ca_file is set: enable it, or remove ca_file");
     }
     TlsOptions options = TlsOptions.of(certificate, key);
     if (authorities != null) {
@@ -59,7 +58,10 @@ record TlsKeys(@Nullable TlsOptions options, boolean mapped) {
     return new TlsKeys(timeout == null ? options : options.timeout(timeout), mapped);
   }
 
-  /** {@code handshake_first}: true, false, "auto", or how long to wait before greeting in clear. */
+  /**
+   * Reads {@code handshake_first}: a boolean, "auto", or the delay before falling back to a
+   * plaintext greeting.
+   */
   private static TlsOptions beginning(Fields fields, TlsOptions options, boolean offered) {
     Node node = fields.node("handshake_first");
     if (node == null) {
@@ -70,7 +72,8 @@ record TlsKeys(@Nullable TlsOptions options, boolean mapped) {
       return options;
     }
     if (offered) {
-      throw fields.wrong(node, "handshake_first", "contradicts allow_non_tls: choose one of them");
+      throw fields.wrong(
+          node, "handshake_first", "conflicts with allow_non_tls: choose one of them");
     }
     TlsOptions first = options.start(TlsOptions.Start.HANDSHAKE_FIRST);
     if (WORDS.contains(word)) {

@@ -12,7 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The section {@code authorization}: one token, one user, or a list of users. For one reading. */
+/** Parses the {@code authorization} section: a token, one user or a list of users. Single-use. */
 final class UserKeys {
   private final Fields fields;
   private final boolean mapped;
@@ -24,10 +24,10 @@ final class UserKeys {
   }
 
   /**
-   * Reads it.
+   * Reads the access rules.
    *
-   * @param mapped whether users are known by their certificates, and so have no password
-   * @param clear gets the files that have a password or token in clear
+   * @param mapped whether users authenticate by certificate instead of password
+   * @param clear collects the files that contain a plaintext password or token
    */
   static AccessRules of(Fields top, boolean mapped, Set<Path> clear) {
     Node node = top.node("authorization");
@@ -56,14 +56,15 @@ final class UserKeys {
       throw top.wrong(
           node,
           "authorization",
-          "needs exactly one of users, user with password, and token, has " + ways);
+          "needs exactly one of users, user with password, or token; found " + ways);
     }
     AccessRules rules;
     if (token != null && !mapped) {
       String text = secret(token, "token", fields);
       rules = fields.at(token, "token", () -> AccessRules.ofToken(text, otherwise));
     } else if (token != null) {
-      throw fields.wrong(token, "token", "cannot go with tls.verify_and_map: name users");
+      throw fields.wrong(
+          token, "token", "cannot be used with tls.verify_and_map: define users instead");
     } else {
       var users = new ArrayList<User>();
       if (listed == null) {
@@ -89,8 +90,7 @@ final class UserKeys {
     Node nkey = each.node("nkey");
     if (nkey != null) {
       if (name != null || password != null) {
-        throw each.wrong(
-            nkey, "nkey", "is a user's name and proof at once: remove user and password");
+        throw each.wrong(nkey, "nkey", "cannot be combined with user or password: remove them");
       }
       String key = each.text(nkey, "nkey");
       return each.at(nkey, "nkey", () -> User.withNkey(key, permissions));
@@ -101,14 +101,13 @@ final class UserKeys {
     String text = each.text(name, "user");
     if (mapped) {
       if (password != null) {
-        throw each.wrong(
-            password, "password", "is never asked for with tls.verify_and_map: remove it");
+        throw each.wrong(password, "password", "is not used with tls.verify_and_map: remove it");
       }
       return new User(text, new Proof.Certificate(), permissions);
     }
     if (password == null) {
       throw each.wrong(
-          name, "password", "is missing: add one, as a hash that 'holdfast hash' makes");
+          name, "password", "is missing: add one, preferably hashed with 'holdfast hash'");
     }
     String secret = secret(password, "password", each);
     return each.at(password, "password", () -> User.withPassword(text, secret, permissions));

@@ -1,5 +1,6 @@
 package io.holdfast.cli.demo;
 
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.cli.CliProcess;
 import io.holdfast.cli.FreePorts;
 import io.holdfast.cli.Workplace;
@@ -25,11 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Several durable servers that are one cluster; whoever leads is killed. */
+/** The demo's durable cluster, whose leader is killed during the run. */
 final class DemoCluster implements DemoStore {
   private static final Duration LONGEST_ELECTION = Duration.ofSeconds(20);
 
-  /** What was granted before the kill is heard by then, and no election is over. */
+  /** Long enough for reports of earlier grants to arrive, but shorter than an election. */
   private static final Duration ECHO = Duration.ofMillis(100);
 
   private static final Duration LOOK = Duration.ofMillis(20);
@@ -38,14 +39,14 @@ final class DemoCluster implements DemoStore {
   private final Map<String, Node> nodes = new TreeMap<>();
   private final String list;
 
-  /** The node that was started again, until it serves; its first line tells. */
+  /** The restarted node, until it prints that it is listening. */
   private @Nullable ComingBack comingBack;
 
   private record ComingBack(String name, BufferedReader output) {}
 
   private record Node(Process process, String url) {}
 
-  /** Starts the nodes, and waits until one of them leads. */
+  /** Starts the nodes and waits for a leader. */
   DemoCluster(Workplace place, int count) throws IOException, InterruptedException {
     this.place = place;
     List<Integer> ports = FreePorts.find(count);
@@ -122,17 +123,17 @@ final class DemoCluster implements DemoStore {
   public long breakOnce(DemoView view) throws IOException, InterruptedException {
     String leader = awaitLeader("");
     Node killed = Objects.requireNonNull(nodes.get(leader));
-    view.line(leader + " (pid " + killed.process().pid() + "), which leads, is killed (SIGKILL)");
+    view.line(leader + " (pid " + killed.process().pid() + "), the leader, is killed (SIGKILL)");
     long began = System.nanoTime();
     place.kill(killed.process());
     String next = awaitLeader(leader);
     view.line(next + " leads after " + (System.nanoTime() - began) / 1_000_000 + " ms");
     String port = killed.url().substring(killed.url().lastIndexOf(':') + 1);
-    // The workers go on meanwhile, and so does whoever hears them.
+    // Do not wait for the restart: the workers' reports must still be processed.
     Process back = launch(leader, port);
     nodes.put(leader, new Node(back, killed.url()));
     comingBack = new ComingBack(leader, output(back));
-    view.line(leader + " (pid " + back.pid() + ") is started again on its data");
+    view.line(leader + " (pid " + back.pid() + ") is restarting with its data");
     return began + ECHO.toNanos();
   }
 
@@ -148,10 +149,11 @@ final class DemoCluster implements DemoStore {
             }
           }
         }
-        TimeUnit.NANOSECONDS.sleep(LOOK.toNanos()); // between two looks at other processes
+        TimeUnit.NANOSECONDS.sleep(LOOK.toNanos());
       }
     }
-    throw new DemoFailedException("nobody leads the cluster after " + LONGEST_ELECTION);
+    throw new DemoFailedException(
+        "the cluster elected no leader within " + DurationText.display(LONGEST_ELECTION));
   }
 
   private static Optional<String> leader(Node node, ThreadScheduler scheduler)

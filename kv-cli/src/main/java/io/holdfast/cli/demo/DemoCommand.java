@@ -14,23 +14,23 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Shows the main job on real processes. */
+/** Demonstrates locks, live configuration and jobs with real processes and crashes. */
 @Command(
     name = "demo",
     mixinStandardHelpOptions = true,
     description = {
-      "Show several processes sharing one mutex through one durable server, or a cluster.",
-      "A worker is killed while it holds the mutex, and the server in mid-run, or the cluster's leader twice; then"
-          + " every count and token is checked.",
-      "With --config it shows 100 services that follow their settings instead.",
-      "With --scheduler, three processes have one job, due each second, and the one that runs it is killed."
+      "Demonstrate several processes sharing a mutex through a durable server or cluster.",
+      "Kills a worker while it holds the mutex, then kills the server (or the cluster's"
+          + " leader, twice), and verifies every count and fencing token.",
+      "With --config, demonstrates live configuration with 100 services instead.",
+      "With --scheduler, runs a job every second across three processes and kills the leader."
     },
-    footer = "%nExit status 0 only if every check held.")
+    footer = "%nExits with 0 only if every check passes.")
 public final class DemoCommand implements Callable<Integer> {
-  /** The whole demo has to end within a minute; with its start-up. */
+  /** Keeps the demo under one minute, including startup. */
   private static final Duration LONGEST = Duration.ofSeconds(57);
 
-  /** And within a minute and a half. */
+  /** Keeps the cluster demo under 90 seconds, including startup. */
   private static final Duration LONGEST_OF_CLUSTER = Duration.ofSeconds(80);
 
   @Spec private CommandSpec spec;
@@ -46,7 +46,7 @@ public final class DemoCommand implements Callable<Integer> {
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "250",
-      description = "Rounds of each worker (default: ${DEFAULT-VALUE}).")
+      description = "Rounds per worker (default: ${DEFAULT-VALUE}).")
   private int rounds;
 
   @Option(
@@ -54,20 +54,20 @@ public final class DemoCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "1",
       description =
-          "Servers: 1, or 3 or 5 that are one cluster, whose leader is killed twice"
-              + " (default: ${DEFAULT-VALUE}).")
+          "Number of servers: 1, 3 or 5. A cluster's leader is killed twice (default:"
+              + " ${DEFAULT-VALUE}).")
   private int nodes;
 
   @Option(
       names = "--config",
       description =
-          "Show live configuration: changes that reach every service, nonsense that changes nothing,"
-              + " a roll-back, a start without the server.")
+          "Demonstrate live configuration: propagation, validation, rollback and starting"
+              + " without the server.")
   private boolean config;
 
   @Option(
       names = "--scheduler",
-      description = "Show a job that runs once in a fleet instead; takes no workers or rounds.")
+      description = "Demonstrate job failover. Cannot be used with --workers or --rounds.")
   private boolean scheduler;
 
   @Override
@@ -79,11 +79,11 @@ public final class DemoCommand implements Callable<Integer> {
     var given = spec.commandLine().getParseResult();
     if (config && given.matchedOptions().size() > 1) {
       throw new picocli.CommandLine.ParameterException(
-          spec.commandLine(), "the demo of configuration takes no other option than --config");
+          spec.commandLine(), "--config cannot be combined with other options");
     }
     if (scheduler && (given.hasMatchedOption("--workers") || given.hasMatchedOption("--rounds"))) {
       throw new picocli.CommandLine.ParameterException(
-          spec.commandLine(), "the demo of the scheduler takes neither --workers nor --rounds");
+          spec.commandLine(), "--scheduler cannot be combined with --workers or --rounds");
     }
     if (nodes != 1 && nodes != 3 && nodes != 5) {
       throw new picocli.CommandLine.ParameterException(
@@ -104,7 +104,7 @@ public final class DemoCommand implements Callable<Integer> {
   }
 
   private boolean playConfig(Workplace place) throws IOException, InterruptedException {
-    LogLevel.set("error"); // A hundred services would tell of the same nonsense.
+    LogLevel.set("error"); // Otherwise 100 services would log the same invalid value.
     try (var view = DemoView.on(spec.commandLine().getOut())) {
       view.line("starting a durable server, data in " + place.directory());
       var server = new DemoServer(place);
@@ -137,10 +137,10 @@ public final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  /** Keeps what may explain a failure; a demo that was told to end has not failed. */
+  /** Keeps the files of a failed demo for diagnosis. Ctrl-C does not count as a failure. */
   private void keep(Workplace place) throws InterruptedException {
     if (!place.keep()) {
-      new CountDownLatch(1).await(); // The end of the process ends this wait.
+      new CountDownLatch(1).await(); // Blocks until the JVM finishes shutting down.
     }
     spec.commandLine()
         .getErr()

@@ -1,6 +1,6 @@
 package io.holdfast.cli.demo;
 
-/** The demo could not be played to its end. */
+/** Thrown when the demo cannot finish. */
 final class DemoFailedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a run of the demo came to.
+ * The result of the lock demo.
  *
- * @param expected rounds that had to be completed
- * @param counted rounds that workers completed
- * @param granted times the mutex was granted
- * @param fenced writes that the resource refused because a later holder had written
- * @param lost holds that were lost before the write, which was then left out
- * @param writes that the resource accepted, in its order
- * @param takeover from the kill of the holder to the next grant
- * @param breaks how often the store was to be broken
- * @param outages from each kill in the store to the next grant
- * @param handOversPerSecond while nothing was broken
- * @param took the whole run
+ * @param expected the number of rounds to complete
+ * @param counted the number of rounds completed
+ * @param granted the number of grants
+ * @param fenced the number of writes rejected for a stale token
+ * @param lost the number of writes skipped because the lock was lost
+ * @param writes the accepted writes, in order
+ * @param takeover the time from killing the holder to the next grant
+ * @param breaks the planned number of server crashes
+ * @param outages the time from each server crash to the next grant
+ * @param handOversPerSecond the grant rate, excluding outages
+ * @param took the total duration
  */
 record DemoResult(
     long expected,
@@ -34,7 +34,7 @@ record DemoResult(
     double handOversPerSecond,
     Duration took) {
 
-  /** Each check in words, and whether it held. */
+  /** Returns each check's description and whether it passed. */
   Map<String, Boolean> checks() {
     var checks = new LinkedHashMap<String, Boolean>();
     long reached = writes.isEmpty() ? 0 : writes.get(writes.size() - 1).number();
@@ -45,13 +45,13 @@ record DemoResult(
             + counted
             + " rounds that were granted and written",
         reached == counted && counted == expected);
-    checks.put("no update was lost: every write added one to the write before", consecutive());
+    checks.put("no update was lost: every write incremented the previous value", consecutive());
     checks.put("tokens are strictly increasing at the resource", tokensIncrease());
     checks.put("the mutex was taken over from the dead holder", !takeover.isZero());
     checks.put(
         breaks == 1
-            ? "the server came back with everything it had acknowledged"
-            : "the cluster went on " + breaks + " times without its leader",
+            ? "the server recovered everything it had acknowledged"
+            : "the cluster survived " + breaks + " leader crashes",
         outages.size() == breaks);
     return checks;
   }

@@ -10,8 +10,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One run of the demo: starts the processes, breaks two of them, and adds up what it hears.
- * Confined to one thread; the processes are heard through a queue.
+ * Runs the lock demo: starts workers, kills a worker and a server, and collects the results.
+ * Confined to one thread; worker events arrive through a queue.
  */
 final class DemoRun {
   private final Workplace place;
@@ -34,7 +34,7 @@ final class DemoRun {
   private Outage outage = Outage.NOT_YET;
   private final List<Duration> outages = new ArrayList<>();
 
-  /** How long something that was broken kept everybody waiting. */
+  /** The gap in grants that a crash caused. */
   private record Outage(long sinceNanos, Duration length) {
     static final Outage NOT_YET = new Outage(0, Duration.ZERO);
 
@@ -48,9 +48,9 @@ final class DemoRun {
   }
 
   /**
-   * A run that is to begin.
+   * Creates a run.
    *
-   * @param longest a run that is not done by then has failed
+   * @param longest the time after which the run fails
    */
   DemoRun(
       Workplace place,
@@ -69,7 +69,7 @@ final class DemoRun {
     }
   }
 
-  /** Plays it to the end. */
+  /** Runs the demo to completion. */
   DemoResult play() throws IOException, InterruptedException {
     view.line("starting " + workers.size() + " workers, " + victim().rounds() + " rounds each");
     for (DemoWorker one : workers) {
@@ -80,7 +80,7 @@ final class DemoRun {
       DemoEvent event = events.poll(Math.max(0, left), TimeUnit.NANOSECONDS);
       if (event == null) {
         throw new DemoFailedException(
-            "the demo was not done after "
+            "the demo timed out after "
                 + longest.toSeconds()
                 + " s: "
                 + counted()
@@ -117,7 +117,7 @@ final class DemoRun {
     if (one != victim() || !worker.happened()) {
       throw new DemoFailedException(
           one.name()
-              + " ended with status "
+              + " exited with status "
               + ended.exitStatus()
               + " after "
               + one.counted()
@@ -126,10 +126,7 @@ final class DemoRun {
     }
     one.start(place, store.url(), -1);
     view.line(
-        one.name()
-            + " is started again for its last "
-            + (one.rounds() - one.counted())
-            + " rounds");
+        one.name() + " was restarted for its last " + (one.rounds() - one.counted()) + " rounds");
   }
 
   private void handle(DemoEvent.Reported reported) {
@@ -164,12 +161,11 @@ final class DemoRun {
       worker = closed(worker, reported.nanos());
       view.line(holder.name() + " took over after " + worker.length().toMillis() + " ms");
     }
-    // A report from before the kill may be heard after it: only one from after the restart is a
-    // sign of life.
+    // Reports can arrive late, so only one received after the restart proves recovery.
     if (outage.open() && reported.nanos() > serverBackNanos) {
       outage = closed(outage, reported.nanos());
       outages.add(outage.length());
-      view.line("grants go on " + outage.length().toMillis() + " ms after the kill");
+      view.line("grants resumed " + outage.length().toMillis() + " ms after the kill");
     }
   }
 
@@ -179,8 +175,8 @@ final class DemoRun {
   }
 
   /**
-   * Once in the middle, twice at a third and at two thirds, and so on; later where the store has
-   * not got over the last time, but not so late that the rounds are over first.
+   * Returns whether the next crash is due. Crashes are evenly spaced. One is postponed while the
+   * store recovers, but not beyond 80% of the rounds.
    */
   private boolean isToBreak() throws IOException {
     int done = outages.size();

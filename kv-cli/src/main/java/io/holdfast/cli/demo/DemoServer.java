@@ -8,10 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * The durable server of the demo, as a process that ends with its workplace. Confined to the demo's
- * main thread.
- */
+/** The demo's single durable server process. Confined to the demo's main thread. */
 final class DemoServer implements DemoStore {
   private final Workplace place;
   private String port = "0";
@@ -59,7 +56,7 @@ final class DemoServer implements DemoStore {
 
   void startAgain(DemoView view) throws IOException {
     process = start();
-    view.line("server (pid " + process.pid() + ") is back on the same data");
+    view.line("server (pid " + process.pid() + ") restarted with its data");
   }
 
   private Process start() throws IOException {

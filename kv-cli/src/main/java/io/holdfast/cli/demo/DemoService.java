@@ -13,8 +13,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the services that follow a number in the store. What it has heard is guarded by its lock,
- * whose condition tells of news.
+ * A simulated service that watches one integer setting. Its observations are guarded by a lock,
+ * whose condition signals updates.
  */
 final class DemoService implements AutoCloseable {
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
@@ -29,10 +29,10 @@ final class DemoService implements AutoCloseable {
   private boolean inOrder = true;
 
   /**
-   * Follows {@code key}.
+   * Starts watching {@code key}.
    *
-   * @param store this service's own, closed with it
-   * @param localCopy where it keeps what it knows, if it does
+   * @param store this service's connection, which it closes
+   * @param localCopy the file for its last known values, or null
    */
   DemoService(KeyValueStore store, String key, Scheduler threads, @Nullable Path localCopy)
       throws InterruptedException {
@@ -68,12 +68,12 @@ final class DemoService implements AutoCloseable {
     }
   }
 
-  /** When it heard of {@code value}, on the monotonic clock; 0 where it has not in time. */
+  /** Waits for {@code value}. Returns its arrival time on the monotonic clock, or 0 on timeout. */
   long awaitValue(int value) throws InterruptedException {
     return await(() -> seen == value) ? seenNanos : 0;
   }
 
-  /** Whether it refuses what the store has, before long. */
+  /** Waits until the stored value is rejected. Returns false on timeout. */
   boolean awaitRejection() throws InterruptedException {
     return await(() -> number.rejection().isPresent());
   }
@@ -96,10 +96,10 @@ final class DemoService implements AutoCloseable {
   }
 
   String rejection() {
-    return number.rejection().map(ConfigValue.Rejection::reason).orElse("nothing is refused");
+    return number.rejection().map(ConfigValue.Rejection::reason).orElse("no value was rejected");
   }
 
-  /** Whether no value was older than the one before. */
+  /** Returns whether all values arrived in order. */
   boolean isInOrder() {
     lock.lock();
     try {

@@ -2,20 +2,20 @@ package io.holdfast.cli.demo;
 
 import java.io.IOException;
 
-/** What the workers of the demo share, and how it is broken. Confined to the demo's main thread. */
+/** The server or cluster that the demo uses and crashes. Confined to the demo's main thread. */
 interface DemoStore {
-  /** Where workers reach it. */
+  /** Returns the client URL. */
   String url();
 
-  /** What it is, for people. */
+  /** Describes the store for the demo's output. */
   String description();
 
-  /** How often it is to be broken in a run. */
+  /** Returns the number of crashes per run. */
   int breaks();
 
-  /** Whether it is whole, so that it may be broken. */
+  /** Returns whether the store has recovered from the last crash. */
   boolean isWhole() throws IOException;
 
-  /** Breaks it; the moment from which a grant shows that it serves again. */
+  /** Kills and restarts a server. Returns the time after which a grant proves recovery. */
   long breakOnce(DemoView view) throws IOException, InterruptedException;
 }

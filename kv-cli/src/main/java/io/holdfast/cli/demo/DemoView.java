@@ -7,8 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Shows a run: lines for what happens and, on a terminal, a moving line below them for how far it
- * is. Confined to the demo's main thread.
+ * Prints the demo's events and, on a terminal, a progress bar. Confined to the demo's main thread.
  */
 final class DemoView implements AutoCloseable {
   private static final long REDRAW_NANOS = 100_000_000;
@@ -25,19 +24,19 @@ final class DemoView implements AutoCloseable {
     this.terminal = terminal;
   }
 
-  /** The launcher knows whether a terminal is there. */
+  /** Creates a view that uses colour and a progress bar if the launcher detected a terminal. */
   static DemoView on(PrintWriter out) {
     return new DemoView(out, System.getenv("HOLDFAST_TERMINAL") != null);
   }
 
-  /** Something happened. */
+  /** Prints an event with the elapsed time. */
   void line(String text) {
     clear();
     out.printf(Locale.ROOT, "%s%6.2f s%s  %s%n", dim(), seconds(), plain(), text);
     out.flush();
   }
 
-  /** How far it is. On a terminal a moving line, else a line for each tenth. */
+  /** Updates the progress bar or, without a terminal, prints a line every 10%. */
   void progress(long counted, long total, long granted, List<DemoWorker> workers) {
     if (!terminal) {
       if (counted * 10 / total > shownTenths) {
@@ -63,14 +62,14 @@ final class DemoView implements AutoCloseable {
     out.flush();
   }
 
-  /** The figures and checks at the end. */
+  /** Prints the final statistics and checks. */
   void result(DemoResult result) {
     clear();
     out.println();
     out.printf(
         Locale.ROOT,
-        "grants                %d (one of them to the worker that was killed holding it),"
-            + " %d holds lost, %d late writes refused by the fence%n",
+        "grants                %d (including one to the killed worker), %d locks lost, %d"
+            + " stale writes rejected by fencing%n",
         result.granted(),
         result.lost(),
         result.fenced());
@@ -92,13 +91,13 @@ final class DemoView implements AutoCloseable {
     }
     out.printf(
         Locale.ROOT,
-        "hand-overs            %.0f per second while nothing was broken%n",
+        "hand-overs            %.0f per second, excluding outages%n",
         result.handOversPerSecond());
     out.printf(Locale.ROOT, "took                  %.1f s%n", result.took().toMillis() / 1000.0);
     checks(result.checks());
   }
 
-  /** Each check in words, and whether it held. */
+  /** Prints each check and whether it passed. */
   void checks(Map<String, Boolean> checks) {
     clear();
     out.println();

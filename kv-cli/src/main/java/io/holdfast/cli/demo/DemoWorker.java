@@ -1,5 +1,6 @@
 package io.holdfast.cli.demo;
 
+import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.cli.CliProcess;
 import io.holdfast.cli.Workplace;
 import java.io.BufferedReader;
@@ -12,8 +13,8 @@ import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker process, which ends with its workplace, and what it has said so far. Confined to the
- * demo's main thread; a reader thread per process only puts events into the queue.
+ * A worker process and its progress. Confined to the demo's main thread; a reader thread per
+ * process only queues events.
  */
 final class DemoWorker {
   private final String name;
@@ -49,7 +50,7 @@ final class DemoWorker {
     return process == null ? 0 : process.pid();
   }
 
-  /** True the first time that it is asked after a start. */
+  /** Returns true on the first call after each start. */
   boolean hasJustJoined() {
     boolean first = silent;
     silent = false;
@@ -61,8 +62,8 @@ final class DemoWorker {
   }
 
   /**
-   * Starts a process for the rounds that are left; in its {@code hangInRound}th (from 0; -1: none)
-   * it hangs.
+   * Starts a process for the remaining rounds. It hangs in round {@code hangInRound} (zero-based,
+   * or -1 for never).
    */
   void start(Workplace place, String url, int hangInRound) throws IOException {
     Path directory = place.directory();
@@ -84,19 +85,17 @@ final class DemoWorker {
     Process started = place.launch(CliProcess.like(directory.resolve(name + ".log"), arguments));
     process = started;
     silent = true;
-    var reader = new Thread(() -> listen(started), name + "-reader");
-    reader.setDaemon(true);
-    reader.start();
+    DaemonThreads.create(name + "-reader", () -> listen(started)).start();
   }
 
-  /** Ends it with SIGKILL. */
+  /** Sends SIGKILL. */
   void kill() {
     if (process != null) {
       process.destroyForcibly();
     }
   }
 
-  /** Passes on what it says, and then that it has ended. */
+  /** Queues the process's reports, followed by its exit. */
   void listen(Process started) {
     try (var lines = new BufferedReader(started.inputReader(StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -106,7 +105,7 @@ final class DemoWorker {
         }
       }
     } catch (IOException e) {
-      // A killed worker's stream may close under its reader: it says nothing more, as told below.
+      // Killing a worker can close its stream; the exit is reported below.
     } finally {
       events.add(new DemoEvent.Ended(this, started.onExit().join().exitValue()));
     }

@@ -11,9 +11,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * The resource of the demo: a number in a file, with the highest fencing token it has seen. Reading
- * and writing are two steps, so that without a mutex increments get lost. A write is refused when a
- * higher token was seen: that check and the write are one step, as in any resource that fences.
+ * The demo's shared resource: a file with a counter and the highest fencing token seen. Reads and
+ * writes are separate, so increments would be lost without a mutex. Each write atomically checks
+ * that its token is not stale.
  */
 final class FencedCounter {
   private final Path file;
@@ -24,21 +24,21 @@ final class FencedCounter {
     this.journal = file.resolveSibling(file.getFileName() + ".journal");
   }
 
-  /** Every accepted write in the order in which the resource accepted them. */
+  /** Returns all accepted writes, in order. */
   List<Content> writes() throws IOException {
     return Files.exists(journal)
         ? Files.readAllLines(journal).stream().map(Content::parse).toList()
         : List.of();
   }
 
-  /** The number; 0 when nothing was written. */
+  /** Returns the counter, which starts at 0. */
   long read() throws IOException {
     try (var channel = open()) {
       return content(channel).number();
     }
   }
 
-  /** Writes {@code number} unless a token higher than {@code token} was seen; whether it did. */
+  /** Writes {@code number}. Returns false instead if a higher token has been seen. */
   boolean write(long number, FencingToken token) throws IOException {
     try (var channel = open();
         var exclusive = channel.lock()) {
@@ -57,7 +57,7 @@ final class FencedCounter {
         file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
   }
 
-  /** The file only grows with its number, so a newer content covers an older one whole. */
+  /** Reads the file. Its content never gets shorter, so each write fully replaces the last. */
   private static Content content(FileChannel channel) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocate(128);
     channel.read(buffer, 0);
@@ -65,7 +65,7 @@ final class FencedCounter {
     return text.isEmpty() ? new Content(0, new FencingToken(0, 0)) : Content.parse(text.strip());
   }
 
-  /** A number and the token it was written under. */
+  /** A counter value and the token of its writer. */
   record Content(long number, FencingToken token) {
     private static Content parse(String line) {
       int blank = line.indexOf(' ');

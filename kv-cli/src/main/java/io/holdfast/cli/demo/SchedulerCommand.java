@@ -13,18 +13,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/**
- * One process of the scheduler's demo, until it is killed: has the same job as the others, which
- * says on standard output for which second it runs.
- */
-@Command(name = "demo-scheduler", hidden = true, description = "One process of the demo's fleet.")
+/** One process of the scheduler demo. Its job prints each tick that it runs. Runs until killed. */
+@Command(
+    name = "demo-scheduler",
+    hidden = true,
+    description = "Run one process of the scheduler demo.")
 public final class SchedulerCommand implements Callable<Integer> {
   static final String JOB = "tick";
   static final Duration PERIOD = Duration.ofSeconds(1);
 
   @Mixin private ClientOptions client;
 
-  @Option(names = "--name", required = true, description = "Label shown to others.")
+  @Option(names = "--name", required = true, description = "Owner label of this process.")
   private String name;
 
   @Override

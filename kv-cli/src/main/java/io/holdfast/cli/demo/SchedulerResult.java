@@ -9,28 +9,28 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the scheduler's demo came to.
+ * The result of the scheduler demo.
  *
- * @param heard what the processes said, in order
- * @param recorded what the store has, in order
- * @param killed the process that was killed
- * @param before how many runs there were until another one took over
+ * @param heard the runs that the processes reported, in order
+ * @param recorded the runs recorded in the store, in order
+ * @param killed the name of the killed process
+ * @param before the number of runs before the failover
  */
 record SchedulerResult(List<Heard> heard, List<Run> recorded, String killed, int before) {
-  /** Copies the lists. */
+
   SchedulerResult {
     heard = List.copyOf(heard);
     recorded = List.copyOf(recorded);
   }
 
-  /** Each check in words, and whether it held. */
+  /** Returns each check's description and whether it passed. */
   Map<String, Boolean> checks() {
     var checks = new LinkedHashMap<String, Boolean>();
-    checks.put(heard.size() + " runs, no second was run twice", eachOnce());
-    checks.put("they came in order, and tokens never went back", inOrder());
-    checks.put("another process went on when " + killed + " was killed", wasReplaced());
+    checks.put(heard.size() + " runs, no tick ran twice", eachOnce());
+    checks.put("runs were in order, and tokens never decreased", inOrder());
+    checks.put("another process took over when " + killed + " was killed", wasReplaced());
     checks.put(
-        "the store has every run, and every second is either run or counted as skipped",
+        "the store recorded every run, and every tick either ran or was counted as skipped",
         isAccountedFor());
     return checks;
   }

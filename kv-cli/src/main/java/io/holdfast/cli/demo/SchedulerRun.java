@@ -1,5 +1,6 @@
 package io.holdfast.cli.demo;
 
+import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.cli.CliProcess;
 import io.holdfast.cli.Workplace;
 import io.holdfast.kv.time.ThreadScheduler;
@@ -23,8 +24,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A fleet of processes with one job, due each second; the process that runs it is killed. Confined
- * to the demo's main thread; the processes are heard through a queue.
+ * Runs the scheduler demo: several processes share a job that is due every second, and the leader
+ * is killed. Confined to the demo's main thread; reports arrive through a queue.
  */
 final class SchedulerRun {
   private static final int FLEET = 3;
@@ -39,10 +40,10 @@ final class SchedulerRun {
   private final Map<String, Process> fleet = new LinkedHashMap<>();
   private final long began = System.nanoTime();
 
-  /** What a process said. */
+  /** A run and the process that reported it. */
   record Heard(String by, Tick tick) {}
 
-  /** A run that is to begin; one that takes {@code longest} has failed. */
+  /** Creates a run that fails if it takes longer than {@code longest}. */
   SchedulerRun(Workplace place, String url, Duration longest, DemoView view) {
     this.place = place;
     this.url = url;
@@ -50,7 +51,7 @@ final class SchedulerRun {
     this.view = view;
   }
 
-  /** Plays it to the end. */
+  /** Runs the demo to completion. */
   SchedulerResult play() throws IOException, InterruptedException {
     view.line("starting " + FLEET + " processes with one job, due each second");
     for (int number = 1; number <= FLEET; number++) {
@@ -64,10 +65,10 @@ final class SchedulerRun {
     long since = System.nanoTime();
     view.line(killed + " (pid " + process.pid() + "), which runs the job, was killed (SIGKILL)");
     do {
-      listen(heard, 1); // What the dead one still said may be heard now.
+      listen(heard, 1); // Reports from the killed process may still be queued.
     } while (heard.get(heard.size() - 1).by().equals(killed));
     var takeover = Duration.ofNanos(System.nanoTime() - since);
-    view.line("the job goes on after " + takeover.toMillis() + " ms");
+    view.line("the job resumed after " + takeover.toMillis() + " ms");
     int replaced = heard.size() - 1;
     listen(heard, AFTER_THE_KILL - 1);
     return new SchedulerResult(heard, recorded(), killed, replaced);
@@ -78,9 +79,7 @@ final class SchedulerRun {
     var process =
         place.launch(CliProcess.like(place.directory().resolve(name + ".log"), arguments));
     fleet.put(name, process);
-    var reader = new Thread(() -> hear(name, process), name + "-reader");
-    reader.setDaemon(true);
-    reader.start();
+    DaemonThreads.create(name + "-reader", () -> hear(name, process)).start();
   }
 
   private void hear(String name, Process process) {
@@ -89,7 +88,7 @@ final class SchedulerRun {
         events.add(new Heard(name, Tick.parse(line)));
       }
     } catch (IOException killed) {
-      // A killed process's stream may close under its reader: it says nothing more.
+      // Killing a process can close its stream; there is nothing more to read.
     }
   }
 
@@ -99,14 +98,14 @@ final class SchedulerRun {
       var next = events.poll(Math.max(0, left), TimeUnit.NANOSECONDS);
       if (next == null) {
         throw new DemoFailedException(
-            "the demo was not done after " + longest.toSeconds() + " s: " + heard.size() + " runs");
+            "the demo timed out after " + longest.toSeconds() + " s: " + heard.size() + " runs");
       }
       heard.add(next);
       view.line(next.tick().scheduled() + " was run by " + next.by());
     }
   }
 
-  /** What the store has of the job, the oldest first. */
+  /** Returns the job's stored runs, oldest first. */
   private List<Run> recorded() throws InterruptedException {
     try (var scheduler = ThreadScheduler.create("demo");
         var store = RemoteStore.connect(RemoteOptions.to(url).scheduler(scheduler).build());

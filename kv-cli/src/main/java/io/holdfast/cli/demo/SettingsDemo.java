@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Live configuration: many services follow one bucket, each over a connection of its own. Changes
- * reach all of them, nonsense changes nothing, and one starts while the server is down. Confined to
- * the demo's main thread.
+ * Runs the live configuration demo: many services watch one bucket over separate connections. It
+ * shows propagation, rejection of an invalid value, rollback and starting without the server.
+ * Confined to the demo's main thread.
  */
 final class SettingsDemo {
   private static final int SERVICES = 100;
@@ -32,13 +32,13 @@ final class SettingsDemo {
   private static final int WARM_UP = 100;
   private static final int LAST = WARM_UP + CHANGES;
 
-  /** What is gone back to; the bucket's history has it still. */
+  /** The rollback target, recent enough to still be in the bucket's history. */
   private static final int GOOD = LAST - 10;
 
   private static final String KEY = "limits.parallel";
   private static final int AFTERWARDS = 7;
 
-  /** A view tries again after ten seconds at the latest. */
+  /** Twice a view's maximum retry backoff. */
   private static final Duration LONGEST_RETURN = Duration.ofSeconds(20);
 
   private final DemoServer server;
@@ -52,7 +52,7 @@ final class SettingsDemo {
     this.copy = place.directory().resolve("settings.copy");
   }
 
-  /** What was checked, and whether it held. */
+  /** Runs the demo. Returns each check's description and whether it passed. */
   Map<String, Boolean> play() throws IOException, InterruptedException {
     try (var threads = ThreadScheduler.create("demo-services")) {
       try (var store = connect(threads)) {
@@ -76,7 +76,7 @@ final class SettingsDemo {
         Path file = i == 0 ? copy : null;
         services.add(new DemoService(connect(threads), KEY, threads, file));
       }
-      view.line(SERVICES + " services follow " + KEY + ", each over a connection of its own");
+      view.line(SERVICES + " services watch " + KEY + ", each over its own connection");
       long good = change(settings, services);
       spoil(settings, services, good);
     } finally {
@@ -85,7 +85,7 @@ final class SettingsDemo {
   }
 
   /**
-   * One change after the other, each once all know of the one before.
+   * Makes a series of changes, waiting for each to reach every service.
    *
    * @return the revision of {@link #GOOD}
    */
@@ -109,7 +109,7 @@ final class SettingsDemo {
     view.line(
         String.format(
             Locale.ROOT,
-            "%d changes: known to a service %.1f ms after the call in the median, %.1f ms at p99",
+            "%d changes reached the services in %.1f ms (median), %.1f ms (p99)",
             CHANGES,
             times.getValueAtPercentile(50) / 1000.0,
             times.getValueAtPercentile(99) / 1000.0));
@@ -126,8 +126,8 @@ final class SettingsDemo {
     for (DemoService service : services) {
       kept &= service.awaitRejection() && service.value() == LAST;
     }
-    view.line("somebody writes nonsense: " + services.get(0).rejection());
-    checks.put("nonsense changed nothing, and every service says so", kept);
+    view.line("wrote an invalid value: " + services.get(0).rejection());
+    checks.put("every service rejected the invalid value and kept the previous one", kept);
 
     long began = System.nanoTime();
     ConfigWriter.on(settings).rollBack(good);
@@ -138,10 +138,10 @@ final class SettingsDemo {
     view.line(
         "rolled back to revision "
             + good
-            + ": in force everywhere after "
+            + ": applied everywhere after "
             + (System.nanoTime() - began) / 1_000_000
             + " ms");
-    checks.put("one roll-back mended it everywhere", back);
+    checks.put("one rollback restored every service", back);
   }
 
   private void startWithoutServer(ThreadScheduler threads)
@@ -168,7 +168,7 @@ final class SettingsDemo {
         store.bucket("settings").put(KEY, Integer.toString(AFTERWARDS));
       }
       boolean heard = caughtUp.await(LONGEST_RETURN.toSeconds(), TimeUnit.SECONDS);
-      checks.put("and caught up when it was back", heard);
+      checks.put("that service caught up when the server returned", heard);
     }
   }
 }

@@ -5,18 +5,18 @@ import io.holdfast.schedule.Run;
 import java.time.Instant;
 
 /**
- * A run of the demo's job, as its process tells of it.
+ * A process's report of one run of the demo job.
  *
- * @param number of the run
- * @param scheduled the second that it is for
- * @param token of the leader
+ * @param number the run's sequence number
+ * @param scheduled the scheduled time
+ * @param token the leader's fencing token
  */
 record Tick(long number, Instant scheduled, FencingToken token) {
   Tick(Run run) {
     this(run.number(), run.scheduled(), run.token());
   }
 
-  /** Reads what {@link #line} wrote. */
+  /** Parses the output of {@link #line}. */
   static Tick parse(String line) {
     String[] parts = line.split(" ", 3);
     return new Tick(

@@ -19,10 +19,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * One worker of the demo, as a process of its own: adds one to a shared file, round after round,
- * each time under the mutex. Says what it does in {@link WorkerReport} lines on standard output.
+ * A worker process of the lock demo. It repeatedly increments a shared counter under the mutex and
+ * prints {@link WorkerReport} lines.
  */
-@Command(name = "demo-worker", hidden = true, description = "One worker of the demo.")
+@Command(name = "demo-worker", hidden = true, description = "Run one worker of the lock demo.")
 public final class WorkerCommand implements Callable<Integer> {
   static final String LOCK = "demo";
   static final Duration LEASE_TTL = Duration.ofSeconds(3);
@@ -31,18 +31,16 @@ public final class WorkerCommand implements Callable<Integer> {
 
   @Mixin private ClientOptions client;
 
-  @Option(names = "--file", required = true, description = "The shared counter.")
+  @Option(names = "--file", required = true, description = "File that holds the shared counter.")
   private Path file;
 
   @Option(names = "--rounds", required = true, description = "Rounds to complete.")
   private int rounds;
 
-  @Option(names = "--name", required = true, description = "Label shown to others.")
+  @Option(names = "--name", required = true, description = "Owner label of this process.")
   private String name;
 
-  @Option(
-      names = "--hang-in-round",
-      description = "In this round, stop for ever while holding the mutex.")
+  @Option(names = "--hang-in-round", description = "Hang in this round while holding the mutex.")
   private int hangInRound = -1;
 
   @Override
@@ -61,10 +59,7 @@ public final class WorkerCommand implements Callable<Integer> {
     return ExitCode.DONE;
   }
 
-  /**
-   * One read, one write, under one hold. False when the hold was lost before the write, which then
-   * did not happen.
-   */
+  /** Increments the counter under the mutex. Returns false if the write was skipped or rejected. */
   private static boolean round(Mutex mutex, FencedCounter counter, boolean hang)
       throws IOException, InterruptedException {
     PrintStream out = System.out;

@@ -5,23 +5,23 @@ import io.holdfast.kv.InvalidArgumentException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line that a worker prints.
+ * One line of a worker's output.
  *
- * @param kind what happened
- * @param token of the hold concerned; null where none is
+ * @param kind the event
+ * @param token the fencing token involved, or null
  */
 record WorkerReport(Kind kind, @Nullable FencingToken token) {
-  /** What a worker tells. */
+  /** The events that a worker reports. */
   enum Kind {
     /** The mutex was granted. */
     GRANTED,
     /** The round's write was accepted by the resource. */
     COUNTED,
-    /** The resource refused the write: a later holder has written already. */
+    /** The resource rejected the write because a later holder had already written. */
     FENCED,
-    /** The hold was lost before the write, which was then left out. */
+    /** The write was skipped because the lock was lost. */
     LOST,
-    /** The worker stops on purpose, holding the mutex. */
+    /** The worker hangs deliberately while holding the mutex. */
     HANGING
   }
 
@@ -45,7 +45,7 @@ record WorkerReport(Kind kind, @Nullable FencingToken token) {
     return Kind.HANGING.name();
   }
 
-  /** Reads a line; null when it is something else. */
+  /** Parses a line, or returns null if it is not a report. */
   static @Nullable WorkerReport parse(String line) {
     int blank = line.indexOf(' ');
     try {

@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "doctor",
     mixinStandardHelpOptions = true,
-    description = "Examine the data directory of a stopped server; changes nothing.",
-    footer = "%nEnds with 0 when a server would start on it, with 7 when not.")
+    description = "Check the data directory of a stopped server, without modifying it.",
+    footer = "%nExits with 0 if a server can start on the directory, otherwise 7.")
 public final class DoctorCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
@@ -29,8 +29,7 @@ public final class DoctorCommand implements Callable<Integer> {
       arity = "0..1",
       converter = DirectoryConverter.class,
       defaultValue = "${env:HOLDFAST_DATA:-holdfast-data}",
-      description =
-          "The data directory; without it HOLDFAST_DATA in the environment, else holdfast-data.")
+      description = "Data directory (default: HOLDFAST_DATA, or holdfast-data).")
   private Path directory = Path.of("holdfast-data");
 
   @Option(names = "--json", description = "Print one JSON object.")
@@ -40,7 +39,8 @@ public final class DoctorCommand implements Callable<Integer> {
   public Integer call() {
     if (!Files.isDirectory(directory)) {
       throw new ParameterException(
-          spec.commandLine(), directory + " is not a directory: name the server's data directory");
+          spec.commandLine(),
+          directory + " is not a directory: specify the server's data directory");
     }
     DirectoryReport report = Examination.of(directory);
     var out = spec.commandLine().getOut();

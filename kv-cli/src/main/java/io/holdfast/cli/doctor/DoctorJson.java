@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** A report for scripts; a part that could not be read is missing. */
+/** Formats a directory report as JSON, omitting parts that could not be read. */
 final class DoctorJson {
   private DoctorJson() {}
 

@@ -7,38 +7,36 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A report for people: what there is, what is wrong, what to do. */
+/** Formats a directory report as text: contents, problems and recovery steps. */
 final class DoctorView {
   private static final List<String> AFTER_DAMAGE =
       List.of(
-          "What can be done:",
-          "  Stored bytes are wrong or gone, so a server refuses to start here rather than answer"
-              + " from less than it acknowledged.",
-          "  1. Copy the directory away as it is, and look at the disk (its kernel messages, its"
-              + " self-test).",
-          "  2. Restore a copy of the whole directory, taken while the server was stopped, into an"
-              + " empty directory,",
-          "     and start the server on that. What was written after the copy is lost.",
-          "  3. Without a copy: an empty directory starts from nothing. A node that runs alone has no"
-              + " peer to heal from.");
+          "How to recover:",
+          "  Data is corrupt or missing. The server refuses to start because it may have"
+              + " lost acknowledged writes.",
+          "  1. Save a copy of the directory, and check the disk (kernel log, self-test).",
+          "  2. Restore a full backup, taken while the server was stopped, into an empty"
+              + " directory,",
+          "     and start the server on it. Writes made after the backup are lost.",
+          "  3. Without a backup, start over with an empty directory. A single node has"
+              + " no peer to heal from.");
   private static final List<String> AFTER_DAMAGE_IN_A_CLUSTER =
       List.of(
-          "What can be done:",
-          "  Stored bytes are wrong or gone, so this node refuses to start rather than answer, or vote,"
-              + " from less than it acknowledged.",
-          "  1. Copy the directory away as it is, and look at the disk (its kernel messages, its"
-              + " self-test).",
-          "  2. Run 'holdfast cluster heal NODE --url URL' with the URL of a node that runs: it prints"
-              + " a token.",
-          "  3. Start the node on an empty directory with --node NODE --join TOKEN: it gets everything"
-              + " from the others.",
-          "  Never put a copy of the directory back: it has forgotten for whom it voted since. When most"
-              + " nodes are damaged, see docs/guarantees.md, G14, first.");
+          "How to recover:",
+          "  Data is corrupt or missing. This node refuses to serve or vote because it"
+              + " may have lost acknowledged writes.",
+          "  1. Save a copy of the directory, and check the disk (kernel log, self-test).",
+          "  2. Run 'holdfast cluster heal NODE --url URL' against a running node to get"
+              + " a join token.",
+          "  3. Start the node on an empty directory with --node NODE --join TOKEN to"
+              + " copy the data from the leader.",
+          "  Never restore a node from a backup: it would forget its later Raft votes. If"
+              + " a majority is damaged, read G14 in docs/guarantees.md first.");
   private static final List<String> AFTER_REFUSAL =
       List.of(
-          "What can be done:",
-          "  Nothing is damaged. Start a release that reads this format, or move away what does not"
-              + " belong here.");
+          "How to recover:",
+          "  Nothing is damaged. Use a release that supports this format, or move"
+              + " unrelated files out of the directory.");
 
   private DoctorView() {}
 
@@ -52,17 +50,17 @@ final class DoctorView {
                 .vote()
                 .map(
                     vote ->
-                        "term %d, given to %s"
+                        "term %d, voted for %s"
                             .formatted(
                                 vote.term(),
                                 vote.votedFor().isEmpty() ? "nobody" : vote.votedFor()))
-                .orElse("none that can be read"));
+                .orElse("missing or unreadable"));
     lines.add(
         "  log        "
             + report
                 .log()
                 .map(log -> records(log.first(), log.last()))
-                .orElse("none that can be read as a whole"));
+                .orElse("missing or not fully readable"));
     report.segments().forEach(each -> lines.add("    " + segment(report.root(), each)));
     lines.add("  snapshots  " + (report.snapshots().isEmpty() ? "none" : ""));
     for (var each : report.snapshots()) {
@@ -89,8 +87,8 @@ final class DoctorView {
                         identity.nodeId(),
                         identity.clusterId(),
                         identity.incarnation(),
-                        report.member() ? "has taken part" : "has never taken part"))
-        .orElse("none that can be read");
+                        report.member() ? "has been a member" : "has never been a member"))
+        .orElse("missing or unreadable");
   }
 
   private static String segment(Path root, SegmentReport each) {
@@ -98,17 +96,17 @@ final class DoctorView {
         .formatted(
             shortened(root, each.file()),
             each.firstRecord() == 0
-                ? "no record any more"
+                ? "no live records"
                 : records(each.firstRecord(), each.lastRecord()),
             each.usedBytes(),
             each.bytes(),
             each.format(),
-            each.sealed() ? ", complete" : "");
+            each.sealed() ? ", sealed" : "");
   }
 
   private static String records(long first, long last) {
     return first > last
-        ? "empty, goes on with record " + first
+        ? "empty, next record is " + first
         : "records %d to %d".formatted(first, last);
   }
 
@@ -125,7 +123,7 @@ final class DoctorView {
     if (report.healthy()) {
       lines.add(
           report.identity().isEmpty()
-              ? "healthy: nobody's data directory yet, a server would begin a new store here"
+              ? "healthy: the directory is unused, so a server would create a new store here"
               : "healthy: every byte of every file was verified");
     } else {
       boolean damaged =

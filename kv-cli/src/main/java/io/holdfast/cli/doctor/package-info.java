@@ -1,4 +1,4 @@
-/** {@code holdfast doctor}: what is in a data directory, and what is wrong with it. */
+/** The {@code holdfast doctor} command, which checks a data directory for damage. */
 @NullMarked
 package io.holdfast.cli.doctor;
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs a command while leading, and groups what people ask of elections. */
+/** Runs a command while this process is the leader, and groups the election subcommands. */
 @Command(
     name = "elect",
     mixinStandardHelpOptions = true,
@@ -33,17 +33,20 @@ import picocli.CommandLine.Spec;
       "       holdfast elect ls|observe|resign ..."
     },
     description =
-        "Stand for election, and run a command while leading. It runs again in each term, until it ends by itself.",
+        "Join an election and run a command while this process is the leader. The command"
+            + " restarts in each term until it exits on its own.",
     subcommands = {LsCommand.class, ObserveCommand.class, ResignCommand.class, HelpCommand.class},
     footer = {
-      "%nThe command finds its epoch in HOLDFAST_FENCING_TOKEN; epochs of later leaders sort after it."
-          + " When leadership is lost, the command is ended (SIGTERM, then SIGKILL) before another can lead.",
-      "%nAn election whose name is that of a command, such as ls, comes after '--': holdfast elect -- ls ./work.sh",
-      "%nExit status: that of COMMAND, 128+n when signal n ended it.",
+      "%nHOLDFAST_FENCING_TOKEN holds the leader's epoch; later epochs sort after it. If"
+          + " leadership is lost, the command is stopped (SIGTERM, then SIGKILL) before another"
+          + " process can lead.",
+      "%nIf the election has the name of a subcommand, put it after '--': holdfast elect"
+          + " -- ls ./work.sh",
+      "%nExit status: that of COMMAND, or 128+n if signal n terminated it.",
       "%nExample: holdfast elect scheduler -- ./scheduler.sh"
     })
 public final class ElectCommand implements Callable<Integer> {
-  /** Longer than an election takes where nobody leads: nobody has to be told of that. */
+  /** Longer than an uncontested election, so the waiting message appears only under contention. */
   private static final Duration SILENT_WAIT = Duration.ofSeconds(1);
 
   @Spec private CommandSpec spec;
@@ -54,13 +57,13 @@ public final class ElectCommand implements Callable<Integer> {
       names = "--value",
       paramLabel = "TEXT",
       defaultValue = "",
-      description = "What observers see of this leader, such as its address.")
+      description = "Value to publish to observers while leading, such as an address.")
   private String value = "";
 
   @Parameters(
       arity = "0..*",
       paramLabel = "NAME -- COMMAND",
-      description = "Name of the election, and what to run, after '--'.")
+      description = "Name of the election, then '--' and the command to run.")
   private List<String> words = List.of();
 
   @Override
@@ -97,7 +100,7 @@ public final class ElectCommand implements Callable<Integer> {
             if (candidacy.state() instanceof CandidacyState.Campaigning) {
               spec.commandLine()
                   .getErr()
-                  .println("holdfast: another leads '" + name + "': waiting");
+                  .println("holdfast: waiting to become the leader of '" + name + "'");
             }
           });
       return Waiting.on(command.status());

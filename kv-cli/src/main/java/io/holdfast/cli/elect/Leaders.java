@@ -5,13 +5,13 @@ import io.holdfast.cli.TerminalText;
 import io.holdfast.locks.LockStatus;
 import java.util.Map;
 
-/** Leaders as people and scripts read them. */
+/** Formats election leaders as text or JSON. */
 final class Leaders {
   private Leaders() {}
 
   static String text(LockStatus.Holder leader) {
     if (leader.grip() == LockStatus.Grip.FOREIGN) {
-      return "nobody leads: its key was written by hand, 'holdfast elect resign' removes it";
+      return "no leader: the key was written outside the election; remove it with 'holdfast elect resign'";
     }
     String value = leader.value().utf8();
     return TerminalText.shown(

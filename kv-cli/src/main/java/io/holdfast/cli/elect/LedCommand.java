@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A command that runs in each term until it ends by itself. Thread-safe. */
+/** Runs a child process in each leadership term, until it exits on its own. Thread-safe. */
 final class LedCommand implements LeaderTask {
   private final List<String> command;
   private final Duration grace;
@@ -18,10 +18,10 @@ final class LedCommand implements LeaderTask {
   private final CompletableFuture<Integer> status = new CompletableFuture<>();
 
   /**
-   * A command that was not started yet.
+   * Creates the task.
    *
-   * @param grace how long it may take to end when leadership is lost, before it is killed
-   * @param gate through which it is started; once that is closed, it does not run again
+   * @param grace how long the process may take to exit after leadership is lost, before SIGKILL
+   * @param gate prevents further starts once closed
    */
   LedCommand(List<String> command, Duration grace, StartGate<ChildProcess> gate) {
     this.command = List.copyOf(command);
@@ -29,7 +29,10 @@ final class LedCommand implements LeaderTask {
     this.gate = gate;
   }
 
-  /** Its exit status, once it has ended by itself; fails when it cannot be started. */
+  /**
+   * Returns a future with the status once the command exits on its own. It fails if the command
+   * cannot start.
+   */
   CompletableFuture<Integer> status() {
     return status;
   }

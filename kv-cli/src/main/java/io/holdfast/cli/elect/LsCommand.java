@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
     name = "ls",
     aliases = "list",
     mixinStandardHelpOptions = true,
-    description = "List the elections that somebody leads or stands in.")
+    description = "List elections that have a leader or candidates.")
 final class LsCommand extends InspectCommand {
   LsCommand() {
     super(Elections.BUCKET);
@@ -43,7 +43,7 @@ final class LsCommand extends InspectCommand {
     return String.format(
         "%-32s %s, %d waiting",
         TerminalText.shown(status.name()),
-        status.holder().map(Leaders::text).orElse("nobody leads"),
+        status.holder().map(Leaders::text).orElse("no leader"),
         status.waiters().size());
   }
 }

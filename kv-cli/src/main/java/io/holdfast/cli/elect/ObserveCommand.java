@@ -14,11 +14,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Prints who leads, now and at each change. */
+/** Prints the current leader and every change of leader. */
 @Command(
     name = "observe",
     mixinStandardHelpOptions = true,
-    description = "Print who leads, then every change, until interrupted.")
+    description = "Print the current leader and every change, until interrupted.")
 final class ObserveCommand extends InspectCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the election.")
   private String name;
@@ -40,7 +40,7 @@ final class ObserveCommand extends InspectCommand {
     return ExitCode.DONE;
   }
 
-  /** Prints what it hears; its calls never overlap, so the count needs no care. */
+  /** Prints each change. Callbacks never overlap, so the counter needs no synchronization. */
   private final class Printing implements HolderObserver {
     private final CountDownLatch done;
     private long printed;
@@ -61,7 +61,7 @@ final class ObserveCommand extends InspectCommand {
     public void onFree() {
       var fields = new LinkedHashMap<String, Object>();
       fields.put("election", name);
-      print(json() ? Json.line(fields) : "nobody leads");
+      print(json() ? Json.line(fields) : "no leader");
     }
 
     private void print(String line) {
@@ -69,7 +69,7 @@ final class ObserveCommand extends InspectCommand {
         out().println(line);
         printed++;
       }
-      // It flushes, too, and tells when nobody reads any more.
+      // checkError() flushes and detects a closed pipe.
       if (out().checkError() || printed >= count) {
         done.countDown();
       }

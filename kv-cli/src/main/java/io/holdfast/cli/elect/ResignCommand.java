@@ -10,13 +10,14 @@ import java.util.LinkedHashMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Takes an office away from its leader. */
+/** Forces an election's leader to resign. */
 @Command(
     name = "resign",
     mixinStandardHelpOptions = true,
     description = {
-      "Have the leader of an election resign, whether it wants to or not: the longest waiting candidate leads.",
-      "The old leader learns of it soon, but not before: until then only the epoch protects what it writes to."
+      "Force the leader to resign. The longest-waiting candidate takes over.",
+      "The old leader is notified only afterwards. Until then, only fencing with the"
+          + " epoch protects against its writes."
     })
 final class ResignCommand extends InspectCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the election.")
@@ -39,9 +40,9 @@ final class ResignCommand extends InspectCommand {
       out()
           .println(
               TerminalText.shown(leader.owner())
-                  + " does not lead '"
+                  + " no longer leads '"
                   + TerminalText.shown(name)
-                  + "' any more");
+                  + "'");
     }
     return ExitCode.DONE;
   }

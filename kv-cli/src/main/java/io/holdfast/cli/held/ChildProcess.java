@@ -14,12 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The command that runs under a lock or while leading, with every process that came of it.
- * Thread-safe.
+ * A command run under a lock or leadership, together with its descendants. Thread-safe.
  *
- * <p>A process whose parent has died is no descendant of anybody here any more. It still carries
- * the fencing token in its environment, and by that it is found where the system shows environments
- * ({@code /proc}). A process that was found once is tracked until it exits.
+ * <p>An orphaned process no longer appears as a descendant. On systems with {@code /proc} it is
+ * found by the fencing token in its environment. Once found, a process is tracked until it exits.
  */
 public final class ChildProcess {
   private static final Path PROCESSES = Path.of("/proc");
@@ -42,9 +40,9 @@ public final class ChildProcess {
   }
 
   /**
-   * Starts {@code command} on this process's own input and output.
+   * Starts {@code command} with this process's standard streams.
    *
-   * @param variable of its environment that names {@code held}, what it runs under
+   * @param variable the environment variable that receives {@code held}, the lock or election name
    */
   public static ChildProcess start(
       List<String> command, String variable, String held, FencingToken token) {
@@ -58,19 +56,19 @@ public final class ChildProcess {
     }
   }
 
-  /** What the system said, without the Java sentence and the error's number around it. */
+  /** Extracts the operating system's error text from the JDK's message. */
   private static String reason(IOException failure) {
     return String.valueOf(failure.getMessage()).replaceFirst("^.*error=\\d+, ", "");
   }
 
-  /** Its exit status; 128+n when signal n ended it. */
+  /** Waits for the command and returns its exit status, which is 128+n after signal n. */
   public int waitFor() throws InterruptedException {
     return process.waitFor();
   }
 
   /**
-   * Asks it and everything that came of it to end, kills what is left after {@code grace}, and
-   * returns once nobody is left. Idempotent.
+   * Sends SIGTERM to the process tree, then SIGKILL after {@code grace}, and waits for it to exit.
+   * Idempotent.
    */
   public void end(Duration grace) {
     long deadline = System.nanoTime() + grace.toNanos();
@@ -101,7 +99,7 @@ public final class ChildProcess {
     }
   }
 
-  /** False when interrupted: whoever interrupts wants it to end now. */
+  /** Sleeps briefly. Returns false if interrupted, which ends the grace period. */
   private boolean pause() {
     try {
       TimeUnit.NANOSECONDS.sleep(LOOK_NANOS);
@@ -149,7 +147,7 @@ public final class ChildProcess {
         }
       }
     } catch (IOException noSuchFolder) {
-      // A system without /proc: descendants are all that can be found.
+      // Without /proc, only descendants can be found.
     }
   }
 

@@ -14,20 +14,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * What the commands share that look from outside at what is held: at locks, or at offices, which
- * are locks, too.
- */
+/** The base class of commands that inspect locks or elections, which are stored as locks. */
 public abstract class InspectCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
 
-  @Option(names = "--json", description = "Print JSON, one object a line.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
   private final String bucket;
 
-  /** One that looks into {@code bucket}. */
+  /** Creates a command that inspects {@code bucket}. */
   protected InspectCommand(String bucket) {
     this.bucket = bucket;
   }
@@ -42,7 +39,7 @@ public abstract class InspectCommand implements Callable<Integer> {
     }
   }
 
-  /** What is before the subcommand is for running a command, and would be overlooked here. */
+  /** Rejects arguments placed before the subcommand, which would otherwise be silently ignored. */
   private void checkNothingBefore() {
     var before = spec.parent().commandLine().getParseResult();
     if (before.hasMatchedPositional(0)) {
@@ -50,7 +47,7 @@ public abstract class InspectCommand implements Callable<Integer> {
           spec.commandLine(),
           "'"
               + spec.name()
-              + "' comes first, or, to be run itself, after '--': "
+              + "' must come first as a subcommand; to run a program with that name, use: "
               + spec.parent().qualifiedName()
               + " NAME -- "
               + spec.name());
@@ -59,18 +56,18 @@ public abstract class InspectCommand implements Callable<Integer> {
     if (!misplaced.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(),
-          "option '" + misplaced.get(0).longestName() + "' comes after '" + spec.name() + "'");
+          "option '" + misplaced.get(0).longestName() + "' must come after '" + spec.name() + "'");
     }
   }
 
-  /** Does the work; the result is the exit code. */
+  /** Runs the command and returns the exit code. */
   protected abstract int with(Locks locks) throws Exception;
 
   /**
-   * Takes {@code name} away from whoever has it, and returns who that was.
+   * Evicts and returns the current holder of {@code name}.
    *
-   * @param has what its holder does, such as {@code holds lock}
-   * @throws NotFoundException when nobody has it, or another one by now
+   * @param has a phrase for error messages, such as {@code holds lock}
+   * @throws NotFoundException if there is no holder, or the holder changes meanwhile
    */
   protected static LockStatus.Holder evict(Locks locks, String has, String name)
       throws InterruptedException {
@@ -81,7 +78,7 @@ public abstract class InspectCommand implements Callable<Integer> {
             .orElseThrow(() -> new NotFoundException("nobody " + has + " '" + name + "'"));
     if (!locks.evict(name, holder)) {
       throw new NotFoundException(
-          "another one " + has + " '" + name + "' by now: nothing was done");
+          "a different owner now " + has + " '" + name + "': nothing was changed");
     }
     return holder;
   }

@@ -7,11 +7,10 @@ import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** The time to live of what this process holds, and what follows from it for the command. */
+/** The {@code --ttl} option and the timings derived from it. */
 public final class LeaseOption {
   /**
-   * The part of the time to live in which the command is ended after a loss, before the store may
-   * grant again.
+   * The fraction of the TTL reserved for stopping the command before the lock can be granted again.
    */
   private static final double SAFETY_MARGIN = 0.25;
 
@@ -23,25 +22,26 @@ public final class LeaseOption {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       defaultValue = "10s",
-      description = "How long others wait if this process dies (default: ${DEFAULT-VALUE}).")
+      description =
+          "Lease TTL: how long others wait if this process dies (default: ${DEFAULT-VALUE}).")
   private Duration ttl = Duration.ofSeconds(10);
 
   /**
-   * Refuses what no lease can have.
+   * Validates the TTL.
    *
-   * @throws io.holdfast.kv.InvalidArgumentException when it is shorter than 100 ms or longer than a
+   * @throws io.holdfast.kv.InvalidArgumentException if it is shorter than 100 ms or longer than a
    *     day
    */
   public void check() {
     Limits.check("--ttl", ttl, SHORTEST, LONGEST);
   }
 
-  /** What to hold with; {@code scheduler} stays the caller's to close. */
+  /** Returns lock options with this TTL. The caller must close {@code scheduler}. */
   public LocksOptions options(Scheduler scheduler) {
     return LocksOptions.on(scheduler).leaseTtl(ttl).safetyMargin(SAFETY_MARGIN);
   }
 
-  /** How long the command may take to end after a loss, before it is killed. */
+  /** Returns how long the command may take to exit after the lock is lost, before SIGKILL. */
   public Duration grace() {
     return Duration.ofNanos((long) (ttl.toNanos() * SAFETY_MARGIN / 2));
   }

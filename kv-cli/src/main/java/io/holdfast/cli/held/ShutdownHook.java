@@ -3,8 +3,8 @@ package io.holdfast.cli.held;
 import java.time.Duration;
 
 /**
- * On a signal to this process, ends the command first, and only then gives back what it runs under:
- * nobody else holds that while the command still runs. In force until it is closed. Thread-safe.
+ * On SIGINT or SIGTERM, stops the child command before releasing its lock, so that the command
+ * never overlaps with the next holder. Active until closed. Thread-safe.
  */
 public final class ShutdownHook implements AutoCloseable {
   private static final Duration GRACE = Duration.ofSeconds(5);
@@ -16,10 +16,10 @@ public final class ShutdownHook implements AutoCloseable {
   }
 
   /**
-   * Waits for a signal from now on.
+   * Registers the hook.
    *
-   * @param gate through which the command is started, or not any more
-   * @param giveBack gives back what is held; called on a thread of its own
+   * @param gate the gate through which the command is started
+   * @param giveBack releases the lock or leadership; runs on the hook's thread
    */
   public static ShutdownHook register(StartGate<ChildProcess> gate, Runnable giveBack) {
     var thread = new Thread(() -> end(gate, giveBack), "holdfast-shutdown");
@@ -28,8 +28,8 @@ public final class ShutdownHook implements AutoCloseable {
   }
 
   /**
-   * The exit status of {@code child}, once it has ended; after a signal, once all that came of it
-   * has ended, too, since that still works under what is held.
+   * Waits for {@code child} and returns its exit status. During shutdown it also waits for
+   * descendants, which still rely on the lock.
    */
   public static int waitFor(ChildProcess child, StartGate<ChildProcess> gate)
       throws InterruptedException {
@@ -50,7 +50,7 @@ public final class ShutdownHook implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(thread);
     } catch (IllegalStateException shuttingDown) {
-      // The hook runs at this moment, and does what is to be done.
+      // The hook is already running and will clean up.
     }
   }
 }

@@ -5,14 +5,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets something be started until it is closed. Whoever closes it knows what was started, also when
- * that was under way at that moment; nothing is started afterwards. Guarded by its monitor.
+ * Resolves the race between starting a process and shutting down. Closing the gate returns whatever
+ * was started, even concurrently, and prevents later starts. Thread-safe.
  */
 public final class StartGate<T> {
   private @Nullable T started;
   private boolean closed;
 
-  /** Starts it; empty when the gate is closed, and then {@code start} was not called. */
+  /**
+   * Calls {@code start} and returns its result, or returns empty without calling it if the gate is
+   * closed.
+   */
   public synchronized Optional<T> start(Supplier<T> start) {
     if (closed) {
       return Optional.empty();
@@ -22,13 +25,14 @@ public final class StartGate<T> {
     return Optional.of(value);
   }
 
-  /** Closes it, once a start under way is over; what was started, if anything. Idempotent. */
+  /**
+   * Waits for any start in progress, closes the gate and returns what was last started. Idempotent.
+   */
   public synchronized Optional<T> close() {
     closed = true;
     return Optional.ofNullable(started);
   }
 
-  /** Whether nothing is started any more. */
   synchronized boolean isClosed() {
     return closed;
   }

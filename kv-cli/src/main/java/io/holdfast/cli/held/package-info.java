@@ -1,6 +1,6 @@
 /**
- * What {@code holdfast lock} and {@code holdfast elect} share: a command that runs while this
- * process holds something, and ends before another can hold it; and a look at what others hold.
+ * Code shared by {@code holdfast lock} and {@code holdfast elect}: supervising a child command and
+ * inspecting holders.
  */
 @NullMarked
 package io.holdfast.cli.held;

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What the commands share that deal with the jobs of a fleet, of which this process is no part. */
+/** The base class of job commands. They inspect and control jobs without running any. */
 abstract class FleetCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
@@ -22,10 +22,10 @@ abstract class FleetCommand implements Callable<Integer> {
       names = "--bucket",
       paramLabel = "BUCKET",
       defaultValue = Jobs.BUCKET,
-      description = "Bucket that the fleet keeps its jobs in (default: ${DEFAULT-VALUE}).")
+      description = "Bucket that stores the jobs (default: ${DEFAULT-VALUE}).")
   private String bucket;
 
-  @Option(names = "--json", description = "Print JSON, one object a line.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
   @Override
@@ -33,7 +33,7 @@ abstract class FleetCommand implements Callable<Integer> {
     return client.call(
         store -> {
           if (!bucket.equals(Jobs.BUCKET)) {
-            // One that is misspelt must not be made.
+            // Fail on a misspelled bucket name instead of creating the bucket.
             store.bucket(bucket);
           }
           try (var jobs = Jobs.on(store, (LocksOptions options) -> options.bucket(bucket))) {
@@ -44,10 +44,10 @@ abstract class FleetCommand implements Callable<Integer> {
         });
   }
 
-  /** Does the work. */
+  /** Runs the command. */
   abstract void with(Jobs jobs) throws InterruptedException;
 
-  /** Prints one line or more: {@code text}, or {@code fields} where JSON is asked for. */
+  /** Prints {@code text}, or {@code fields} if JSON output was requested. */
   final void print(String text, Map<String, ?> fields) {
     PrintWriter out = spec.commandLine().getOut();
     out.println(json ? Json.line(fields) : text);

@@ -6,12 +6,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Groups the commands on the jobs of a fleet. */
+/** Groups the commands for scheduled jobs. */
 @Command(
     name = "job",
     mixinStandardHelpOptions = true,
-    description =
-        "Look at the jobs that a fleet of programs runs, and say what is to become of them.",
+    description = "Inspect, trigger, pause and resume scheduled jobs.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       LsCommand.class,

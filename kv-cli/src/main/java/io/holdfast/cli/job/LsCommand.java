@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
     name = "ls",
     aliases = "list",
     mixinStandardHelpOptions = true,
-    description = "List the jobs that a leader of the fleet has seen, each with its newest run.")
+    description = "List the registered jobs and their latest runs.")
 final class LsCommand extends FleetCommand {
   @Override
   void with(Jobs jobs) throws InterruptedException {

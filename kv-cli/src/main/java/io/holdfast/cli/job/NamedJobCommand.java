@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Parameters;
 
-/** What the commands share that deal with one job. */
+/** The base class of commands that take a job name. */
 abstract class NamedJobCommand extends FleetCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the job.")
   private String name;
@@ -14,7 +14,7 @@ abstract class NamedJobCommand extends FleetCommand {
     return name;
   }
 
-  /** Says what was done to the job. */
+  /** Prints a confirmation as text or JSON. */
   final void printDone(String text, String field, boolean value) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("job", name);

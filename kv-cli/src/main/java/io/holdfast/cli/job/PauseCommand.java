@@ -3,12 +3,11 @@ package io.holdfast.cli.job;
 import io.holdfast.schedule.Jobs;
 import picocli.CommandLine.Command;
 
-/** Keeps a fleet from running a job. */
+/** Pauses a job in all processes. */
 @Command(
     name = "pause",
     mixinStandardHelpOptions = true,
-    description =
-        "Keep the whole fleet from running a job until 'resume'; a run under way goes on.")
+    description = "Pause a job in all processes until 'resume'. An active run continues.")
 final class PauseCommand extends NamedJobCommand {
   @Override
   void with(Jobs jobs) throws InterruptedException {

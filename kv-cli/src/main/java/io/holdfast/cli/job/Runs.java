@@ -11,18 +11,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Jobs and their runs as people and scripts read them. */
+/** Formats jobs and their runs as text or JSON. */
 final class Runs {
   private Runs() {}
 
-  /** A job with its newest run. */
+  /** Formats a job and its newest run. */
   static String line(JobStatus job) {
     String newest = job.runs().isEmpty() ? "no run yet" : text(job.runs().get(0));
     return TerminalText.line(
         String.format("%-32s %s%s", job.job(), job.paused() ? "paused, " : "", newest));
   }
 
-  /** A job with all runs that are kept. */
+  /** Formats a job and all its stored runs. */
   static String lines(JobStatus job) {
     String name = TerminalText.line(job.job() + (job.paused() ? ": paused" : ": not paused"));
     return job.runs().stream()
@@ -38,12 +38,12 @@ final class Runs {
     }
     if (run.ended() != null && run.outcome() != Run.Outcome.MISSED) {
       var took = Duration.between(run.started(), run.ended()).truncatedTo(ChronoUnit.MILLIS);
-      text.append(", took ").append(DurationText.of(took));
+      text.append(", took ").append(DurationText.display(took));
     }
-    // A missed one counts itself.
+    // A missed run is included in its own skip count.
     int before = run.skipped() - (run.outcome() == Run.Outcome.MISSED ? 1 : 0);
     if (before > 0) {
-      text.append(", ").append(before).append(" skipped before");
+      text.append(", ").append(before).append(" earlier ticks skipped");
     }
     return run.error().isEmpty()
         ? text.toString()
@@ -52,7 +52,7 @@ final class Runs {
 
   private static String word(Run run) {
     return switch (run.outcome()) {
-      case BEGUN -> "goes on or was cut short";
+      case BEGUN -> "is running or was interrupted";
       case SUCCEEDED -> "succeeded";
       case FAILED -> "failed";
       case MISSED -> "was missed";
@@ -62,7 +62,7 @@ final class Runs {
   private static String cause(Run run) {
     return switch (run.cause()) {
       case TICK -> "due at";
-      case RERUN -> "again for";
+      case RERUN -> "rerun of";
       case TRIGGER -> "triggered at";
     };
   }

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,
-    description = "Show whether a job is paused, and its last runs, the newest first.")
+    description = "Show whether a job is paused, and its recent runs, newest first.")
 final class StatusCommand extends NamedJobCommand {
   @Override
   void with(Jobs jobs) throws InterruptedException {

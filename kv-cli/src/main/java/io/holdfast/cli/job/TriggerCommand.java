@@ -3,18 +3,18 @@ package io.holdfast.cli.job;
 import io.holdfast.schedule.Jobs;
 import picocli.CommandLine.Command;
 
-/** Asks for a run. */
+/** Requests a manual run of a job. */
 @Command(
     name = "trigger",
     mixinStandardHelpOptions = true,
     description = {
-      "Have a job run once more, as soon as it is not running, also while it is paused.",
-      "Returns once that is written down, not when the run has ended: see 'holdfast job status'."
+      "Run a job once, as soon as it is idle, even if it is paused.",
+      "Returns when the request is stored. Use 'holdfast job status' to see the result."
     })
 final class TriggerCommand extends NamedJobCommand {
   @Override
   void with(Jobs jobs) throws InterruptedException {
     jobs.trigger(name());
-    printDone("is to run once more", "triggered", true);
+    printDone("was triggered", "triggered", true);
   }
 }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "add",
     mixinStandardHelpOptions = true,
-    description = "Create a bucket; done already when it exists with the same settings.")
+    description = "Create a bucket. Succeeds if it already exists with the same settings.")
 final class AddCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
@@ -27,7 +27,7 @@ final class AddCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "BUCKET",
-      description = "Name: letters, digits, '_' and '-'.")
+      description = "Bucket name: letters, digits, '_' and '-'.")
   private String name;
 
   @Option(names = "--json", description = "Print JSON.")
@@ -60,7 +60,7 @@ final class AddCommand implements Callable<Integer> {
           : new AlreadyExistsException(
               "bucket '"
                   + config.name()
-                  + "' is there already with other settings: "
+                  + "' already exists with different settings: "
                   + String.join("; ", differences)
                   + "; 'holdfast kv edit "
                   + config.name()

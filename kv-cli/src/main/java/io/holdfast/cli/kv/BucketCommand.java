@@ -14,9 +14,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What every command on one bucket shares: where the server is, the bucket, and how to print. */
+/** The base class of commands on one bucket, with the connection and output options. */
 public abstract class BucketCommand implements Callable<Integer> {
-  /** No server takes a value as long as this; an endless one must not fill the memory. */
+  /** Above any server's value limit; keeps endless input from exhausting memory. */
   private static final int LARGEST_INPUT = 64 * 1024 * 1024;
 
   @Spec private CommandSpec spec;
@@ -25,7 +25,7 @@ public abstract class BucketCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
   private String bucketName;
 
-  @Option(names = "--json", description = "Print JSON, one object a line.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
   @Override
@@ -34,10 +34,10 @@ public abstract class BucketCommand implements Callable<Integer> {
     return client.call(store -> with(store.bucket(bucketName)));
   }
 
-  /** Refuses arguments that do not fit together, before a server is asked. */
+  /** Validates the arguments before connecting. */
   protected void check() {}
 
-  /** Does the work; the result is the exit code. */
+  /** Runs the command and returns the exit code. */
   protected abstract int with(Bucket bucket) throws Exception;
 
   protected final String bucketName() {
@@ -60,7 +60,7 @@ public abstract class BucketCommand implements Callable<Integer> {
     return new EntryPrinter(out(), json, TerminalText.isShown());
   }
 
-  /** {@code -} stands for standard input. */
+  /** Returns the argument's bytes, or reads standard input if it is {@code -}. */
   protected static Bytes value(String argument) {
     return argument.equals("-") ? standardInput() : Bytes.utf8(argument);
   }
@@ -71,7 +71,7 @@ public abstract class BucketCommand implements Callable<Integer> {
       read = System.in.readNBytes(LARGEST_INPUT + 1);
     } catch (IOException e) {
       throw new InvalidArgumentException(
-          "the value '-' means standard input, which cannot be read: " + e.getMessage(), e);
+          "cannot read the value from standard input: " + e.getMessage(), e);
     }
     if (read.length > LARGEST_INPUT) {
       throw new InvalidArgumentException(

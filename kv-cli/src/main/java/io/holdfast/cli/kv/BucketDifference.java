@@ -6,16 +6,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** In what a bucket that is there differs from the one that was asked for. */
+/** The differences between a bucket's current and requested settings. */
 record BucketDifference(BucketConfig found, BucketConfig asked) {
-  /** Each setting with both values, such as {@code history is 1, not 5}. */
+  /** Describes each mismatch, such as {@code history is 1, not 5}. */
   List<String> sentences() {
     return sentences("%s is %s, not %s");
   }
 
-  /** The same where what was asked for has been done, such as {@code history was 1, is 5}. */
+  /** Describes each applied change, such as {@code history changed from 1 to 5}. */
   List<String> changes() {
-    return sentences("%s was %s, is %s");
+    return sentences("%s changed from %s to %s");
   }
 
   private List<String> sentences(String form) {

@@ -4,7 +4,7 @@ import io.holdfast.cli.Json;
 import io.holdfast.kv.BucketStatus;
 import java.util.LinkedHashMap;
 
-/** What commands that make or change a bucket tell scripts of it. */
+/** Formats the JSON output of commands that create or edit a bucket. */
 final class BucketReply {
   private BucketReply() {}
 

@@ -5,11 +5,11 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.WriteOptions;
 import picocli.CommandLine.Command;
 
-/** Writes a value if the key is not there. */
+/** Writes a value only if the key does not exist. */
 @Command(
     name = "create",
     mixinStandardHelpOptions = true,
-    description = "Write a value if the key is not there; prints its revision.")
+    description = "Write a value only if the key does not exist, and print its revision.")
 final class CreateCommand extends WriteCommand {
   @Override
   long write(Bucket bucket, String key, Bytes value, WriteOptions options)

@@ -3,13 +3,14 @@ package io.holdfast.cli.kv;
 import io.holdfast.kv.Bucket;
 import picocli.CommandLine.Command;
 
-/** Deletes a key; its history stays. */
+/** Deletes a key but keeps its history. */
 @Command(
     name = "del",
     mixinStandardHelpOptions = true,
     description = {
-      "Delete a key; its history stays. Prints the marker's revision.",
-      "As with NATS, a marker is written and the exit code is 0 even if the key is not there; --revision asks for more."
+      "Delete a key but keep its history. Prints the delete marker's revision.",
+      "As in NATS, this writes a marker and succeeds even if the key does not exist. Use"
+          + " --revision for a conditional delete."
     })
 final class DelCommand extends RemoveCommand {
   @Override

@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
     name = "edit",
     mixinStandardHelpOptions = true,
     description = {
-      "Change settings of a bucket; those that are not named stay.",
-      "A shorter history or a smaller limit removes what is beyond it at once, the oldest first."
+      "Change a bucket's settings. Omitted settings are unchanged.",
+      "Lowering the history or a limit immediately removes excess entries, oldest first."
     })
 final class EditCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -36,9 +36,9 @@ final class EditCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     if (settings.isEmpty()) {
       throw new InvalidArgumentException(
-          "nothing to change: name a setting, such as --history 5; 'holdfast help kv edit' lists them");
+          "nothing to change: specify a setting such as --history 5; see 'holdfast help kv edit'");
     }
-    settings.onto(BucketConfig.of(name)); // What no bucket can have is refused before one is asked.
+    settings.onto(BucketConfig.of(name)); // Validate the settings before connecting.
     return client.call(
         store -> {
           BucketConfig before = store.bucket(name).status().config();
@@ -54,7 +54,7 @@ final class EditCommand implements Callable<Integer> {
                     "bucket "
                         + name
                         + (changes.isEmpty()
-                            ? " was so already"
+                            ? " is unchanged"
                             : ": " + String.join("; ", changes)));
           }
           return ExitCode.DONE;

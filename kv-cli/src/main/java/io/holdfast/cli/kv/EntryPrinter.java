@@ -8,9 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Prints entries and revisions, as text for people or as JSON for scripts. */
+/** Prints entries and revisions as text or JSON. */
 record EntryPrinter(PrintWriter out, boolean json, boolean terminal) {
-  /** False when nobody reads any more, such as after {@code | head}. */
+  /** Prints an entry. Returns false if the output is closed, as after {@code | head}. */
   boolean entry(Entry entry) {
     if (json) {
       out.println(Json.line(fields(entry)));
@@ -23,7 +23,7 @@ record EntryPrinter(PrintWriter out, boolean json, boolean terminal) {
           shown(entry.key()),
           entry.isMarker() ? "" : " = " + shown(entry.value().utf8()));
     }
-    return !out.checkError(); // It flushes, too.
+    return !out.checkError(); // Also flushes.
   }
 
   private String shown(String text) {

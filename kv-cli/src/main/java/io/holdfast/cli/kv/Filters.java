@@ -3,14 +3,11 @@ package io.holdfast.cli.kv;
 import io.holdfast.kv.InvalidArgumentException;
 import java.util.List;
 
-/** Key filters as people write them. */
+/** Validates key filters given on the command line. */
 public final class Filters {
   private Filters() {}
 
-  /**
-   * Refuses a wildcard inside a token: it would stand for itself, and the filter match nothing that
-   * was meant.
-   */
+  /** Rejects a wildcard inside a token, where it would be matched literally. */
   public static void check(List<String> filters) {
     for (String filter : filters) {
       String[] tokens = filter.split("\\.", -1);
@@ -24,8 +21,8 @@ public final class Filters {
                   + filter
                   + "' has a wildcard in '"
                   + token
-                  + "': '*' stands for one whole part between dots, '>' for all parts that follow, so"
-                  + " write 'jobs.*' or 'jobs.>'");
+                  + "': '*' matches one whole dot-separated token and '>' all remaining"
+                  + " tokens, as in 'jobs.*' or 'jobs.>'");
         }
       }
     }

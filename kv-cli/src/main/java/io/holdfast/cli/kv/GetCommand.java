@@ -15,13 +15,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Print the value of a key. */
+/** Prints the value of a key. */
 @Command(
     name = "get",
     mixinStandardHelpOptions = true,
     description = {
-      "Print the value of a key, and a line end after it; --raw leaves that out.",
-      "A terminal is shown control characters as escapes, unless asked for with --raw."
+      "Print the value of a key, followed by a newline.",
+      "On a terminal, control characters are escaped. Use --raw for the exact bytes."
     })
 final class GetCommand extends BucketCommand {
   @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
@@ -30,19 +30,18 @@ final class GetCommand extends BucketCommand {
   @Option(
       names = "--revision",
       paramLabel = "N",
-      description = "The value at this revision, if it is kept.")
+      description = "Print the value at this revision, if it is still in the history.")
   private @Nullable Long revision;
 
   @Option(
       names = "--raw",
-      description = "Print the value byte for byte, without a line end: for files and pipes.")
+      description = "Print the exact bytes with no trailing newline, for files and pipes.")
   private boolean raw;
 
   @Override
   protected void check() {
     if (raw && json()) {
-      throw new InvalidArgumentException(
-          "--raw prints the value's bytes, and --json a line of text: choose one");
+      throw new InvalidArgumentException("--raw and --json cannot be used together: choose one");
     }
     if (revision != null) {
       Limits.check("--revision", revision, 1);
@@ -61,7 +60,7 @@ final class GetCommand extends BucketCommand {
     return ExitCode.DONE;
   }
 
-  /** Byte for byte, unless a terminal would obey some of them. */
+  /** Writes the exact bytes, except that control characters are escaped on a terminal. */
   private void write(Bytes value) throws IOException {
     if (!raw && TerminalText.isShown()) {
       System.out.println(TerminalText.lines(value.utf8()));
@@ -76,6 +75,6 @@ final class GetCommand extends BucketCommand {
 
   private String missing() {
     String at = revision != null ? " at revision " + revision : "";
-    return "no value of key '" + key + "'" + at + " in bucket '" + bucketName() + "'";
+    return "no value for key '" + key + "'" + at + " in bucket '" + bucketName() + "'";
   }
 }

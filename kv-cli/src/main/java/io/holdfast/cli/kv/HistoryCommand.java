@@ -8,11 +8,11 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Print everything kept of a key, oldest first. */
+/** Prints the retained history of a key, oldest first. */
 @Command(
     name = "history",
     mixinStandardHelpOptions = true,
-    description = "Print everything kept of a key, oldest first.")
+    description = "Print the history of a key, oldest first.")
 final class HistoryCommand extends BucketCommand {
   @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
   private String key;
@@ -23,7 +23,7 @@ final class HistoryCommand extends BucketCommand {
     List<Entry> kept = bucket.history(key).items();
     if (kept.isEmpty()) {
       throw new NotFoundException(
-          "nothing is kept of key '" + key + "' in bucket '" + bucketName() + "'");
+          "no history for key '" + key + "' in bucket '" + bucketName() + "'");
     }
     for (Entry entry : kept) {
       if (!printer.entry(entry)) {

@@ -4,9 +4,9 @@ import io.holdfast.cli.SizeConverter;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads the limit of a size, which may be {@code none}. */
+/** Parses a size limit or {@code none}. */
 final class LimitConverter implements ITypeConverter<Long> {
-  /** What there is no limit as, in the configuration of a bucket. */
+  /** The value that means "unlimited" in a bucket's configuration. */
   static final long NONE = -1;
 
   private final SizeConverter sizes = new SizeConverter();

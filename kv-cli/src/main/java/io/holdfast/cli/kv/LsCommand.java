@@ -39,10 +39,10 @@ final class LsCommand implements Callable<Integer> {
       index = "1..*",
       arity = "0..*",
       paramLabel = "FILTER",
-      description = "Only keys that match: '*' is one token, a final '>' the rest.")
+      description = "Key filter: '*' matches one token, a final '>' matches the rest.")
   private String[] filters = {};
 
-  @Option(names = "--json", description = "Print JSON, one object a line.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
   @Override

@@ -8,8 +8,9 @@ import picocli.CommandLine.Command;
     name = "purge",
     mixinStandardHelpOptions = true,
     description = {
-      "Delete a key with its history. Prints the marker's revision.",
-      "As with NATS, a marker is written and the exit code is 0 even if the key is not there; --revision asks for more."
+      "Delete a key and its history. Prints the purge marker's revision.",
+      "As in NATS, this writes a marker and succeeds even if the key does not exist. Use"
+          + " --revision for a conditional purge."
     })
 final class PurgeCommand extends RemoveCommand {
   @Override

@@ -5,11 +5,11 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.WriteOptions;
 import picocli.CommandLine.Command;
 
-/** Writes a value, whatever is there. */
+/** Writes a value unconditionally. */
 @Command(
     name = "put",
     mixinStandardHelpOptions = true,
-    description = "Write a value, whatever is there; prints its revision.")
+    description = "Write a value and print its revision.")
 final class PutCommand extends WriteCommand {
   @Override
   long write(Bucket bucket, String key, Bytes value, WriteOptions options)

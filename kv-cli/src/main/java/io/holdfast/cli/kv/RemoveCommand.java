@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** A command that removes one key and prints the marker's revision; they differ in what stays. */
+/** The base class of commands that remove a key and print the marker's revision. */
 abstract class RemoveCommand extends BucketCommand {
   @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
   private String key;
@@ -15,13 +15,13 @@ abstract class RemoveCommand extends BucketCommand {
   @Option(
       names = "--revision",
       paramLabel = "N",
-      description = "Only if the key is at this revision.")
+      description = "Remove the key only if it is at this revision.")
   private @Nullable Long expected;
 
-  /** Removes it, whatever is there; the result is the marker's revision. */
+  /** Removes the key unconditionally and returns the marker's revision. */
   abstract long remove(Bucket bucket, String key) throws InterruptedException;
 
-  /** Removes it if it is at revision {@code expected}. */
+  /** Removes the key only if it is at revision {@code expected}. */
   abstract long remove(Bucket bucket, String key, long expected) throws InterruptedException;
 
   @Override

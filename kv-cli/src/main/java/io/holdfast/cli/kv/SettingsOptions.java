@@ -7,21 +7,21 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The settings of a bucket that the command line names; those that it does not name are null. */
+/** Bucket settings from the command line. Omitted settings are null. */
 final class SettingsOptions {
   @Option(
       names = "--history",
       paramLabel = "N",
       description =
-          "Entries kept per key, 1 to 64 (of a new bucket: 1). With more than one, a value that expires"
-              + " uncovers the one before it.")
+          "Entries to keep per key, 1 to 64 (initially 1). With more than one, the"
+              + " previous value reappears when a value expires.")
   private @Nullable Integer history;
 
   @Option(
       names = "--ttl",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Remove every entry after this time; 0s: never (of a new bucket: never).")
+      description = "Expire every entry after this time; 0s disables expiry (initially 0s).")
   private @Nullable Duration ttl;
 
   @Option(
@@ -29,8 +29,9 @@ final class SettingsOptions {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description =
-          "Leave a marker for this long when a key expires, at least 1s; 0s: none (of a new bucket: none)."
-              + " With a history of more than 1 it lengthens every shorter --ttl of a value to this.")
+          "Keep a marker this long when a key expires, at least 1s; 0s disables markers"
+              + " (initially 0s). With a history above 1, this is also the minimum TTL of a"
+              + " value.")
   private @Nullable Duration markerTtl;
 
   @Option(
@@ -38,8 +39,8 @@ final class SettingsOptions {
       paramLabel = "SIZE",
       converter = LimitConverter.class,
       description =
-          "Largest value, such as 500 or 64k; none: what the server allows, by default 1m (of a new bucket:"
-              + " none).")
+          "Maximum value size, such as 500 or 64k; 'none' uses the server's limit, 1m by"
+              + " default (initially none).")
   private @Nullable Long maxValue;
 
   @Option(
@@ -47,14 +48,14 @@ final class SettingsOptions {
       paramLabel = "SIZE",
       converter = LimitConverter.class,
       description =
-          "Largest size in all, such as 64k or 1g; a full bucket refuses writes; none: no limit (of a new"
-              + " bucket: none).")
+          "Maximum bucket size, such as 64k or 1g, or 'none' (initially none). A full"
+              + " bucket rejects writes.")
   private @Nullable Long maxBytes;
 
-  @Option(names = "--description", paramLabel = "TEXT", description = "For people.")
+  @Option(names = "--description", paramLabel = "TEXT", description = "Description of the bucket.")
   private @Nullable String description;
 
-  /** Whether none is named. */
+  /** Returns whether no setting was given. */
   boolean isEmpty() {
     return history == null
         && ttl == null
@@ -64,7 +65,7 @@ final class SettingsOptions {
         && description == null;
   }
 
-  /** {@code from} with the settings that are named. */
+  /** Returns {@code from} with the given settings applied. */
   BucketConfig onto(BucketConfig from) {
     var settings = from.toBuilder();
     if (history != null) {

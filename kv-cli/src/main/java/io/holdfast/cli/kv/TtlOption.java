@@ -13,9 +13,9 @@ final class TtlOption {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description = {
-        "Remove this value after this time, such as 30s (default: never).",
-        "In a bucket that keeps history it removes this value alone: the one before it counts again. "
-            + "In a bucket with history and a marker-ttl, a shorter time counts as the marker-ttl."
+        "Expire this value after this time, such as 30s (default: never).",
+        "If the bucket keeps history, the previous value then reappears. If it also has a"
+            + " marker-ttl, that is the minimum TTL."
       })
   private @Nullable Duration ttl;
 

@@ -6,13 +6,14 @@ import io.holdfast.kv.WriteOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Writes a value if the key is at a revision. */
+/** Writes a value only if the key is at the expected revision. */
 @Command(
     name = "update",
     mixinStandardHelpOptions = true,
-    description = "Write a value if the key is at a revision; prints the new one.")
+    description =
+        "Write a value only if the key is at the given revision, and print the new revision.")
 final class UpdateCommand extends WriteCommand {
-  @Parameters(index = "3", paramLabel = "REVISION", description = "The revision it must be at.")
+  @Parameters(index = "3", paramLabel = "REVISION", description = "Expected revision of the key.")
   private long expected;
 
   @Override

@@ -24,26 +24,27 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "Print the newest entry of each key, then every change, until interrupted.",
-      "Where its output goes to a command that ends before, such as head, it ends at the next entry; --count ends it at once."
+      "If the output pipe closes, as with head, exits at the next entry. Use --count to"
+          + " exit immediately."
     })
 final class WatchCommand extends BucketCommand {
   @Parameters(
       index = "1..*",
       arity = "0..*",
       paramLabel = "FILTER",
-      description = "Only keys that match: '*' is one token, a final '>' the rest.")
+      description = "Key filter: '*' matches one token, a final '>' matches the rest.")
   private List<String> filters = List.of(">");
 
-  @Option(names = "--history", description = "Begin with everything that is kept.")
+  @Option(names = "--history", description = "Start with the full history.")
   private boolean history;
 
-  @Option(names = "--updates", description = "Begin with what comes after now.")
+  @Option(names = "--updates", description = "Print only new changes.")
   private boolean updates;
 
   @Option(
       names = "--from",
       paramLabel = "REVISION",
-      description = "Begin at this revision, 1 or later.")
+      description = "Start at this revision, 1 or later.")
   private @Nullable Long from;
 
   @Option(
@@ -56,7 +57,7 @@ final class WatchCommand extends BucketCommand {
   protected void check() {
     if ((history ? 1 : 0) + (updates ? 1 : 0) + (from != null ? 1 : 0) > 1) {
       throw new InvalidArgumentException(
-          "--history, --updates and --from each say where to begin: choose one");
+          "--history, --updates and --from cannot be used together: choose one");
     }
     if (from != null && from < 1) {
       throw new InvalidArgumentException("--from must be 1 or later, got " + from);
@@ -87,7 +88,7 @@ final class WatchCommand extends BucketCommand {
     return history ? Start.HISTORY : updates ? Start.UPDATES : Start.LATEST;
   }
 
-  /** Prints what it hears; its calls never overlap, so the count needs no care. */
+  /** Prints each entry. Callbacks never overlap, so the counter needs no synchronization. */
   private final class Printing implements WatchListener {
     private final CompletableFuture<Integer> done;
     private final EntryPrinter printer = printer();

@@ -9,14 +9,14 @@ import io.holdfast.kv.WriteOptions;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** A command that writes one value and prints its revision; they differ in what must be there. */
+/** The base class of commands that write a value and print its revision. */
 abstract class WriteCommand extends BucketCommand {
   @Parameters(
       index = "1",
       paramLabel = "KEY",
       description =
-          "The key: tokens joined by '.'. Clients in every language take letters, digits and - _ / =; "
-              + "none takes blanks, '*' or '>'.")
+          "Key, as tokens joined by '.'. All NATS clients accept letters, digits and - _"
+              + " / =; spaces, '*' and '>' are not allowed.")
   private String key;
 
   @Parameters(index = "2", paramLabel = "VALUE", description = "The value; - reads standard input.")
@@ -24,11 +24,11 @@ abstract class WriteCommand extends BucketCommand {
 
   @Mixin private TtlOption ttl;
 
-  /** Writes it; the result is its revision. */
+  /** Writes the value and returns its revision. */
   abstract long write(Bucket bucket, String key, Bytes value, WriteOptions options)
       throws InterruptedException;
 
-  /** A server stores more than that, but no client could read it back. */
+  /** Rejects keys with wildcards, which a server would store but no client could read back. */
   @Override
   protected final void check() {
     Names.checkKey(key);

@@ -9,13 +9,14 @@ import java.util.LinkedHashMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Takes a mutex away from its holder. */
+/** Evicts the holder of a mutex. */
 @Command(
     name = "evict",
     mixinStandardHelpOptions = true,
     description = {
-      "Take a lock away from its holder: whoever waits first gets it.",
-      "The old holder learns of it soon, but not before: until then only the fencing token protects what it writes to."
+      "Evict the holder of a lock. The first waiter acquires it.",
+      "The old holder is notified only afterwards. Until then, only the fencing token"
+          + " protects against its writes."
     })
 final class EvictCommand extends InspectCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock.")
@@ -38,9 +39,9 @@ final class EvictCommand extends InspectCommand {
       out()
           .println(
               TerminalText.shown(holder.owner())
-                  + " does not hold '"
+                  + " no longer holds '"
                   + TerminalText.shown(name)
-                  + "' any more");
+                  + "'");
     }
     out().flush();
     return ExitCode.DONE;

@@ -6,11 +6,11 @@ import io.holdfast.locks.LockStatus;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Locks and their holders as people and scripts read them. */
+/** Formats locks and their holders as text or JSON. */
 final class Holders {
   private Holders() {}
 
-  /** Who has a lock that is not free. */
+  /** Describes the holder of a lock. */
   static String text(LockStatus.Holder holder) {
     return switch (holder.grip()) {
       case HELD ->
@@ -20,9 +20,9 @@ final class Holders {
               + " since "
               + holder.since();
       case RESTING ->
-          who(holder) + " released it early, and it stays taken until its shortest time is over";
+          who(holder) + " released it early; it stays locked until its minimum hold time ends";
       case FOREIGN ->
-          "its key in bucket 'locks' was written by hand, and keeps it taken until it is deleted";
+          "its key in bucket 'locks' was not written by a lock client, and blocks it until deleted";
     };
   }
 
@@ -30,7 +30,7 @@ final class Holders {
     return holder.host().isEmpty() ? holder.owner() : holder.owner() + " on " + holder.host();
   }
 
-  /** The same of a lock, and how many wait. */
+  /** Describes a lock's holder and its number of waiters. */
   static String text(LockStatus lock) {
     String taken = lock.holder().map(Holders::text).orElse("it is free");
     return TerminalText.shown(taken) + ", " + lock.waiters().size() + " waiting";

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs a command while holding a lock, and groups what people ask of locks. */
+/** Runs a command while holding a lock, and groups the lock subcommands. */
 @Command(
     name = "lock",
     mixinStandardHelpOptions = true,
@@ -48,21 +48,22 @@ import picocli.CommandLine.Spec;
     description = "Run a command while holding a distributed mutex.",
     subcommands = {LsCommand.class, WhyCommand.class, EvictCommand.class, HelpCommand.class},
     footer = {
-      "%nThe command finds its fencing token in HOLDFAST_FENCING_TOKEN; tokens of later holders sort after it."
-          + " When the lock is lost, the command is ended (SIGTERM, then SIGKILL) before another can hold it."
-          + " When holdfast lock itself is killed by SIGKILL, nobody is left to end the command: it runs on"
-          + " while, after --ttl, another may hold the lock. What is protected must refuse an older fencing"
-          + " token.",
-      "%nA lock whose name is that of a command, such as ls, comes after '--': holdfast lock -- ls ./work.sh",
-      "%nExit status: that of COMMAND, 128+n when signal n ended it; 1 lock not acquired, 3 no server,"
-          + " 5 lock lost while COMMAND ran, 6 outcome unknown.",
+      "%nHOLDFAST_FENCING_TOKEN holds the fencing token; later tokens sort after it. If"
+          + " the lock is lost, the command is stopped (SIGTERM, then SIGKILL) before another"
+          + " process can acquire it. If holdfast itself gets SIGKILL, the command keeps"
+          + " running and another process can acquire the lock after --ttl, so the protected"
+          + " resource must reject stale tokens.",
+      "%nIf the lock has the name of a subcommand, put it after '--': holdfast lock -- ls"
+          + " ./work.sh",
+      "%nExit status: that of COMMAND, or 128+n if signal n terminated it; 1 lock not"
+          + " acquired, 3 server unreachable, 5 lock lost while COMMAND ran, 6 outcome unknown.",
       "%nExample: holdfast lock deploy -- ./deploy.sh production"
     })
 public final class LockCommand implements Callable<Integer> {
   private static final Duration LONGEST_WAIT = Duration.ofDays(365);
   private static final int LARGEST_STATUS = 255;
 
-  /** Longer than a lock takes that is free: nobody has to be told of that. */
+  /** Longer than an uncontended acquire, so the waiting message appears only under contention. */
   private static final Duration SILENT_WAIT = Duration.ofSeconds(1);
 
   @Spec private CommandSpec spec;
@@ -74,10 +75,10 @@ public final class LockCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       defaultValue = "1h",
-      description = "Longest wait for the lock, at most 365d (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait for the lock, at most 365d (default: ${DEFAULT-VALUE}).")
   private Duration wait = Duration.ofHours(1);
 
-  @Option(names = "--try", description = "Do not wait: give up at once when the lock is not free.")
+  @Option(names = "--try", description = "Fail immediately if the lock is not free.")
   private boolean noWait;
 
   @Option(
@@ -85,8 +86,8 @@ public final class LockCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "1",
       description =
-          "Exit status when the lock is not acquired, 0 to 255, to tell it from the command's own"
-              + " (default: ${DEFAULT-VALUE}).")
+          "Exit status if the lock is not acquired, 0 to 255, to distinguish it from the"
+              + " command's status (default: ${DEFAULT-VALUE}).")
   private int conflictExitCode = ExitCode.REFUSED;
 
   @Option(
@@ -94,14 +95,16 @@ public final class LockCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "5",
       description =
-          "Exit status when the lock is lost while the command runs, 1 to 255 (default: ${DEFAULT-VALUE}).")
+          "Exit status when the lock is lost while the command runs, 1 to 255 (default:"
+              + " ${DEFAULT-VALUE}).")
   private int lostExitCode = ExitCode.LOST;
 
   @Parameters(
       arity = "0..*",
       paramLabel = "NAME -- COMMAND",
       description =
-          "Name of the lock, any text, in plain letters and digits up to 440; and what to run, after '--'.")
+          "Name of the lock (any text; up to 440 ASCII letters and digits), then '--' and"
+              + " the command to run.")
   private List<String> words = List.of();
 
   @Override
@@ -128,7 +131,7 @@ public final class LockCommand implements Callable<Integer> {
           "lock needs the name of a lock and, after '--', a command to run while holding it");
     }
     if (noWait && spec.commandLine().getParseResult().hasMatchedOption("--wait")) {
-      throw new InvalidArgumentException("--try does not wait, and --wait does: choose one");
+      throw new InvalidArgumentException("--try and --wait cannot be used together: choose one");
     }
     Limits.check("--wait", wait, Duration.ofMillis(1), LONGEST_WAIT);
     lease.check();
@@ -176,12 +179,12 @@ public final class LockCommand implements Callable<Integer> {
             "holdfast: lock '"
                 + name()
                 + "' is not free"
-                + (noWait ? "" : " within " + DurationText.of(wait))
+                + (noWait ? "" : " after " + DurationText.of(wait))
                 + holder(locks));
     return conflictExitCode;
   }
 
-  /** Who has it by now; nothing when it was freed meanwhile or the store cannot be asked again. */
+  /** Describes the current holder. Returns an empty string if there is none or the lookup fails. */
   private String holder(Locks locks) throws InterruptedException {
     try {
       return locks
@@ -202,12 +205,12 @@ public final class LockCommand implements Callable<Integer> {
                 ChildProcess.start(
                     words.subList(1, words.size()), "HOLDFAST_LOCK", name(), held.token()));
     if (started.isEmpty()) {
-      return ExitCode.REFUSED; // A signal came first, and ends this process.
+      return ExitCode.REFUSED; // A signal arrived first and is terminating this process.
     }
     ChildProcess child = started.get();
     held.onLost(reason -> child.end(grace));
     int status = ShutdownHook.waitFor(child, gate);
-    // The store has the last word: a loss that this process slept through shows here.
+    // The release also reveals a loss that happened while this process was paused.
     ReleaseOutcome outcome = held.release();
     if (outcome != ReleaseOutcome.LOST) {
       return status;
@@ -220,7 +223,7 @@ public final class LockCommand implements Callable<Integer> {
   private static String why(MutexHandle held) {
     return held.state() instanceof HoldState.Lost lost
         ? lost.reason().describe()
-        : "another may have held it meanwhile";
+        : "another process may have held it meanwhile";
   }
 
   private PrintWriter err() {

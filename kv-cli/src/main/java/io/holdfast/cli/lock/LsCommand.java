@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
     name = "ls",
     aliases = "list",
     mixinStandardHelpOptions = true,
-    description = "List the locks that somebody holds or waits for.")
+    description = "List locks that have a holder or waiters.")
 final class LsCommand extends InspectCommand {
   LsCommand() {
     super(Locks.BUCKET);

@@ -12,14 +12,14 @@ import java.util.LinkedHashMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Tells why a mutex is not free. */
+/** Shows the wait chain of a mutex and detects deadlocks. */
 @Command(
     name = "why",
     mixinStandardHelpOptions = true,
     description = {
-      "Tell why a lock is not free: who holds it, for which lock that one waits, who holds that, and so on.",
-      "Finds those who wait for each other, in whatever processes they are, as long as each lock was asked for by a"
-          + " call that waits, on the thread that holds the other one."
+      "Show a lock's wait chain: its holder, the lock that holder is waiting for, and so on.",
+      "Detects deadlocks across processes, provided each lock was requested by a blocking"
+          + " call on the thread that holds the previous one."
     })
 final class WhyCommand extends InspectCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock.")
@@ -56,9 +56,10 @@ final class WhyCommand extends InspectCommand {
       out().println(before + TerminalText.shown(chain.deadlock().get()) + ": a deadlock");
       out()
           .println(
-              "unless another thread releases one of them; 'holdfast lock evict' takes it from its holder");
+              "unless another thread releases one of these locks, break the deadlock with"
+                  + " 'holdfast lock evict'");
     } else if (last.holder().filter(holder -> holder.grip() == Grip.HELD).isPresent()) {
-      out().println("and waits for no other lock, as far as can be told");
+      out().println("and is not known to be waiting for another lock");
     }
   }
 }

@@ -10,64 +10,59 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The cluster as the command line names it: each flag beats what a file says. */
+/** Cluster options. Each flag overrides the corresponding setting in the configuration file. */
 final class ClusterFlags {
-  @Option(
-      names = "--node",
-      paramLabel = "NAME",
-      description = "Which node of its cluster this server is.")
+  @Option(names = "--node", paramLabel = "NAME", description = "Name of this node in its cluster.")
   private @Nullable String node;
 
   @Option(
       names = "--cluster",
       paramLabel = "NAME=HOST:PORT,...",
       description =
-          "Be one node of a cluster: where each node listens for the others, this one among them; the same on"
-              + " every node. One alone: go on with the data of a server that was alone, so that others can"
-              + " be added.")
+          "Peer addresses of all nodes, including this one; must be the same on every"
+              + " node. List only this node to turn a standalone server into a cluster that"
+              + " others can join.")
   private @Nullable String nodes;
 
   @Option(
       names = "--new-cluster",
-      description =
-          "The first start of a new cluster: begin with an empty directory. Never again after that.")
+      description = "Bootstrap a new cluster from an empty directory. Use only on the first start.")
   private boolean begins;
 
   @Option(
       names = "--join",
       paramLabel = "TOKEN",
       description =
-          "Join a cluster, with an empty directory, by the token that 'cluster add' or 'cluster heal' has"
-              + " printed; later starts may name it again.")
+          "Join a cluster with an empty directory, using the token from 'cluster add' or"
+              + " 'cluster heal'. Safe to repeat on later starts.")
   private @Nullable String token;
 
   @Option(
       names = "--cluster-tls-cert",
       paramLabel = "FILE",
       description =
-          "Encrypt what the nodes of the cluster tell each other: this node's certificate, which has its name"
-              + " as a DNS name, and those that lead to its root, PEM; needs --cluster-tls-key and"
-              + " --cluster-tls-ca, on every node.")
+          "PEM certificate chain for TLS between nodes, with the node's name as a DNS"
+              + " name. Requires --cluster-tls-key and --cluster-tls-ca, on every node.")
   private @Nullable Path certificate;
 
   @Option(
       names = "--cluster-tls-key",
       paramLabel = "FILE",
-      description = "Its private key, PKCS #8 in PEM.")
+      description = "Private key of the node's certificate, PKCS #8 in PEM format.")
   private @Nullable Path key;
 
   @Option(
       names = "--cluster-tls-ca",
       paramLabel = "FILE",
-      description = "What has signed the nodes' certificates, PEM.")
+      description = "CA certificates that sign the nodes' certificates, in PEM format.")
   private @Nullable Path authorities;
 
   @Option(
       names = "--client-advertise",
       paramLabel = "HOST:PORT",
       description =
-          "What clients of the other nodes are told to connect to when theirs goes (default: where this one"
-              + " listens).")
+          "Address of this node that is advertised to clients for failover (default: the"
+              + " listen address).")
   private @Nullable String advertise;
 
   @Option(
@@ -75,8 +70,9 @@ final class ClusterFlags {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description =
-          "How long the nodes wait for a silent leader before they elect another one, 100ms to 1m, the same on"
-              + " every node; raise it for slow disks and nodes far apart (default: 300ms).")
+          "How long followers wait for a silent leader before an election, 100ms to 1m;"
+              + " must be the same on every node. Raise it for slow disks or distant nodes"
+              + " (default: 300ms).")
   private @Nullable Duration electionTimeout;
 
   private @Nullable PeerTls tls(@Nullable PeerTls file) {
@@ -85,8 +81,8 @@ final class ClusterFlags {
     }
     if (certificate == null || key == null || authorities == null) {
       throw new InvalidArgumentException(
-          "nodes that encrypt need a certificate, its key, and what has signed the others' certificates:"
-              + " give all of --cluster-tls-cert, --cluster-tls-key and --cluster-tls-ca");
+          "TLS between nodes requires all of --cluster-tls-cert, --cluster-tls-key and"
+              + " --cluster-tls-ca");
     }
     return new PeerTls(authorities, certificate, key);
   }

@@ -6,18 +6,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hears SIGHUP, on which servers read their configuration again. One that comes before there is
- * anything to do it is kept. Guarded by its own monitor.
+ * Handles SIGHUP, which triggers a configuration reload. A signal that arrives before the action is
+ * set is remembered. Thread-safe.
  *
- * <p>The JDK's class for signals is not part of its API, so it is reached by name; where it is
- * missing, the signal ends the process as before.
+ * <p>{@code sun.misc.Signal} is not a supported API, so it is loaded by reflection. Without it,
+ * SIGHUP terminates the process as usual.
  */
 final class HangUp {
   private boolean ignored;
   private @Nullable Runnable action;
   private boolean waiting;
 
-  /** Hears the signal from now on. */
+  /** Installs the signal handler. */
   static HangUp heard() {
     var hangUp = new HangUp();
     try {
@@ -36,22 +36,22 @@ final class HangUp {
               });
       Object name = signal.getConstructor(String.class).newInstance("HUP");
       Object before = signal.getMethod("handle", signal, handler).invoke(null, name, hears);
-      // The JVM leaves a signal alone that its parent has it ignore.
+      // The JVM does not handle a signal that it inherited as ignored.
       hangUp.ignored = handler.getField("SIG_IGN").get(null).equals(before);
     } catch (ReflectiveOperationException unknownHere) {
-      // No such signal on this system: nothing to be heard.
+      // This platform does not support SIGHUP handlers.
     }
     return hangUp;
   }
 
-  /** From now on {@code what} is done at each signal; at once for those that came before. */
+  /** Sets the action for each signal, and runs it now if a signal is pending. */
   void onSignal(Runnable what) {
     if (ignored) {
-      // Not a field: this class is made before the level of the log is known.
+      // Not a static field, because this class is loaded before the log level is set.
       Logger log = LoggerFactory.getLogger(HangUp.class);
       log.warn(
-          "SIGHUP is ignored, as whoever started this process has it (nohup does): users and"
-              + " certificates are read again only by a restart");
+          "SIGHUP is ignored because the parent process disabled it, as nohup does;"
+              + " reloading users and certificates requires a restart");
     }
     synchronized (this) {
       action = what;
@@ -62,7 +62,7 @@ final class HangUp {
     what.run();
   }
 
-  /** On a thread of the JVM's, one for each signal. */
+  /** Handles one signal, on a new thread started by the JVM. */
   void comes() {
     Runnable now;
     synchronized (this) {

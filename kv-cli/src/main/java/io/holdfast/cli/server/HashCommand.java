@@ -16,15 +16,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * Makes a hash of a password or token for a configuration file. Never from an argument, which every
- * user of the machine could see.
+ * Hashes a password or token for the configuration file. The secret is never an argument, because
+ * other users of the machine can see arguments.
  */
 @Command(
     name = "hash",
     mixinStandardHelpOptions = true,
     description = {
-      "Make a bcrypt hash of a password or token, for the configuration of a server.",
-      "The password comes from the terminal, asked for twice, or is the first line of standard input."
+      "Create a bcrypt hash of a password or token for the server configuration.",
+      "Prompts twice on a terminal; otherwise reads the first line of standard input."
     })
 public final class HashCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -37,7 +37,7 @@ public final class HashCommand implements Callable<Integer> {
     return ExitCode.DONE;
   }
 
-  /** From Java 22 on there is a console without a terminal, too, which says so. */
+  /** Returns the console if it is a terminal. Since Java 22, a console can exist without one. */
   @SuppressWarnings("SystemConsoleNull")
   private static @Nullable Console terminal() {
     Console console = System.console();
@@ -59,9 +59,9 @@ public final class HashCommand implements Callable<Integer> {
 
   private static String typed(Console terminal) {
     char[] once = terminal.readPassword("Password: ");
-    char[] again = terminal.readPassword("Once more: ");
+    char[] again = terminal.readPassword("Confirm password: ");
     if (!Arrays.equals(once, again)) {
-      throw new InvalidArgumentException("the two passwords differ: start again");
+      throw new InvalidArgumentException("the passwords do not match: try again");
     }
     return text(once);
   }

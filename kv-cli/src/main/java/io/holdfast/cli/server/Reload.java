@@ -6,10 +6,7 @@ import io.holdfast.node.HoldfastNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reads users and certificates again while the server runs: all of it or, when something is wrong,
- * nothing. Guarded by its own monitor.
- */
+/** Reloads users and certificates atomically; after an error nothing changes. Thread-safe. */
 final class Reload implements Runnable {
   private static final Logger log = LoggerFactory.getLogger(Reload.class);
 
@@ -28,16 +25,18 @@ final class Reload implements Runnable {
     try {
       ServerConfig now = setup.read();
       node.reload(now.access(), setup.tls(now));
-      log.info("Read again: users and certificates; who may no longer connect is disconnected");
+      log.info(
+          "Reloaded users and certificates; clients that are no longer authorized are"
+              + " disconnected");
       now.warnings().forEach(log::warn);
       if (!now.settings().equals(atStart)) {
         log.warn(
-            "Other settings than users and certificates have changed in {}: they count from the"
-                + " next start on",
+            "Settings other than users and certificates changed in {}; restart the server"
+                + " to apply them",
             setup.file());
       }
     } catch (InvalidArgumentException | Setup.UnreadableException e) {
-      log.error("Nothing was read again, everything stays as it was: {}", e.getMessage());
+      log.error("Reload failed; keeping the previous configuration: {}", e.getMessage());
     }
   }
 }

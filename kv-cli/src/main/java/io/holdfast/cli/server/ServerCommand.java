@@ -28,28 +28,28 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs a server until it is told to stop. */
+/** Runs a server until the process is terminated. */
 @Command(
     name = "server",
     mixinStandardHelpOptions = true,
-    description = "Run a server for NATS clients and for holdfast itself.",
+    description = "Run a server for Holdfast and NATS clients.",
     footer = {
-      "%nThe first line on standard output is 'listening on nats://HOST:PORT' once it serves;",
-      "with --http the second one is 'pages on http://HOST:PORT'. Logs go to standard error.",
+      "%nWhen ready, prints 'listening on nats://HOST:PORT' as the first line of standard output.",
+      "With --http, the second line is 'pages on http://HOST:PORT'. Logs go to standard error.",
       "%nEnvironment:",
-      "  HOLDFAST_DATA       data directory; --data wins",
+      "  HOLDFAST_DATA       data directory, unless --data is given",
       "  HOLDFAST_LOG        log level: debug, info, warn or error (default: info)",
-      "  HOLDFAST_JAVA_OPTS  options added to the JVM's, such as -Xmx2g",
-      "%nA flag beats the environment, the environment beats the file of --config. On SIGHUP users and",
-      "certificates are read again; when something is wrong with them, everything stays as it was.",
-      "%nEnds with 2 when an argument or the configuration is wrong, with 7 when it cannot serve or",
-      "storage fails."
+      "  HOLDFAST_JAVA_OPTS  additional JVM options, such as -Xmx2g",
+      "%nFlags override the environment, which overrides the --config file.",
+      "SIGHUP reloads users and certificates; if they are invalid, nothing changes.",
+      "%nExits with 2 if an argument or the configuration is invalid.",
+      "Exits with 7 if the server cannot start or its storage fails."
     })
 public final class ServerCommand implements Callable<Integer> {
   private static final int LARGEST_PORT = 65_535;
   private static final String LOOPBACK = "127.0.0.1";
 
-  /** An empty bucket counts for 2,400 bytes and its name, an entry for 150 and its own. */
+  /** Fits one bucket (2,400 bytes plus its name) and one entry (150 bytes plus its contents). */
   private static final long LEAST_QUOTA = 4096;
 
   @Spec private CommandSpec spec;
@@ -57,7 +57,7 @@ public final class ServerCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Read settings from this file, in the syntax of NATS servers.")
+      description = "Configuration file, in NATS server syntax.")
   private @Nullable Path configFile;
 
   @Option(
@@ -66,12 +66,12 @@ public final class ServerCommand implements Callable<Integer> {
       converter = DirectoryConverter.class,
       defaultValue = "${env:HOLDFAST_DATA:-" + Option.NULL_VALUE + "}",
       description =
-          "Directory that keeps everything; created if missing; without it HOLDFAST_DATA in the environment, else holdfast-data.")
+          "Data directory, created if missing (default: HOLDFAST_DATA, or holdfast-data).")
   private @Nullable Path data;
 
   @Option(
       names = "--memory",
-      description = "Keep everything in memory instead: gone when the server stops.")
+      description = "Keep data in memory only. It is lost when the server stops.")
   private boolean memory;
 
   @Option(
@@ -97,56 +97,52 @@ public final class ServerCommand implements Callable<Integer> {
   @Option(
       names = "--http-host",
       paramLabel = "HOST",
-      description = "Address to serve them on (default: 127.0.0.1).")
+      description = "Address for the HTTP endpoints (default: 127.0.0.1).")
   private @Nullable String httpHost;
 
   @Mixin private TlsFlags tls = new TlsFlags();
 
   @Option(
       names = "--insecure",
-      description =
-          "Allow an address other than loopback, although clients are not authenticated or encrypted.")
+      description = "Allow a non-loopback address without authentication or TLS.")
   private boolean insecure;
 
   @Option(
       names = "--scrub-every",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description =
-          "Rest between two passes over the data files in search of damage (default: 1h).")
+      description = "Pause between background integrity checks of the data files (default: 1h).")
   private @Nullable Duration scrubEvery;
 
   @Option(
       names = "--hung-disk-after",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description =
-          "End with exit code 7 when one call to the disk takes longer than this (default: 20s).")
+      description = "Exit with code 7 if a disk operation takes longer than this (default: 20s).")
   private @Nullable Duration hungDiskAfter;
 
   @Mixin private ClusterFlags cluster = new ClusterFlags();
 
   @ArgGroup private QuotaOptions quota = new QuotaOptions();
 
-  /** Either a quota or none; neither leaves the one that is kept with the data. */
+  /** Sets or removes the quota. Without either flag, the stored quota stays in effect. */
   static final class QuotaOptions {
     @Option(
         names = "--quota",
         paramLabel = "SIZE",
         converter = SizeConverter.class,
         description =
-            "Refuse growth of the state beyond this, such as 256m or 1g, at least 4k; kept with the data"
-                + " until another is given.")
+            "Reject writes that grow the state beyond this size, such as 256m or 1g, at"
+                + " least 4k. Persists across restarts.")
     private @Nullable Long bytes;
 
-    @Option(names = "--no-quota", description = "Take the quota away.")
+    @Option(names = "--no-quota", description = "Remove the stored quota.")
     private boolean none;
   }
 
   @Option(
       names = "--heal",
-      description =
-          "Refused: the other nodes of a cluster rebuild a damaged one, by 'cluster heal'.")
+      description = "Not supported. Use 'holdfast cluster heal' to rebuild a damaged node.")
   private boolean heal;
 
   @Override
@@ -161,13 +157,14 @@ public final class ServerCommand implements Callable<Integer> {
     Path directory = firstOf(data, settings.data(), Path.of("holdfast-data"));
     if (heal) {
       throw new InvalidArgumentException(
-          "--heal changes nothing, since a node is rebuilt by the others: 'holdfast doctor "
+          "--heal is not supported: run 'holdfast doctor "
               + directory
-              + "' tells what is wrong and what can be done; the others of a cluster let it begin anew by"
-              + " 'holdfast cluster heal', and a server that runs alone has no others");
+              + "' for a diagnosis and recovery steps. Rebuild a cluster node with"
+              + " 'holdfast cluster heal'; a standalone server has no peers to rebuild"
+              + " from");
     }
     HoldfastNode node = start(builder(setup, config, directory));
-    // Only now, since before nothing is to be logged of a server that never was.
+    // Warn only after a successful start, so that a failed start prints just its error.
     warn(config);
     if (hangUp != null) {
       hangUp.onSignal(new Reload(node, setup, config));
@@ -228,8 +225,7 @@ public final class ServerCommand implements Callable<Integer> {
 
   private void check() {
     if (memory && spec.commandLine().getParseResult().hasMatchedOption("--data")) {
-      throw new InvalidArgumentException(
-          "--memory keeps nothing, and --data says where to keep it: choose one");
+      throw new InvalidArgumentException("--memory and --data cannot be used together: choose one");
     }
     if (host != null) {
       Limits.checkNamed("--host", host, "an address of this machine");
@@ -253,15 +249,13 @@ public final class ServerCommand implements Callable<Integer> {
       throw new InvalidArgumentException(
           "--quota "
               + quota.bytes
-              + " leaves no room for a bucket with a key in it: give at least "
+              + " is too small for one bucket with one key: use at least "
               + LEAST_QUOTA / 1024
               + "k, usually 64m or more");
     }
   }
 
-  /**
-   * Whatever keeps a server from starting, other than a wrong argument, is a fault of this machine.
-   */
+  /** Starts the node. Any failure other than an invalid argument counts as a local fault. */
   private static HoldfastNode start(HoldfastNode.Builder builder) {
     try {
       return builder.start();
@@ -286,13 +280,13 @@ public final class ServerCommand implements Callable<Integer> {
   }
 
   /**
-   * Nothing may be acknowledged after a storage failure, so there is no orderly way out (guarantee
-   * G16). Damage (G12) is another thing: there, something acknowledged may be lost. Whatever else
-   * ends a node says itself what can be done.
+   * Halts without a graceful shutdown, because nothing may be acknowledged after a storage failure
+   * (guarantee G16). Damage (G12) gets a different message, since acknowledged data may be lost.
+   * Other failures include their own remedy.
    */
   private static void halt(@Nullable Throwable failure, Path data) {
     String what = failure == null ? "unknown" : String.valueOf(failure.getMessage());
-    System.err.println("holdfast: stopped at once" + because(failure, what, data));
+    System.err.println("holdfast: halted" + because(failure, what, data));
     System.err.flush();
     Runtime.getRuntime().halt(ExitCode.LOCAL_FAULT);
   }
@@ -301,14 +295,14 @@ public final class ServerCommand implements Callable<Integer> {
     if (failure instanceof DamagedFileException) {
       return " because stored data is damaged: "
           + what
-          + ". 'holdfast doctor "
+          + ". Run 'holdfast doctor "
           + data
-          + "' tells what is affected and what can be done.";
+          + "' for details and recovery steps.";
     }
     return failure instanceof StorageFaultException
         ? " because its storage failed: "
             + what
-            + ". Nothing acknowledged is lost; check the disk, then start the server again."
+            + ". No acknowledged write is lost; check the disk, then restart the server."
         : ": " + what;
   }
 }

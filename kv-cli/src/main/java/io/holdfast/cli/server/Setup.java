@@ -10,17 +10,17 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a server's settings come from, so that they can be read again. Immutable.
+ * The sources of a server's settings, retained for reloading. Immutable.
  *
- * @param file the configuration; null: there is none
- * @param tls what beats its section for TLS
+ * @param file the configuration file, or null
+ * @param tls the flags that override the file's TLS section
  */
 record Setup(@Nullable Path file, TlsFlags tls) {
   /**
-   * Reads the file.
+   * Parses the file.
    *
-   * @throws UnreadableException when it cannot be read
-   * @throws InvalidArgumentException when something in it is wrong
+   * @throws UnreadableException if it cannot be read
+   * @throws InvalidArgumentException if it is invalid
    */
   ServerConfig read() {
     if (file == null) {
@@ -33,17 +33,17 @@ record Setup(@Nullable Path file, TlsFlags tls) {
     }
   }
 
-  /** How {@code config} and the flags together encrypt. */
+  /** Returns the effective TLS settings from the flags and {@code config}. */
   @Nullable TlsOptions tls(ServerConfig config) {
     return tls.or(config.tls());
   }
 
-  /** Whether there is anything that could be read again. */
+  /** Returns whether there is a configuration file or certificate to reload. */
   boolean reloadable() {
     return file != null || tls.given();
   }
 
-  /** The configuration, or a file that it includes, cannot be read: a fault of this machine. */
+  /** Thrown when the configuration file or an include cannot be read. Counts as a local fault. */
   static final class UnreadableException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -53,7 +53,7 @@ record Setup(@Nullable Path file, TlsFlags tls) {
               + named(file, cause)
               + ": "
               + PlainReason.of(cause)
-              + "; name one that this user can read with --config",
+              + "; set --config to a readable file",
           cause);
     }
 

@@ -6,28 +6,27 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** TLS as the command line names it: together it beats the section of a file. */
+/** TLS options for the server. If any is given, they replace the file's whole TLS section. */
 final class TlsFlags {
   @Option(
       names = "--tls-cert",
       paramLabel = "FILE",
-      description =
-          "Encrypt: the server's certificate and those that lead to its root, PEM; needs --tls-key.")
+      description = "Enable TLS with this PEM certificate chain; requires --tls-key.")
   private @Nullable Path certificate;
 
   @Option(
       names = "--tls-key",
       paramLabel = "FILE",
-      description = "Its private key, PKCS #8 in PEM.")
+      description = "Private key of the server certificate, PKCS #8 in PEM format.")
   private @Nullable Path key;
 
   @Option(
       names = "--tls-ca",
       paramLabel = "FILE",
-      description = "Ask clients for a certificate that one of these has signed, PEM.")
+      description = "Require client certificates signed by a CA in this PEM file.")
   private @Nullable Path authorities;
 
-  /** What the command line asks for; {@code otherwise}, when it asks for nothing. */
+  /** Returns the settings from the flags, or {@code otherwise} if no flag was given. */
   @Nullable TlsOptions or(@Nullable TlsOptions otherwise) {
     if (certificate == null && key == null && authorities == null) {
       return otherwise;

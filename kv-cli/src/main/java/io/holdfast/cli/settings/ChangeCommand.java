@@ -10,19 +10,19 @@ import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What the commands share that are given settings to write and to delete. */
+/** The base class of commands that take settings to write or delete. */
 abstract class ChangeCommand extends BucketCommand {
   @Parameters(
       index = "1..*",
       arity = "0..*",
       paramLabel = "KEY=VALUE",
-      description = "What to write; it begins after the first '='.")
+      description = "Setting to write. The value starts after the first '='.")
   private List<String> written = List.of();
 
   @Option(names = "--unset", paramLabel = "KEY", description = "Delete this key; may be repeated.")
   private List<String> unset = List.of();
 
-  /** Whether no setting is given. */
+  /** Returns whether no setting was given. */
   final boolean isEmpty() {
     return written.isEmpty() && unset.isEmpty();
   }
@@ -32,14 +32,14 @@ abstract class ChangeCommand extends BucketCommand {
     for (String assignment : written) {
       if (assignment.indexOf('=') < 1) {
         throw new InvalidArgumentException(
-            "'" + assignment + "' is no setting: write KEY=VALUE, as in 'limits.parallel=8'");
+            "'" + assignment + "' is not a setting: use KEY=VALUE, as in 'limits.parallel=8'");
       }
       Names.checkKey(key(assignment));
     }
     unset.forEach(Names::checkKey);
   }
 
-  /** The change that the settings are. */
+  /** Builds an edit from the arguments. */
   final ConfigEdit edit(Bucket bucket) {
     ConfigEdit edit = ConfigWriter.on(bucket).edit();
     for (String assignment : written) {

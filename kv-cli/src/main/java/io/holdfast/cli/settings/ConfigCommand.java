@@ -11,9 +11,9 @@ import picocli.CommandLine.Spec;
     name = "config",
     mixinStandardHelpOptions = true,
     description = {
-      "Work with the settings that programs follow in a bucket: many keys at a time, all or none.",
-      "A change shows what it changes. Values of keys that sound like secrets, such as 'db.password',"
-          + " are hidden there."
+      "Read and atomically change the live configuration in a bucket.",
+      "Each change prints a diff. Values of keys that look like secrets, such as"
+          + " 'db.password', are masked."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {

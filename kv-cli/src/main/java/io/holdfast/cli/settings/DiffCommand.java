@@ -10,22 +10,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Shows what became different between two revisions. */
+/** Shows the differences between two revisions. */
 @Command(
     name = "diff",
     mixinStandardHelpOptions = true,
-    description = "Show what became different from one revision to another, or to now.")
+    description = "Show the differences between two revisions.")
 final class DiffCommand extends BucketCommand {
   @Mixin private Difference difference;
 
-  @Parameters(index = "1", paramLabel = "FROM", description = "The revision before.")
+  @Parameters(index = "1", paramLabel = "FROM", description = "Old revision.")
   private long from;
 
   @Parameters(
       index = "2",
       arity = "0..1",
       paramLabel = "TO",
-      description = "The revision after; without it the newest.")
+      description = "New revision (default: the latest).")
   private @Nullable Long to;
 
   @Override

@@ -10,22 +10,20 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Shows what becomes different, for people or as JSON; secrets only where that is asked for. */
+/** Prints a configuration diff as text or JSON. Secrets are masked unless requested. */
 final class Difference {
   private static final String HIDDEN = "(hidden)";
 
-  @Option(
-      names = "--show-secrets",
-      description = "Show the values of keys that sound like secrets, too.")
+  @Option(names = "--show-secrets", description = "Show the values of keys that look like secrets.")
   private boolean showSecrets;
 
-  /** Prints {@code diff}, which is in force as of {@code revision}, or would be. */
+  /** Prints {@code diff} and the revision at which it applies. */
   void print(PrintWriter out, boolean json, ConfigDiff diff, long revision) {
-    String end = diff.isEmpty() ? "nothing differs" : "at revision " + revision;
+    String end = diff.isEmpty() ? "no changes" : "at revision " + revision;
     print(out, json, diff, revision, end);
   }
 
-  /** The same with {@code end} as the last line for people. */
+  /** Prints {@code diff}, with {@code end} as the last line of text output. */
   void print(PrintWriter out, boolean json, ConfigDiff diff, long revision, String end) {
     if (json) {
       var fields = new LinkedHashMap<String, Object>();

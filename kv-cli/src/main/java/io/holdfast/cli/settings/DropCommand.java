@@ -8,11 +8,8 @@ import io.holdfast.kv.Bucket;
 import java.util.LinkedHashMap;
 import picocli.CommandLine.Command;
 
-/** Takes the staged change away. */
-@Command(
-    name = "drop",
-    mixinStandardHelpOptions = true,
-    description = "Take what is staged away from the instances that see it.")
+/** Discards the staged change. */
+@Command(name = "drop", mixinStandardHelpOptions = true, description = "Discard the staged change.")
 final class DropCommand extends BucketCommand {
   @Override
   protected int with(Bucket bucket) throws Exception {

@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** How settings are written in a file. What one form has written, each reads as the same keys. */
+/** The file formats for settings. All of them round-trip to the same keys. */
 enum Form {
-  /** Java's: a line for each key. */
+  /** Java properties, with one line per key. */
   PROPERTIES {
     @Override
     SortedMap<String, String> read(String source, String text) {
@@ -22,7 +22,7 @@ enum Form {
     }
   },
 
-  /** YAML 1.2: a section for what goes before a dot. */
+  /** YAML 1.2, with dotted keys as nested mappings. */
   YAML {
     @Override
     SortedMap<String, String> read(String source, String text) {
@@ -35,7 +35,7 @@ enum Form {
     }
   },
 
-  /** JSON, which is YAML to the reader. */
+  /** JSON, which is parsed as YAML. */
   JSON {
     @Override
     SortedMap<String, String> read(String source, String text) {
@@ -49,29 +49,30 @@ enum Form {
   };
 
   /**
-   * Key and value of everything in {@code text}.
+   * Parses settings.
    *
-   * @param source where it comes from, for messages
-   * @throws InvalidArgumentException naming source and line, when something in it is wrong
+   * @param source the name of the input, for error messages
+   * @throws InvalidArgumentException if the text is invalid; the message names the source and line
    */
   abstract SortedMap<String, String> read(String source, String text);
 
-  /** {@code settings} as text that ends with a line. */
+  /** Formats settings as newline-terminated text. */
   abstract String write(SortedMap<String, String> settings);
 
-  /** Reads the option that names one. */
+  /** Parses the {@code --format} option. */
   static final class Converter implements ITypeConverter<Form> {
     @Override
     public Form convert(String name) {
       try {
         return valueOf(name.toUpperCase(Locale.ROOT));
       } catch (IllegalArgumentException e) {
-        throw new TypeConversionException("'" + name + "' is none: write properties, yaml or json");
+        throw new TypeConversionException(
+            "'" + name + "' is not a format: use properties, yaml or json");
       }
     }
   }
 
-  /** By the end of a file's name. */
+  /** Detects the format from a file name's extension. */
   static Form of(String file) {
     String name = file.toLowerCase(Locale.ROOT);
     if (name.endsWith(".properties")) {
@@ -84,8 +85,6 @@ enum Form {
       return JSON;
     }
     throw new InvalidArgumentException(
-        "the name '"
-            + file
-            + "' does not tell in what form the settings are: give --format properties, yaml or json");
+        "cannot detect the format of '" + file + "': use --format properties, yaml or json");
   }
 }

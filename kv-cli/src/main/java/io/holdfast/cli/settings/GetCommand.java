@@ -20,34 +20,34 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Prints settings, as they are or were. */
+/** Prints the current settings, or those at an earlier revision. */
 @Command(
     name = "get",
     aliases = "export",
     mixinStandardHelpOptions = true,
     description = {
-      "Print settings, all as they are at one revision, secrets included.",
-      "What it prints, 'holdfast config import' reads."
+      "Print a consistent snapshot of the settings, including secrets.",
+      "The output can be read by 'holdfast config import'."
     })
 final class GetCommand extends BucketCommand {
   @Parameters(
       index = "1..*",
       arity = "0..*",
       paramLabel = "FILTER",
-      description = "Only keys that match: '*' is one token, a final '>' the rest.")
+      description = "Key filter: '*' matches one token, a final '>' matches the rest.")
   private List<String> filters = List.of(">");
 
   @Option(
       names = "--format",
       paramLabel = "FORM",
       converter = Form.Converter.class,
-      description = "properties (without this option), yaml or json.")
+      description = "Output format: properties (default), yaml or json.")
   private Form form = Form.PROPERTIES;
 
   @Option(
       names = "--at",
       paramLabel = "REVISION",
-      description = "As it was at this revision, as far as the bucket's history goes back.")
+      description = "Print the settings at this revision, if it is still in the history.")
   private @Nullable Long revision;
 
   @Override
@@ -98,7 +98,7 @@ final class GetCommand extends BucketCommand {
       throw new InvalidArgumentException(
           "the value of '"
               + key
-              + "' is not text: leave its key out by a filter, or use 'holdfast kv get "
+              + "' is not text: exclude it with a filter, or use 'holdfast kv get "
               + bucketName()
               + " "
               + key

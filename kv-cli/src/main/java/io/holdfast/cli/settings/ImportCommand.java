@@ -28,8 +28,8 @@ import picocli.CommandLine.Parameters;
     name = "import",
     mixinStandardHelpOptions = true,
     description = {
-      "Write the settings of a file: all of them together, or none. Those that are so already are left alone.",
-      "Refused where somebody writes to the bucket at that moment: what it shows is what it has changed."
+      "Import a file's settings in one transaction. Unchanged settings are not rewritten.",
+      "Fails if the bucket is modified concurrently, so the printed diff is exact."
     })
 final class ImportCommand extends BucketCommand {
   @Mixin private Difference difference;
@@ -37,25 +37,25 @@ final class ImportCommand extends BucketCommand {
   @Parameters(
       index = "1",
       paramLabel = "FILE",
-      description = "Its name ends with .properties, .yaml, .yml or .json; - is standard input.")
+      description = "A .properties, .yaml, .yml or .json file, or - for standard input.")
   private String file;
 
   @Option(
       names = "--format",
       paramLabel = "FORM",
       converter = Form.Converter.class,
-      description = "properties, yaml or json, whatever the file's name is.")
+      description = "Input format: properties, yaml or json (default: from the file extension).")
   private @Nullable Form form;
 
   @Option(
       names = "--under",
       paramLabel = "PREFIX",
-      description = "Put this and a dot before each key.")
+      description = "Prepend this prefix and a dot to each key.")
   private String under = "";
 
   @Option(
       names = "--replace",
-      description = "Delete what the file does not have: of all keys, or of those under PREFIX.")
+      description = "Delete keys that are not in the file; with --under, only keys under PREFIX.")
   private boolean replace;
 
   @Option(names = "--dry-run", description = "Only show what would change.")
@@ -88,7 +88,7 @@ final class ImportCommand extends BucketCommand {
     try {
       return Files.readString(Path.of(file));
     } catch (CharacterCodingException e) {
-      throw new InvalidArgumentException(file + " is not text in UTF-8: save it as such", e);
+      throw new InvalidArgumentException(file + " is not valid UTF-8: convert it first", e);
     } catch (IOException e) {
       throw new InvalidArgumentException("cannot read " + file + ": " + PlainReason.of(e), e);
     }

@@ -15,13 +15,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes the staged change that of all instances. */
+/** Applies the staged change to all instances. */
 @Command(
     name = "promote",
     mixinStandardHelpOptions = true,
     description = {
-      "Have all instances see what is staged: all of it together, in one transaction.",
-      "Refused where an instance that sees it refuses a value of it."
+      "Apply the staged change to all instances in one transaction.",
+      "Fails if an instance rejects one of the staged values."
     })
 final class PromoteCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -31,10 +31,10 @@ final class PromoteCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
   private String bucket;
 
-  @Option(names = "--force", description = "Promote it although instances refuse it.")
+  @Option(names = "--force", description = "Promote even if instances reject the change.")
   private boolean force;
 
-  @Option(names = "--json", description = "Print JSON, one object a line.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
   @Override

@@ -12,25 +12,26 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Has settings be again as they were. */
+/** Restores settings to an earlier revision. */
 @Command(
     name = "rollback",
     mixinStandardHelpOptions = true,
     description = {
-      "Have settings be again as they were at a revision. That is a new revision, which can be rolled back, too.",
+      "Restore settings to an earlier revision. The rollback is a new change and can"
+          + " itself be rolled back.",
       "'holdfast config diff BUCKET REVISION' shows what it would undo."
     })
 final class RollBackCommand extends BucketCommand {
   @Mixin private Difference difference;
 
-  @Parameters(index = "1", paramLabel = "REVISION", description = "The revision to go back to.")
+  @Parameters(index = "1", paramLabel = "REVISION", description = "Revision to restore.")
   private long revision;
 
   @Parameters(
       index = "2..*",
       arity = "0..*",
       paramLabel = "FILTER",
-      description = "Only keys that match: '*' is one token, a final '>' the rest.")
+      description = "Key filter: '*' matches one token, a final '>' matches the rest.")
   private List<String> filters = List.of(">");
 
   @Override

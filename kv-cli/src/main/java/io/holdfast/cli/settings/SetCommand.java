@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "set",
     mixinStandardHelpOptions = true,
-    description = "Change settings: all of them together, or none.")
+    description = "Change settings in one transaction.")
 final class SetCommand extends ChangeCommand {
   @Mixin private Difference difference;
 
@@ -20,7 +20,7 @@ final class SetCommand extends ChangeCommand {
   protected void check() {
     if (isEmpty()) {
       throw new InvalidArgumentException(
-          "nothing to change: write what to set, as in 'limits.parallel=8', or --unset KEY");
+          "nothing to change: specify a setting such as 'limits.parallel=8', or --unset KEY");
     }
     super.check();
   }

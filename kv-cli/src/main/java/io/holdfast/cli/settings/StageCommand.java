@@ -16,14 +16,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Shows a change to some instances first, or a staged one to others. */
+/** Stages a change for some instances, or changes the audience of the staged change. */
 @Command(
     name = "stage",
     mixinStandardHelpOptions = true,
     description = {
       "Change settings for some instances first; then 'promote' the change to all, or 'drop' it.",
-      "Without settings it changes who sees what is staged already, by the options that are given:"
-          + " with a greater percentage more instances, and all that did before."
+      "Without settings, updates the audience of the staged change. Raising the"
+          + " percentage only adds instances."
     })
 final class StageCommand extends ChangeCommand {
   private static final Audience EVERYONE = Audience.percent(100);
@@ -33,19 +33,20 @@ final class StageCommand extends ChangeCommand {
   @Option(
       names = "--percent",
       paramLabel = "N",
-      description = "Show it to about this part of the instances, 0 to 100 (without it all).")
+      description =
+          "Approximate percentage of instances that see the change, 0 to 100 (default: 100).")
   private @Nullable Integer percent;
 
   @Option(
       names = "--label",
       paramLabel = "NAME=VALUE",
-      description = "Show it only to instances with this label; may be repeated.")
+      description = "Select only instances with this label; may be repeated.")
   private @Nullable Map<String, String> labels;
 
   @Option(
       names = "--most-refusals",
       paramLabel = "N",
-      description = "Withdraw it from all when more than this many instances refuse it.")
+      description = "Withdraw the change if more than this many instances reject it.")
   private @Nullable Integer mostRefusals;
 
   @Override
@@ -54,7 +55,7 @@ final class StageCommand extends ChangeCommand {
     super.check();
   }
 
-  /** {@code before} with what the options say; the rest stays. */
+  /** Returns {@code before} with the given options applied. */
   private Audience audience(Audience before) {
     return new Audience(
         percent == null ? before.percent() : percent,
@@ -80,12 +81,13 @@ final class StageCommand extends ChangeCommand {
 
   private void print(ConfigDiff change, long revision, Audience audience) {
     String next =
-        ": 'holdfast config promote %1$s' shows it to all, 'holdfast config drop %1$s' to none"
+        (": apply it everywhere with 'holdfast config promote %1$s', or discard it with"
+                + " 'holdfast config drop %1$s'")
             .formatted(bucketName());
     difference.print(out(), json(), change, revision, text(revision, audience) + next);
   }
 
-  /** Since when something is staged, and for whom. */
+  /** Describes a staged change's revision and audience. */
   static String text(long revision, Audience audience) {
     var who = new StringJoiner(" ").add(audience.percent() + " %");
     audience.labels().forEach((name, value) -> who.add(name + "=" + value));

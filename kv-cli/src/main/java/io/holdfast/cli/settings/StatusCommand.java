@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
     name = "status",
     mixinStandardHelpOptions = true,
     description = {
-      "Show which revision each instance runs, and what it refuses.",
-      "Programs report that which give their view a name. One that died is shown for 90 seconds."
+      "Show each instance's revision and rejected values.",
+      "Lists only views that have an instance name. A crashed instance stays listed for 90 seconds."
     })
 final class StatusCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -37,7 +37,7 @@ final class StatusCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
   private String bucket;
 
-  @Option(names = "--json", description = "Print JSON, one object a line.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
   @Override
@@ -64,14 +64,14 @@ final class StatusCommand implements Callable<Integer> {
     out.println(
         "revision "
             + fleet.revision()
-            + ", which "
+            + ": "
             + current
             + " of "
             + fleet.instances().size()
-            + " instances run"
+            + " instances up to date"
             + (refusing == 0
                 ? ""
-                : ", " + refusing + (refusing == 1 ? " refuses a value" : " refuse a value")));
+                : ", " + refusing + (refusing == 1 ? " rejects a value" : " reject a value")));
     staged.ifPresent(change -> out.println(TerminalText.line(text(change))));
     for (InstanceReport each : fleet.instances()) {
       out.println(
@@ -81,13 +81,13 @@ final class StatusCommand implements Callable<Integer> {
                   each.instance().name(),
                   each.revision(),
                   standing(fleet, each),
-                  each.staged() > 0 ? ", sees what is staged" : "")));
+                  each.staged() > 0 ? ", sees the staged change" : "")));
       each.refusals()
           .forEach(
               (name, why) ->
                   out.println(
                       TerminalText.line(
-                          "  refuses revision " + why.revision() + ": " + why.reason())));
+                          "  rejects revision " + why.revision() + ": " + why.reason())));
     }
   }
 
@@ -95,13 +95,13 @@ final class StatusCommand implements Callable<Integer> {
     return StageCommand.text(change.revision(), change.audience())
         + ": "
         + String.join(", ", change.values().keySet())
-        + (change.withdrawn().isEmpty() ? "" : "; withdrawn, since " + change.withdrawn());
+        + (change.withdrawn().isEmpty() ? "" : "; withdrawn because " + change.withdrawn());
   }
 
   private static String standing(Fleet fleet, InstanceReport each) {
     return switch (each.state()) {
-      case LOADING -> "knows no settings yet";
-      case RESTORED -> "runs from its local copy";
+      case LOADING -> "loading";
+      case RESTORED -> "using its local copy";
       case STALE -> "cannot read the bucket";
       case CURRENT -> fleet.isCurrent(each) ? "current" : "behind";
       case CLOSED -> "closed";

@@ -18,12 +18,12 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * Reads YAML, and so JSON, as keys with dots: {@code limits: {parallel: 8}} is {@code
- * limits.parallel}. Values keep the characters they are written with, so that 1.10 stays 1.10. For
- * one text, and one thread.
+ * Flattens YAML or JSON into dotted keys: {@code limits: {parallel: 8}} becomes {@code
+ * limits.parallel}. Values keep their original text, so 1.10 stays 1.10. Single-use and not
+ * thread-safe.
  */
 final class TreeReader {
-  /** Deeper than any key can be, and an end to a document that contains itself. */
+  /** Exceeds the depth of any valid key, and stops recursion through YAML aliases. */
   private static final int DEEPEST = 32;
 
   private final String source;
@@ -49,7 +49,7 @@ final class TreeReader {
 
   private void root(Node root) {
     if (!(root instanceof MappingNode sections)) {
-      throw wrong(root, "settings begin with a key, as in 'limits:' or {\"limits\": …}");
+      throw wrong(root, "the top level must be a mapping, as in 'limits:' or {\"limits\": …}");
     }
     section("", sections, 0);
   }
@@ -61,13 +61,13 @@ final class TreeReader {
     }
     for (NodeTuple each : section.getValue()) {
       if (!(each.getKeyNode() instanceof ScalarNode name)) {
-        throw wrong(each.getKeyNode(), "a key must be one word");
+        throw wrong(each.getKeyNode(), "a key must be a scalar");
       }
       String key = prefix + name.getValue();
       if (each.getValueNode() instanceof MappingNode inner) {
         section(key + ".", inner, depth + 1);
       } else if (settings.put(key, value(key, each.getValueNode())) != null) {
-        throw wrong(name, "'" + key + "' is there twice: remove one of them");
+        throw wrong(name, "'" + key + "' is defined twice: remove one of them");
       }
     }
   }
@@ -86,18 +86,20 @@ final class TreeReader {
     if (text.contains(",") || !text.equals(text.strip())) {
       throw wrong(
           value,
-          "an element of '" + key + "' has a comma or blanks around it, which a list cannot have");
+          "an element of '"
+              + key
+              + "' has a comma or surrounding whitespace, which lists do not support");
     }
     return text;
   }
 
   private String scalar(String key, Node value) {
     if (!(value instanceof ScalarNode text)) {
-      throw wrong(value, "a list such as '" + key + "' has plain values only");
+      throw wrong(value, "list '" + key + "' may contain only scalar values");
     }
     if (text.getTag().equals(Tag.NULL)) {
       throw wrong(
-          value, "'" + key + "' has no value: write \"\" for an empty one, or leave it out");
+          value, "'" + key + "' has no value: use \"\" for an empty string, or remove the key");
     }
     return text.getValue();
   }

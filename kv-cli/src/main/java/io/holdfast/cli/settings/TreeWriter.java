@@ -13,7 +13,7 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 
-/** Writes keys with dots as sections, so that {@link TreeReader} reads the same keys and values. */
+/** Writes dotted keys as nested mappings that {@link TreeReader} reads back unchanged. */
 final class TreeWriter {
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}(\\.[0-9]{1,6})?");
 
@@ -29,7 +29,7 @@ final class TreeWriter {
     try {
       return JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT).asString(tree(settings)) + "\n";
     } catch (IOException e) {
-      throw new UncheckedIOException("plain values always have a JSON form", e);
+      throw new UncheckedIOException("cannot format the settings as JSON", e);
     }
   }
 
@@ -40,8 +40,8 @@ final class TreeWriter {
   }
 
   /**
-   * Into the section of its name. Where what goes before a dot has a value itself, which sorts
-   * first, the dot stays in the name.
+   * Adds a key to its nested mapping. If its prefix has a value too (which sorts first), the key
+   * keeps its dot.
    */
   private static void put(Map<String, Object> section, String key, Object value) {
     int dot = key.indexOf('.');
@@ -49,7 +49,7 @@ final class TreeWriter {
       section.put(key, value);
       return;
     }
-    @SuppressWarnings("unchecked") // Sections are made here alone.
+    @SuppressWarnings("unchecked") // Only this method creates nested mappings.
     var inner =
         (Map<String, Object>)
             section.computeIfAbsent(key.substring(0, dot), name -> new TreeMap<String, Object>());
@@ -60,7 +60,7 @@ final class TreeWriter {
     return there != null && !(there instanceof Map);
   }
 
-  /** A number or boolean where that is written with the same characters, else the text. */
+  /** Converts to a number or boolean if that preserves the exact text. */
   private static Object typed(String value) {
     if (value.equals("true") || value.equals("false")) {
       return Boolean.valueOf(value);

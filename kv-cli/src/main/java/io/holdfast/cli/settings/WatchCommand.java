@@ -14,13 +14,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows changes as a program that follows the bucket hears of them. */
+/** Prints changes as a configuration view receives them. */
 @Command(
     name = "watch",
     mixinStandardHelpOptions = true,
     description = {
-      "Show each change from now on, as programs that follow the bucket see it, until interrupted.",
-      "Of changes in quick succession it may show only what they came to; 'holdfast kv watch' shows each entry."
+      "Print configuration changes as applications see them, until interrupted.",
+      "Rapid changes may be merged; 'holdfast kv watch' shows every entry."
     })
 final class WatchCommand extends BucketCommand {
   private static final Duration LONGEST_START = Duration.ofSeconds(10);
@@ -32,7 +32,7 @@ final class WatchCommand extends BucketCommand {
       arity = "0..1",
       paramLabel = "FILTER",
       defaultValue = ">",
-      description = "Only keys that match: '*' is one token, a final '>' the rest.")
+      description = "Key filter: '*' matches one token, a final '>' matches the rest.")
   private String filter = ">";
 
   @Option(
@@ -51,7 +51,7 @@ final class WatchCommand extends BucketCommand {
 
   @Override
   protected int with(Bucket bucket) throws Exception {
-    bucket.status(); // A bucket that is not there is refused at once.
+    bucket.status(); // Fail fast if the bucket does not exist.
     var left = new CountDownLatch(count);
     try (var view = ConfigView.on(bucket)) {
       view.ready(LONGEST_START);
@@ -63,10 +63,10 @@ final class WatchCommand extends BucketCommand {
               left.countDown();
             }
             while (out().checkError() && left.getCount() > 0) {
-              left.countDown(); // Nobody reads any more, such as after head.
+              left.countDown(); // The output is closed, as after "| head".
             }
           });
-      err().println("following " + bucketName() + " from revision " + view.revision());
+      err().println("watching " + bucketName() + " from revision " + view.revision());
       left.await();
     }
     return ExitCode.DONE;

@@ -1,4 +1,4 @@
-/** {@code holdfast config}: settings in a bucket, read and changed many at a time. */
+/** The {@code holdfast config} commands, which read and change live configuration. */
 @NullMarked
 package io.holdfast.cli.settings;
 

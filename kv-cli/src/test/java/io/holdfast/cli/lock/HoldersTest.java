@@ -41,10 +41,10 @@ class HoldersTest {
             + " since 1970-01-01T00:00:00Z",
         described("alice", "", Grip.HELD));
     assertEquals(
-        "alice on pod-3 released it early, and it stays taken until its shortest time is over",
+        "alice on pod-3 released it early; it stays locked until its minimum hold time ends",
         described("alice", Grip.RESTING));
     assertEquals(
-        "its key in bucket 'locks' was written by hand, and keeps it taken until it is deleted",
+        "its key in bucket 'locks' was not written by a lock client, and blocks it until deleted",
         described("", Grip.FOREIGN));
   }
 }

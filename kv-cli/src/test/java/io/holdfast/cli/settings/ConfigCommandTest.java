@@ -50,7 +50,7 @@ class ConfigCommandTest {
 
     assertEquals(
         "+ mail.host = a\n+ mail.port = 25\nat revision 2\n", config.done("import", "app", yaml));
-    assertEquals("nothing differs\n", config.done("import", "app", yaml));
+    assertEquals("no changes\n", config.done("import", "app", yaml));
     assertEquals("mail.host=a\nmail.port=25\n", config.done("get", "app"));
     assertEquals("mail:\n  port: 25\n", config.done("get", "app", "*.port", "--format", "yaml"));
   }
@@ -81,7 +81,7 @@ class ConfigCommandTest {
     assertEquals("a=1\nb=x\\=y\n", config.done("get", "app", "--at", "2"));
     assertEquals("a=1\nc=\n", config.done("get", "app"));
 
-    String whole = "name 5, which has all of it, or 2, which has none";
+    String whole = "use 5 to include it or 2 to exclude it";
     config.refused(ExitCode.USAGE, whole, "rollback", "app", "4");
     config.refused(ExitCode.USAGE, whole, "diff", "app", "2", "3");
     config.refused(ExitCode.USAGE, whole, "get", "app", "--at", "3");
@@ -99,15 +99,15 @@ class ConfigCommandTest {
   @Test
   void shouldShowWhatEachInstanceRunsAndRefuses() throws Exception {
     config.done("set", "app", "port=25");
-    assertEquals("revision 1, which 0 of 0 instances run\n", config.done("status", "app"));
+    assertEquals("revision 1: 0 of 0 instances up to date\n", config.done("status", "app"));
 
     try (var view = ConfigView.on(config.store(), "app", options -> options.instance("web-1"))) {
       view.value("port", 1);
       config.done("set", "app", "port=many");
 
-      shows("revision 2, which 1 of 1 instances run, 1 refuses a value\n");
+      shows("revision 2: 1 of 1 instances up to date, 1 rejects a value\n");
       shows("web-1                            revision 2, current\n");
-      shows("  refuses revision 2: 'port' is 'many' and must be a whole number from ");
+      shows("  rejects revision 2: 'port' is 'many' and must be a whole number from ");
       String json = config.done("status", "app", "--json");
       assertTrue(json.contains("\"refusals\":{\"port\":{"), json);
     }
@@ -122,7 +122,7 @@ class ConfigCommandTest {
       shows("web-1");
     }
 
-    assertEquals("revision 0, which 0 of 0 instances run\n", config.done("status", "app"));
+    assertEquals("revision 0: 0 of 0 instances up to date\n", config.done("status", "app"));
   }
 
   @Test
@@ -135,17 +135,17 @@ class ConfigCommandTest {
 
       String[] stage = {"stage", "app", "port=587", "db.password=new", "--label", "zone=eu"};
       assertEquals(
-          "~ db.password = (hidden) -> (hidden)\n~ port = 25 -> 587\n"
-              + "staged at revision 3 for 100 % zone=eu: 'holdfast config promote app' shows it to"
-              + " all, 'holdfast config drop app' to none\n",
+          "~ db.password = (hidden) -> (hidden)\n~ port = 25 -> 587\nstaged at revision 3"
+              + " for 100 % zone=eu: apply it everywhere with 'holdfast config promote app', or"
+              + " discard it with 'holdfast config drop app'\n",
           config.done(stage));
       Eventually.until(
           Duration.ofSeconds(20), "it", () -> view.get("port").equals(Optional.of("587")));
       assertEquals("db.password=old\nport=25\n", config.done("get", "app"));
       shows("staged at revision 3 for 100 % zone=eu: db.password, port\n");
-      shows("web-1                            revision 3, current, sees what is staged\n");
+      shows("web-1                            revision 3, current, sees the staged change\n");
 
-      config.refused(ExitCode.REFUSED, "promote or drop that first", stage);
+      config.refused(ExitCode.REFUSED, "promote or drop it first", stage);
       config.done("stage", "app", "--percent", "0");
       shows("staged at revision 3 for 0 % zone=eu: db.password, port\n");
       Eventually.until(
@@ -166,7 +166,7 @@ class ConfigCommandTest {
     try (var view = ConfigView.on(config.store(), "app", options -> options.instance("web-1"))) {
       view.value("port", 1);
       config.done("stage", "app", "port=many");
-      shows("  refuses revision 2: 'port' is 'many'");
+      shows("  rejects revision 2: 'port' is 'many'");
 
       config.refused(ExitCode.REFUSED, "web-1: 'port' is 'many'", "promote", "app");
       assertEquals("port=25\n", config.done("get", "app"));
@@ -192,8 +192,7 @@ class ConfigCommandTest {
     config.refused(ExitCode.USAGE, "--format", "import", "app", file("x.txt", "a=2"));
     config.refused(ExitCode.USAGE, "has no settings", "import", "app", file("x.yaml", "# none\n"));
     config.refused(ExitCode.USAGE, "no such file", "import", "app", "nowhere.yaml");
-    config.refused(
-        ExitCode.USAGE, "write properties, yaml or json", "get", "app", "--format", "xml");
+    config.refused(ExitCode.USAGE, "use properties, yaml or json", "get", "app", "--format", "xml");
     config.refused(ExitCode.USAGE, "'bytes' is not text", "get", "app");
     config.refused(ExitCode.USAGE, "up to 2, got 9", "rollback", "app", "9");
     config.refused(ExitCode.REFUSED, "no key that matches 'nope'", "get", "app", "nope");

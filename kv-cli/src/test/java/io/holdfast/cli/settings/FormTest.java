@@ -88,15 +88,15 @@ class FormTest {
 
   @Test
   void shouldNameTheLineOfAMistake() {
-    assertWrong("it:3: 'a.b' is there twice", "a:\n  b: 1\n  b: 2\n");
-    assertWrong("it:2: 'a.b' is there twice", "a.b: 1\na: {b: 2}\n");
+    assertWrong("it:3: 'a.b' is defined twice", "a:\n  b: 1\n  b: 2\n");
+    assertWrong("it:2: 'a.b' is defined twice", "a.b: 1\na: {b: 2}\n");
     assertWrong("it:2: 'a.b' has no value", "a:\n  b:\n");
     assertWrong("it:2: expected ',' or ']'", "a: [1\n");
     assertWrong(
         "it:1: sections are nested more than 32 deep, or contain themselves", "a: &x {b: *x}");
-    assertWrong("it:1: a list such as 'a' has plain values only", "a: [[1], 2]");
+    assertWrong("it:1: list 'a' may contain only scalar values", "a: [[1], 2]");
     assertWrong("it:1: an element of 'a' has a comma", "a: ['1,2', 3]");
-    assertWrong("it:1: settings begin with a key", "just text");
+    assertWrong("it:1: the top level must be a mapping", "just text");
   }
 
   private static void assertWrong(String message, String text) {

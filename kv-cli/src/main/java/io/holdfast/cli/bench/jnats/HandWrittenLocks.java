@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A lock as users of a NATS bucket write it by hand: create the key, wait for its deletion where
- * somebody else has it, delete it to release. It has neither lease nor fencing token.
+ * The lock that NATS users typically write themselves: create a key to acquire, watch for its
+ * deletion while waiting, and delete it to release. It has no lease or fencing token.
  */
 final class HandWrittenLocks implements JnatsClient.LockSource {
   private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -35,11 +35,11 @@ final class HandWrittenLocks implements JnatsClient.LockSource {
     return new CreatedKey(connection.keyValue(bucket), "lock." + name);
   }
 
-  /** The connection ends the watches. */
+  /** Does nothing; closing the connection stops the watches. */
   @Override
   public void close() {}
 
-  /** Confined to its caller, but for the permits, which the watch adds. */
+  /** Used by one caller thread, except that the watch releases the semaphore. */
   private static final class CreatedKey implements BenchLock, KeyValueWatcher {
     private final KeyValue bucket;
     private final String key;
@@ -59,10 +59,10 @@ final class HandWrittenLocks implements JnatsClient.LockSource {
       while (!created()) {
         long left = deadline - System.nanoTime();
         if (left <= 0) {
-          throw new TimeoutException("lock '" + key + "' was not free within 30 s");
+          throw new TimeoutException("lock '" + key + "' was not acquired within 30 s");
         }
         if (!watching) {
-          // A deletion from before the watch began would be missed: try once more first.
+          // Retry once after starting the watch, which would miss an earlier deletion.
           bucket.watch(key, this, KeyValueWatchOption.UPDATES_ONLY);
           watching = true;
           continue;

@@ -17,10 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Our own locks and elections over a connection of their own, made when first asked for. Guarded by
- * its monitor.
- */
+/** Holdfast's locks and elections, on a separate connection opened on first use. Thread-safe. */
 final class HoldfastLocks implements JnatsClient.LockSource {
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
 
@@ -76,7 +73,7 @@ final class HoldfastLocks implements JnatsClient.LockSource {
     }
   }
 
-  /** Confined to its caller. */
+  /** Adapts a mutex for one caller thread. */
   private static final class Held implements BenchLock {
     private final Mutex mutex;
     private @Nullable MutexHandle handle;
@@ -99,7 +96,7 @@ final class HoldfastLocks implements JnatsClient.LockSource {
     }
   }
 
-  /** Confined to its caller. */
+  /** Adapts an election for one caller thread. */
   private static final class Office implements BenchLock {
     private final Election election;
     private @Nullable Leadership term;
@@ -119,7 +116,7 @@ final class HoldfastLocks implements JnatsClient.LockSource {
     @Override
     public void release() throws InterruptedException {
       if (Objects.requireNonNull(term).resign() == ReleaseOutcome.LOST) {
-        throw new IllegalStateException("the lead was lost while it was held");
+        throw new IllegalStateException("leadership was lost before resigning");
       }
     }
   }

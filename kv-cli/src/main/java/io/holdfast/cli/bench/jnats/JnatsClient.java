@@ -12,11 +12,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/** One connection of the official client. Thread-safe, as that is. */
+/** One connection through jnats, the official NATS client. Thread-safe. */
 final class JnatsClient implements BenchClient {
   private static final int WRONG_LAST_SEQUENCE = 10071;
 
-  /** How locks are taken at this server. */
+  /** Supplies the locks that suit this server. */
   interface LockSource extends AutoCloseable {
     BenchLock lock(String name) throws Exception;
 
@@ -52,7 +52,7 @@ final class JnatsClient implements BenchClient {
   private KeyValueEntry existing(String key) throws IOException, JetStreamApiException {
     KeyValueEntry entry = bucket.get(key);
     if (entry == null) {
-      throw new IOException("key '" + key + "' is not there");
+      throw new IOException("key '" + key + "' does not exist");
     }
     return entry;
   }
@@ -70,7 +70,7 @@ final class JnatsClient implements BenchClient {
     }
   }
 
-  /** False when the condition of a write did not hold; any other failure is thrown on. */
+  /** Returns false for a failed write precondition and rethrows any other error. */
   static boolean notRefused(JetStreamApiException failure) throws JetStreamApiException {
     if (failure.getApiErrorCode() == WRONG_LAST_SEQUENCE) {
       return false;

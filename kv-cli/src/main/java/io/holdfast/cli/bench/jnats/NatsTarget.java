@@ -26,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server of the NATS protocol with buckets of our own in it, which go at the end. Where it is a
- * Holdfast server, locks are Holdfast's; elsewhere they are a key that is created and deleted.
+ * A NATS-protocol server with temporary benchmark buckets. It uses Holdfast's locks on a Holdfast
+ * server, and {@link HandWrittenLocks} otherwise.
  */
 public final class NatsTarget implements BenchTarget {
   private static final String BUCKET = "holdfast-bench";
@@ -59,13 +59,13 @@ public final class NatsTarget implements BenchTarget {
     this.holdfast = holdfast;
     this.place = place;
     this.processes = processes;
-    // A server of ours is met again after its restart; in somebody else's we take no name twice.
+    // A fixed name survives restarts of our own server; a random one avoids clashes on others.
     this.bucket =
         processes.isEmpty() ? BUCKET + "-" + UUID.randomUUID().toString().substring(0, 8) : BUCKET;
     createBucket(holdfast ? 1 : Math.max(1, processes.size()));
   }
 
-  /** A server that this process started, of one node or more. */
+  /** Wraps a server or cluster that this process started. */
   public static NatsTarget started(
       String name, Durability durability, String url, Workplace place, List<Process> processes)
       throws IOException, InterruptedException {
@@ -81,9 +81,9 @@ public final class NatsTarget implements BenchTarget {
   }
 
   /**
-   * A server that runs already.
+   * Wraps an external server.
    *
-   * @throws io.holdfast.kv.UnavailableException when none answers
+   * @throws io.holdfast.kv.UnavailableException if it is unreachable
    */
   public static NatsTarget at(String url, List<Long> pids)
       throws IOException, InterruptedException {
@@ -113,7 +113,7 @@ public final class NatsTarget implements BenchTarget {
     return RemoteOptions.to(url.split(",")).connectTimeout(LONGEST_CONNECT).preferLeader();
   }
 
-  /** A cluster that was just started may have to find a leader first. */
+  /** Creates the bucket, retrying while a new cluster elects its leader. */
   private void createBucket(int replicas) throws IOException, InterruptedException {
     long end = System.nanoTime() + (processes.isEmpty() ? 0 : LONGEST_START.toNanos());
     Connection connection = Nats.connect(url);
@@ -135,7 +135,7 @@ public final class NatsTarget implements BenchTarget {
             throw new IOException(
                 "cannot create bucket '" + bucket + "' at " + url + ": " + e.getMessage(), e);
           }
-          TimeUnit.MILLISECONDS.sleep(50); // between two tries; bounded above
+          TimeUnit.MILLISECONDS.sleep(50);
         }
       }
     } finally {
@@ -165,7 +165,7 @@ public final class NatsTarget implements BenchTarget {
             new Options.Builder()
                 .servers(url.split(","))
                 .connectionTimeout(LONGEST_CONNECT)
-                // The default one prints every flow control message.
+                // The default listener prints every flow control message.
                 .errorListener(new ErrorListener() {})
                 .build());
     return new JnatsClient(
@@ -202,7 +202,7 @@ public final class NatsTarget implements BenchTarget {
   @Override
   public void close() {
     if (place != null) {
-      // Its data goes with the workplace.
+      // The data is deleted with the temporary directory.
       processes.forEach(place::end);
       return;
     }
@@ -211,7 +211,12 @@ public final class NatsTarget implements BenchTarget {
       store.deleteBucket(lockBucket());
     } catch (HoldfastException e) {
       System.err.println(
-          "holdfast: bucket '" + bucket + "' is left at " + url + ": " + e.getMessage());
+          "holdfast: bucket '"
+              + bucket
+              + "' could not be deleted from "
+              + url
+              + ": "
+              + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -1,6 +1,6 @@
 /**
- * NATS servers, Holdfast's among them, measured through the official client library exactly as its
- * users have it. The one place of the command line that knows that library.
+ * Benchmarks NATS and Holdfast servers through the unmodified jnats client. No other benchmark
+ * package uses jnats.
  */
 @NullMarked
 package io.holdfast.cli.bench.jnats;

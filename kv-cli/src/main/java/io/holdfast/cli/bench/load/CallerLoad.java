@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
-/** Callers that each do one operation after the other, in a closed loop or at a given rate. */
+/** Runs callers that each repeat one operation, in a closed loop or at a fixed rate. */
 final class CallerLoad implements Load {
-  /** A server that refuses at once must not be met by a storm. */
+  /** Avoids flooding a server that fails fast. */
   private static final long PAUSE_AFTER_ERROR_NANOS = 1_000_000;
 
   private final Callers threads;
@@ -16,8 +16,10 @@ final class CallerLoad implements Load {
   private final AutoCloseable clients;
 
   /**
-   * @param perSecond of all callers together; 0 for a closed loop
-   * @param clients to close at the end
+   * Creates a load with one caller per operation.
+   *
+   * @param perSecond the total rate, or 0 for a closed loop
+   * @param clients closed together with this load
    */
   CallerLoad(List<Operation> operations, long perSecond, AutoCloseable clients) {
     this.threads = new Callers(operations.size());

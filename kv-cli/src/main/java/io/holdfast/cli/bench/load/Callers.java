@@ -1,5 +1,6 @@
 package io.holdfast.cli.bench.load;
 
+import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,25 +13,20 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** One thread for each caller, kept from round to round. Used by one thread. */
+/** A pool with one thread per caller, reused across rounds. Not thread-safe. */
 final class Callers implements AutoCloseable {
-  /** More than any client's own time-out: an operation that began is waited for. */
+  /** Longer than any client's timeout, so that operations in flight can finish. */
   private static final Duration GRACE = Duration.ofSeconds(45);
 
   private final ExecutorService threads;
 
   Callers(int count) {
-    threads =
-        Executors.newFixedThreadPool(
-            count,
-            task -> {
-              var thread = new Thread(task, "bench-caller");
-              thread.setDaemon(true);
-              return thread;
-            });
+    threads = Executors.newFixedThreadPool(count, DaemonThreads.named("bench-caller"));
   }
 
-  /** Runs all {@code tasks} at once, each about {@code length} long, and returns their results. */
+  /**
+   * Runs the tasks concurrently and returns their results. Each should take about {@code length}.
+   */
   <T> List<T> run(List<Callable<T>> tasks, Duration length) throws InterruptedException {
     List<T> results = new ArrayList<>();
     for (Future<T> done :
@@ -39,9 +35,9 @@ final class Callers implements AutoCloseable {
         results.add(done.get());
       } catch (CancellationException e) {
         throw new UnavailableException(
-            "a caller had no answer "
+            "a request was still pending "
                 + GRACE.toSeconds()
-                + " s after the end of its round; look at the server",
+                + " s after the round ended; check the server",
             e);
       } catch (ExecutionException e) {
         throw new IllegalStateException("a caller failed: " + e.getCause(), e.getCause());

@@ -4,7 +4,9 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes clients after the figures are taken, when a failure can no longer change them. */
+/**
+ * Closes clients after measuring. Failures are only logged, since they cannot affect the results.
+ */
 final class Closing {
   private static final Logger log = LoggerFactory.getLogger(Closing.class);
 
@@ -16,7 +18,7 @@ final class Closing {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
-      log.warn("a client of the bench did not close in order: {}", e.toString());
+      log.warn("Failed to close a benchmark client: {}", e.toString());
     }
   }
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * Callers that all want one lock, or one office: each acquires and releases at once, again and
- * again. Checks that no two hold it at the same time. The latency is the wait for a grant.
+ * Runs callers that repeatedly acquire and release one lock or leadership, and checks mutual
+ * exclusion. Latency is the time to acquire.
  */
 final class ContendedLockLoad implements Load {
   private final Callers threads;
@@ -41,7 +41,7 @@ final class ContendedLockLoad implements Load {
         .with(Figure.TWO_HOLDERS, holders.twoAtOnce());
   }
 
-  /** Grants after the end are given back and not counted. */
+  /** Runs one caller. Grants after the round ends are released without being counted. */
   private Tally contend(int caller, Holders holders, long end) throws InterruptedException {
     BenchLock lock = locks.get(caller);
     var tally = new Tally();

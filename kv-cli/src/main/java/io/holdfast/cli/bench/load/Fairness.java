@@ -2,15 +2,15 @@ package io.holdfast.cli.bench.load;
 
 import java.util.Arrays;
 
-/** How evenly callers were served. */
+/** Measures how evenly grants were distributed among callers. */
 final class Fairness {
   private Fairness() {}
 
   /**
-   * The most grants of one caller by the fewest of one: 1 when all had the same. A caller that had
-   * none counts as half a grant, so that starving is a large number and not an infinite one.
+   * Returns the highest grant count divided by the lowest; 1 is perfectly fair. A starved caller
+   * counts as half a grant to keep the ratio finite.
    *
-   * @param grants of each caller; not empty
+   * @param grants the grants per caller; not empty
    */
   static double of(long[] grants) {
     long most = Arrays.stream(grants).max().orElseThrow();

@@ -11,9 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Many watchers and puts as fast as the watchers can follow: the callers pause while the watchers
- * are more than {@value #WINDOW} puts behind, so that the rate of events is one that lasts. The
- * latency is that of the puts.
+ * Measures the sustainable event rate with many watchers. Writers pause while the watchers are more
+ * than {@value #WINDOW} puts behind. Latency is that of the puts.
  */
 final class FanOutLoad implements Load {
   private static final int PUTTERS = 8;
@@ -46,7 +45,7 @@ final class FanOutLoad implements Load {
 
   @Override
   public RoundResult round(Duration length) throws InterruptedException {
-    // What was lost in an earlier round must not hold this one up.
+    // Events lost in an earlier round must not throttle this one.
     puts.set(events.sum() / watchers);
     long before = events.sum();
     long start = System.nanoTime();
@@ -91,7 +90,7 @@ final class FanOutLoad implements Load {
     return puts.get() - events.sum() / watchers;
   }
 
-  /** So that the next target's round does not run beside the rest of this one's events. */
+  /** Waits for outstanding events, so that they do not disturb the next server's round. */
   private void drain() {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
     while (behind() > 0 && System.nanoTime() - deadline < 0) {

@@ -1,10 +1,10 @@
 package io.holdfast.cli.bench.load;
 
-/** What a round can measure. */
+/** The metrics that a round can measure. */
 public enum Figure {
-  /** Operations, hand-offs or events a second. */
+  /** Operations, hand-offs or events per second. */
   RATE("rate", "/s", Better.MORE),
-  /** {@link #RATE} as a part of the disk's own rate of forced writes, measured just before. */
+  /** {@link #RATE} as a fraction of the disk's raw fsync rate, measured just before. */
   OF_DISK("of the disk's rate", "×", Better.MORE),
   /** Median latency. */
   P50("p50", "µs", Better.LESS),
@@ -12,25 +12,25 @@ public enum Figure {
   P99("p99", "µs", Better.LESS),
   /** 99.9th percentile of the latency. */
   P999("p99.9", "µs", Better.LESS),
-  /** Grants of the luckiest caller by those of the unluckiest; 1 is fair. */
+  /** The highest grant count of any caller divided by the lowest; 1 is fair. */
   FAIRNESS("fairness", "", Better.LESS),
-  /** Refused attempts for each one that succeeded. */
+  /** Rejected attempts per successful operation. */
   RETRIES("retries", "/op", Better.LESS),
-  /** Times that two callers held one lock at once. Must be zero. */
+  /** Violations of mutual exclusion. Must be zero. */
   TWO_HOLDERS("two holders", "", Better.LESS),
-  /** From the start of the process to the acknowledgement of the first write. */
+  /** Time from process start to the first acknowledged write. */
   START("start to first put", "ms", Better.LESS),
   /** Resident memory some seconds after the first write. */
   IDLE_MEMORY("idle memory", "MiB", Better.LESS),
   /** Resident memory with the keys loaded. */
   LOADED_MEMORY("memory with keys", "MiB", Better.LESS),
-  /** From the start after kill -9 to an answer for the last key. */
+  /** Time from the restart after SIGKILL until the last key can be read. */
   RECOVERY("recovery", "ms", Better.LESS),
-  /** Processors that the server used. */
+  /** CPU cores used by the server. */
   SERVER_CPU("server cpu", "", Better.LESS),
   /** Resident memory of the server at the end of the round. */
   SERVER_MEMORY("server memory", "MiB", Better.LESS),
-  /** Processors that this process used. */
+  /** CPU cores used by this process. */
   CLIENT_CPU("client cpu", "", Better.LESS),
   /** Resident memory of this process at the end of the round. */
   CLIENT_MEMORY("client memory", "MiB", Better.LESS),
@@ -57,7 +57,7 @@ public enum Figure {
   /** {@link #CPU_PER_GRANT} divided by its baseline. */
   CPU_RATIO("server cpu relative to 100 waiters", "×", Better.LESS);
 
-  /** Which way is up. */
+  /** The direction in which a metric improves. */
   public enum Better {
     /** Higher figures are better. */
     MORE,
@@ -75,17 +75,17 @@ public enum Figure {
     this.better = better;
   }
 
-  /** Its name for tables. */
+  /** Returns the label used in tables. */
   public String words() {
     return words;
   }
 
-  /** Its unit; empty where it has none. */
+  /** Returns the unit, or an empty string. */
   public String unit() {
     return unit;
   }
 
-  /** Which way is up. */
+  /** Returns whether higher or lower values are better. */
   public Better better() {
     return better;
   }

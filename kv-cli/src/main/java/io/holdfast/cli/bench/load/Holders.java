@@ -2,14 +2,17 @@ package io.holdfast.cli.bench.load;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What the holders of one lock see of each other. Thread-safe: counters that stand alone. */
+/**
+ * Counts hand-offs and overlapping holders of one lock. Thread-safe: the counters are independent
+ * atomics.
+ */
 final class Holders {
   private final AtomicInteger inside = new AtomicInteger();
   private final AtomicInteger last = new AtomicInteger(-1);
   private final AtomicInteger handOffs = new AtomicInteger();
   private final AtomicInteger twoAtOnce = new AtomicInteger();
 
-  /** {@code caller} was granted the lock. */
+  /** Records that {@code caller} acquired the lock. */
   void entered(int caller) {
     if (inside.incrementAndGet() > 1) {
       twoAtOnce.incrementAndGet();
@@ -19,17 +22,17 @@ final class Holders {
     }
   }
 
-  /** The holder is about to release. */
+  /** Records that the holder is about to release. */
   void leaving() {
     inside.decrementAndGet();
   }
 
-  /** Grants to another than the one before. */
+  /** Returns the number of grants that went to a different caller than the previous one. */
   int handOffs() {
     return handOffs.get();
   }
 
-  /** Grants while another had not begun to release. */
+  /** Returns the number of grants made while another caller still held the lock. */
   int twoAtOnce() {
     return twoAtOnce.get();
   }

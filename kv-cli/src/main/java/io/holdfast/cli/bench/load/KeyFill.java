@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Writes many keys as fast as it goes: the callers share one counter, which hands out the keys. */
+/** Loads many keys in parallel. */
 public final class KeyFill {
   private static final int CALLERS = 64;
   private static final Duration LONGEST = Duration.ofMinutes(2);
@@ -34,7 +34,7 @@ public final class KeyFill {
     }
   }
 
-  /** The last key that {@link #write} wrote. */
+  /** Returns the last key that {@link #write} writes. */
   public static String lastKey(int keys) {
     return Loads.key(keys - 1);
   }

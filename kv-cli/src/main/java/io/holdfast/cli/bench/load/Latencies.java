@@ -3,7 +3,7 @@ package io.holdfast.cli.bench.load;
 import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
-/** Histograms of nanoseconds, exact to three digits up to a minute; longer counts as a minute. */
+/** Creates nanosecond histograms with three significant digits. Values are capped at one minute. */
 final class Latencies {
   private static final long HIGHEST = Duration.ofMinutes(1).toNanos();
 

@@ -2,9 +2,9 @@ package io.holdfast.cli.bench.load;
 
 import java.time.Duration;
 
-/** One workload made ready on one target. Used by one thread. */
+/** A workload prepared for one server. Not thread-safe. */
 public interface Load extends AutoCloseable {
-  /** Loads the target for {@code length}; returns soon after that, whatever the target does. */
+  /** Measures one round. Returns in bounded time even if the server hangs. */
   RoundResult round(Duration length) throws InterruptedException;
 
   /** Loads the target for {@code length} without measuring. */

@@ -1,10 +1,10 @@
 package io.holdfast.cli.bench.load;
 
 /**
- * How big the data is and how fast callers send.
+ * The data size and request rate of a load.
  *
- * @param keys that puts and gets choose from
- * @param valueBytes of each value
- * @param perSecond of all callers together; 0: each sends when it has its answer
+ * @param keys the number of keys that puts and gets choose from
+ * @param valueBytes the size of each value
+ * @param perSecond the total rate, or 0 for a closed loop
  */
 public record LoadOptions(int keys, int valueBytes, long perSecond) {}

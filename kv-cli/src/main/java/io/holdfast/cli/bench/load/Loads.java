@@ -8,18 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Makes workloads ready: connects, writes what has to be there, and gives each caller its part. */
+/** Prepares workloads: connects, writes the initial data and creates each caller's operation. */
 public final class Loads {
   private static final long WATCHED_PUTS_PER_SECOND = 500;
   private static final int MOST_REFUSALS = 100_000;
 
   private Loads() {}
 
-  /** {@code row} on {@code target}. */
+  /** Prepares {@code row} for {@code target}. */
   public static Load prepare(Row row, BenchTarget target, LoadOptions options) throws Exception {
     List<BenchClient> clients = new ArrayList<>();
     try {
-      // A watcher counts as a connection; the puts have one of their own.
+      // Watch workloads need an extra connection for the puts.
       int more = row.workload().watches() ? 1 : 0;
       for (int i = 0; i < row.connections() + more; i++) {
         clients.add(target.connect());
@@ -59,7 +59,8 @@ public final class Loads {
       }
       case QUEUE_MUTEX, QUEUE_SEMAPHORE, QUEUE_READERS ->
           throw new IllegalArgumentException("cannot prepare a queue workload here; use QueueLoad");
-      case START -> throw new IllegalArgumentException("a start is not a load");
+      case START ->
+          throw new IllegalArgumentException("the start workload is not a load; use StartProbe");
       case PUT, GET, COUNTER, CREATE_DELETE, LOCK -> {
         fill(row, clients, value, options);
         List<Operation> operations = new ArrayList<>();
@@ -121,7 +122,7 @@ public final class Loads {
           QUEUE_MUTEX,
           QUEUE_SEMAPHORE,
           QUEUE_READERS ->
-          throw new IllegalArgumentException(row.workload() + " is no matter of single callers");
+          throw new IllegalArgumentException(row.workload() + " has no per-caller operation");
     };
   }
 
@@ -138,7 +139,7 @@ public final class Loads {
     return "key." + number;
   }
 
-  /** A value of {@code bytes} bytes, always the same. */
+  /** Returns a deterministic pseudo-random value of the given size. */
   public static byte[] value(int bytes) {
     var value = new byte[bytes];
     new SplittableRandom(bytes).nextBytes(value);

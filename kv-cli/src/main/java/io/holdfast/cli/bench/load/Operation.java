@@ -1,11 +1,11 @@
 package io.holdfast.cli.bench.load;
 
-/** What one caller does again and again. Confined to that caller. */
+/** The operation that one caller repeats. Not thread-safe. */
 interface Operation {
   /**
-   * Does it once and waits for the answer.
+   * Runs the operation once and waits for the reply.
    *
-   * @return attempts that were refused before the one that succeeded
+   * @return the number of rejected attempts before it succeeded
    */
   int run() throws Exception;
 }

@@ -4,27 +4,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** When the callers of one round send. Thread-safe. Times are {@link System#nanoTime}. */
+/** Paces the requests of one round, using {@link System#nanoTime}. Thread-safe. */
 interface Pace {
   /**
-   * Waits until the calling caller may send.
+   * Waits until the caller may send.
    *
-   * @return the time from which the latency counts; may be past the end of the round, then nothing
-   *     is to be sent
+   * @return the time from which latency is measured; if it is after the round's end, the caller
+   *     must not send
    */
   long awaitTurn();
 
-  /** Closed loop: whoever has its answer sends again at once. */
+  /** Returns a closed loop: each caller sends as soon as it has a reply. */
   static Pace closed() {
     return System::nanoTime;
   }
 
   /**
-   * Open loop: sends are due at fixed times, whichever caller is free makes the next one, and the
-   * latency counts from when it was due. So a server that stalls is charged for every request that
-   * it kept from being sent.
+   * Returns an open loop: requests are due at fixed times and sent by any free caller. Latency is
+   * measured from the due time, which avoids coordinated omission when the server stalls.
    *
-   * @param perSecond positive
+   * @param perSecond the rate; must be positive
    */
   static Pace open(long startNanos, long perSecond) {
     double interval = (double) TimeUnit.SECONDS.toNanos(1) / perSecond;

@@ -7,22 +7,21 @@ import java.util.Optional;
 import org.HdrHistogram.Histogram;
 
 /**
- * What one round came to. Immutable.
+ * The result of one round. Immutable.
  *
- * @param figures by kind
- * @param firstError the message of the first operation that failed
+ * @param figures the measured values
+ * @param firstError the message of the first failed operation
  */
 public record RoundResult(Map<Figure, Double> figures, Optional<String> firstError) {
   private static final double NANOS_PER_MICRO = 1_000;
 
-  /** Copies. */
   public RoundResult {
     var copy = new EnumMap<Figure, Double>(Figure.class);
     copy.putAll(figures);
     figures = Collections.unmodifiableMap(copy);
   }
 
-  /** The figures of operations that took what {@code latencies} (nanoseconds) says. */
+  /** Builds a result from a histogram of latencies in nanoseconds. */
   static RoundResult of(
       double perSecond, Histogram latencies, long errors, Optional<String> firstError) {
     var figures = new EnumMap<Figure, Double>(Figure.class);
@@ -34,15 +33,15 @@ public record RoundResult(Map<Figure, Double> figures, Optional<String> firstErr
     return new RoundResult(figures, firstError);
   }
 
-  /** A round that came to nothing, and why. */
+  /** Returns the result of a round that failed entirely. */
   public static RoundResult failed(String why) {
     return new RoundResult(Map.of(Figure.ERRORS, 1.0), Optional.of(why));
   }
 
   /**
-   * One figure.
+   * Returns one measured value.
    *
-   * @throws IllegalArgumentException when this round did not measure it
+   * @throws IllegalArgumentException if this round did not measure it
    */
   public double figure(Figure figure) {
     Double value = figures.get(figure);
@@ -52,7 +51,7 @@ public record RoundResult(Map<Figure, Double> figures, Optional<String> firstErr
     return value;
   }
 
-  /** The same with one more figure. */
+  /** Returns a copy with one value added or replaced. */
   public RoundResult with(Figure figure, double value) {
     var more = new EnumMap<>(figures);
     more.put(figure, value);

@@ -1,13 +1,13 @@
 package io.holdfast.cli.bench.load;
 
 /**
- * One row of a table: a workload with its callers.
+ * One row of the report: a workload and its concurrency.
  *
- * @param callers that each wait for their answers; watchers for {@link Workload#FAN_OUT}
- * @param connections that the callers share
+ * @param callers the number of concurrent callers, or of watchers for {@link Workload#FAN_OUT}
+ * @param connections the number of connections that the callers share
  */
 public record Row(Workload workload, int callers, int connections) {
-  /** For tables. */
+  /** Returns the label used in tables. */
   public String words() {
     return switch (workload) {
       case PUT, GET, COUNTER, CREATE_DELETE, LOCK, CONTENDED_LOCK ->

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** What one caller, or all of them together, did in a round. Confined to one thread. */
+/** Accumulates the latencies and errors of one or more callers in a round. Not thread-safe. */
 final class Tally {
   private final Histogram latencies = Latencies.empty();
   private long refused;

@@ -14,8 +14,8 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * One watcher, and puts at a fixed rate by a few callers, so that a slow put delays no other. The
- * latency is from the call of a put to the event at the watcher; both are in this process.
+ * Measures the time from calling put to receiving the watch event, both in this process. Several
+ * callers share a fixed put rate, so that one slow put does not delay the next.
  */
 final class WatchLoad implements Load {
   private static final int PUTTERS = 4;
@@ -39,7 +39,7 @@ final class WatchLoad implements Load {
     this.value = value;
     this.perSecond = perSecond;
     this.clients = clients;
-    // So that every measured put finds its key there, on servers that tell the two apart.
+    // Create the keys first, since some servers treat creates and updates differently.
     for (int i = 0; i < KEYS; i++) {
       putter.put(key(i), value);
     }
@@ -76,7 +76,7 @@ final class WatchLoad implements Load {
     Optional<String> error =
         lost == 0
             ? puts.over(seconds).firstError()
-            : Optional.of(lost + " events did not come within 5 s");
+            : Optional.of(lost + " events did not arrive within 5 s");
     return RoundResult.of(fresh.getTotalCount() / seconds, fresh, puts.errors() + lost, error);
   }
 

@@ -6,27 +6,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What can be measured, with the rows that a comparison shows of it. */
+/** The benchmark workloads and their defaults. */
 public enum Workload {
   /** Writes of random existing keys. */
   PUT("put", "put", 64, 8),
-  /** Reads of random keys, as strong as the client offers. */
+  /** Reads of random keys, at the strongest consistency that the client offers. */
   GET("get", "get", 64, 8),
   /** All callers increment one number by compare-and-set. */
   COUNTER("counter", "counter by compare-and-set", 8, 8),
   /** Each caller creates a key and deletes it. */
   CREATE_DELETE("create-delete", "create + delete pairs", 64, 8),
-  /** Each caller acquires and releases a lock of its own. */
+  /** Each caller acquires and releases its own uncontended lock. */
   LOCK("lock", "free lock", 64, 8),
-  /** All callers want one lock. */
+  /** All callers compete for one lock. */
   CONTENDED_LOCK("contended-lock", "contended lock", 16, 16),
-  /** Candidates that resign as soon as they lead, and stand again. */
+  /** Candidates resign as soon as they are elected, then campaign again. */
   ELECTION("election", "election", 3, 3),
   /** One watcher and a steady rate of puts. */
   WATCH("watch", "watch at 500 puts/s", 1, 1),
-  /** Many watchers, events as fast as they can follow. */
+  /** Many watchers at the highest event rate they can sustain. */
   FAN_OUT("fan-out", "fan-out", 100, 100),
-  /** Start, memory, recovery. */
+  /** Startup time, memory use and crash recovery time. */
   START("start", "start", 1, 1),
   /** Waiters queue behind the holder of a mutex. */
   QUEUE_MUTEX("queue-mutex", "mutex queue", 10_000, 100),
@@ -47,27 +47,27 @@ public enum Workload {
     this.connections = connections;
   }
 
-  /** Its name on the command line. */
+  /** Returns the name used on the command line. */
   public String word() {
     return word;
   }
 
-  /** Its name in tables. */
+  /** Returns the label used in tables. */
   public String words() {
     return words;
   }
 
-  /** Callers where none are given; watchers for {@link #FAN_OUT}. */
+  /** Returns the default number of callers, or of watchers for {@link #FAN_OUT}. */
   public int callers() {
     return callers;
   }
 
-  /** Connections where none are given. */
+  /** Returns the default number of connections. */
   public int connections() {
     return connections;
   }
 
-  /** Whether callers can be sent at a rate. */
+  /** Returns whether the workload supports a fixed request rate. */
   public boolean paced() {
     return switch (this) {
       case PUT, GET, COUNTER, CREATE_DELETE, LOCK, WATCH -> true;
@@ -76,7 +76,7 @@ public enum Workload {
     };
   }
 
-  /** Whether it needs a server that tells of changes. */
+  /** Returns whether the workload needs watches. */
   public boolean watches() {
     return this == WATCH || this == FAN_OUT;
   }
@@ -91,7 +91,7 @@ public enum Workload {
     };
   }
 
-  /** What a comparison shows, best first. */
+  /** Returns the metrics shown in a comparison, most important first. */
   public List<Figure> headlines() {
     return switch (this) {
       case PUT, GET, COUNTER, CREATE_DELETE, LOCK, FAN_OUT -> List.of(Figure.RATE);
@@ -117,9 +117,9 @@ public enum Workload {
   }
 
   /**
-   * The workload of that name.
+   * Looks up a workload by its command-line name.
    *
-   * @throws IllegalArgumentException when there is none
+   * @throws IllegalArgumentException if there is no such workload
    */
   public static Workload named(String word) {
     return Arrays.stream(values())
@@ -128,7 +128,7 @@ public enum Workload {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "'" + word + "' is not a workload; there are " + allWords()));
+                    "'" + word + "' is not a workload; expected one of " + allWords()));
   }
 
   private static String allWords() {

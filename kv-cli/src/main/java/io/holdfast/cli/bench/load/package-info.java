@@ -1,4 +1,4 @@
-/** The loads: what the callers do to one target in one round, and the figures that come of it. */
+/** The workloads, their load generators and the results of a round. */
 @NullMarked
 package io.holdfast.cli.bench.load;
 

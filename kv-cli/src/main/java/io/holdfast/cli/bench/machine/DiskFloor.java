@@ -10,8 +10,8 @@ import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
 /**
- * What the disk gives by itself: 4 KiB overwrites of a preallocated file, each followed by
- * fdatasync. No durable sequential writer can be faster for long. Used by one thread.
+ * Measures the disk's raw sync rate with 4 KiB overwrites of a preallocated file, each followed by
+ * fdatasync. This is the upper bound for a sequential durable writer. Not thread-safe.
  */
 public final class DiskFloor implements AutoCloseable {
   private static final int BLOCK = 4_096;
@@ -37,13 +37,13 @@ public final class DiskFloor implements AutoCloseable {
   /**
    * One measurement.
    *
-   * @param perSecond forced writes, one after the other
-   * @param p50Micros of one
-   * @param p99Micros of one
+   * @param perSecond sequential synced writes per second
+   * @param p50Micros the median latency
+   * @param p99Micros the 99th percentile latency
    */
   public record Sample(double perSecond, double p50Micros, double p99Micros) {}
 
-  /** Writes for {@code length}. */
+  /** Measures synced writes for the given time. */
   public Sample measure(Duration length) throws IOException {
     var latencies = new Histogram(Duration.ofMinutes(1).toNanos(), 3);
     long start = System.nanoTime();
@@ -70,12 +70,12 @@ public final class DiskFloor implements AutoCloseable {
     }
   }
 
-  /** Such as {@code ext4}. */
+  /** Returns the file system type, such as {@code ext4}. */
   public String fileSystem() {
     return fileSystem;
   }
 
-  /** Whether a forced write costs nothing here because there is no disk behind it. */
+  /** Returns whether the file system is in memory, where fsync costs nothing. */
   public boolean inMemory() {
     return fileSystem.equals("tmpfs") || fileSystem.equals("ramfs");
   }

@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/** What processes use together, as the operating system counts it. Immutable. */
+/** Reads the combined CPU and memory use of processes from the operating system. Immutable. */
 public final class ProcessUsage {
   private static final String RESIDENT = "VmRSS:";
   private static final double KIB_PER_MIB = 1_024;
 
   private final List<Long> pids;
 
-  /** The processes {@code pids}. */
+  /** Creates a reader for the given process IDs. */
   public ProcessUsage(List<Long> pids) {
     this.pids = List.copyOf(pids);
   }
 
-  /** This process. */
+  /** Returns a reader for the current process. */
   public static ProcessUsage ofThisProcess() {
     return new ProcessUsage(List.of(ProcessHandle.current().pid()));
   }
@@ -37,7 +37,7 @@ public final class ProcessUsage {
     }
   }
 
-  /** Processor time used so far; zero where it cannot be known. */
+  /** Returns the CPU time used so far, or zero if unavailable. */
   public Duration cpu() {
     return pids.stream()
         .flatMap(pid -> ProcessHandle.of(pid).stream())
@@ -45,7 +45,9 @@ public final class ProcessUsage {
         .reduce(Duration.ZERO, Duration::plus);
   }
 
-  /** Resident memory in MiB; empty where there is no {@code /proc}, or a process has gone. */
+  /**
+   * Returns resident memory in MiB, or empty if {@code /proc} is missing or a process has exited.
+   */
   public OptionalDouble residentMiB() {
     double sum = 0;
     for (long pid : pids) {

@@ -1,4 +1,4 @@
-/** What the machine itself does: its disk, and what processes use of it. */
+/** Measures the host's disk speed and the resource use of processes. */
 @NullMarked
 package io.holdfast.cli.bench.machine;
 

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** One JSON object a line: first the setting, then one for each row and server. */
+/** Prints one JSON object per line: first the settings, then one per row and server. */
 public final class JsonReport implements Report {
   private static final Pattern LETTER_AFTER_UNDERSCORE = Pattern.compile("_(.)");
 
@@ -69,7 +69,7 @@ public final class JsonReport implements Report {
     return fields;
   }
 
-  /** {@code IDLE_MEMORY} is {@code idleMemory}. */
+  /** Converts a constant such as {@code IDLE_MEMORY} to {@code idleMemory}. */
   private static String name(Figure figure) {
     return LETTER_AFTER_UNDERSCORE
         .matcher(figure.name().toLowerCase(Locale.ROOT))

@@ -4,7 +4,7 @@ import io.holdfast.cli.bench.load.Figure;
 import io.holdfast.cli.bench.load.Figure.Better;
 import java.io.PrintWriter;
 
-/** A table to be pasted into a document: a column for each server, lost comparisons in bold. */
+/** Prints a Markdown table with one column per server. Ratios where Holdfast is worse are bold. */
 public final class MarkdownReport implements Report {
   private final PrintWriter out;
 
@@ -60,8 +60,9 @@ public final class MarkdownReport implements Report {
   public void end() {
     out.println();
     out.println(
-        "`×` is ours by theirs, round by round; bold where ours is the worse one. "
-            + "The last column is the disk's own rate of forced 4 KiB writes just before the row.");
+        "`×` is Holdfast's value divided by the peer's, per round; bold means Holdfast is"
+            + " worse. The last column is the disk's raw rate of synced 4 KiB writes, measured"
+            + " just before the row.");
     out.flush();
   }
 }

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What one server came to in one row.
+ * One server's results for one row.
  *
- * @param server its name
- * @param figures over the rounds; the count of errors too
- * @param firstError of all rounds
+ * @param server the server's name
+ * @param figures each metric across all rounds, including the error count
+ * @param firstError the first error of any round
  */
 public record Measured(
     String server,
@@ -22,7 +22,7 @@ public record Measured(
     Map<Figure, Summary> figures,
     Optional<String> firstError) {
 
-  /** Adds up rounds. */
+  /** Aggregates the results of several rounds. */
   public static Measured of(String server, Durability durability, List<RoundResult> rounds) {
     var figures = new EnumMap<Figure, Summary>(Figure.class);
     for (Figure figure : Figure.values()) {
@@ -44,12 +44,12 @@ public record Measured(
         rounds.stream().flatMap(round -> round.firstError().stream()).findFirst());
   }
 
-  /** The figure over the rounds; empty where it was not measured. */
+  /** Returns a metric across all rounds, or empty if it was not measured. */
   public Optional<Summary> figure(Figure figure) {
     return Optional.ofNullable(figures.get(figure));
   }
 
-  /** Operations that failed, of all rounds. */
+  /** Returns the total number of failed operations. */
   public long errors() {
     return figure(Figure.ERRORS)
         .map(summary -> summary.rounds().stream().mapToLong(Double::longValue).sum())

@@ -3,18 +3,18 @@ package io.holdfast.cli.bench.report;
 import io.holdfast.cli.bench.load.Figure;
 import java.util.Locale;
 
-/** Figures as people read them. */
+/** Formats numbers for reports. */
 final class Numbers {
   private Numbers() {}
 
-  /** Three digits, and thousands in groups. */
+  /** Formats about three significant digits, with thousands separators. */
   static String number(double value) {
     double size = Math.abs(value);
     String form = size >= 100 || size == 0 ? "%,.0f" : size >= 10 ? "%.1f" : "%.2f";
     return String.format(Locale.ROOT, form, value);
   }
 
-  /** {@code median [min–max]}. */
+  /** Formats a summary as {@code median [min–max]}. */
   static String spread(Summary summary) {
     return number(summary.median())
         + " ["
@@ -24,7 +24,7 @@ final class Numbers {
         + "]";
   }
 
-  /** {@link #spread} with the unit. */
+  /** Formats a summary followed by its unit. */
   static String spread(Summary summary, Figure figure) {
     String unit = figure.unit();
     return unit.isEmpty()

@@ -1,13 +1,13 @@
 package io.holdfast.cli.bench.report;
 
-/** Takes rows as they are finished. Used by one thread. */
+/** Prints benchmark results as they become available. Not thread-safe. */
 public interface Report {
-  /** Before the first row. */
+  /** Prints the header. */
   void begin(Setting setting);
 
-  /** A row is finished. */
+  /** Prints a finished row. */
   void row(RowReport row);
 
-  /** After the last row. */
+  /** Prints the footer. */
   void end();
 }

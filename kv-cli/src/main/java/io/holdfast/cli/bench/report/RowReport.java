@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One row: every server's figures from the same minutes.
+ * All servers' results for one row, measured in interleaved rounds.
  *
- * @param disk what the disk gave by itself just before
- * @param servers ours first
+ * @param disk the disk's raw sync rate just before the row
+ * @param servers the results, with Holdfast first
  */
 public record RowReport(Row row, DiskFloor.Sample disk, List<Measured> servers) {
-  /** Copies. */
+
   public RowReport {
     servers = List.copyOf(servers);
   }
 
-  /** The figures that a comparison shows. */
+  /** Returns the metrics shown in a comparison. */
   public List<Figure> headlines() {
     var shown = new ArrayList<>(row.workload().headlines());
     if (servers.get(0).figure(Figure.OF_DISK).isPresent()) {
@@ -29,8 +29,8 @@ public record RowReport(Row row, DiskFloor.Sample disk, List<Measured> servers) 
   }
 
   /**
-   * Ours by that of {@code other}, round by round; empty for ours itself and where one is missing
-   * or the divisor is zero.
+   * Divides the first server's value by that of {@code other}, per round. Returns empty for the
+   * first server itself, a missing value or a zero divisor.
    */
   public Optional<Summary> ratio(Figure figure, Measured other) {
     Measured ours = servers.get(0);
@@ -41,7 +41,7 @@ public record RowReport(Row row, DiskFloor.Sample disk, List<Measured> servers) 
             .filter(ratio -> ratio.rounds().stream().allMatch(Double::isFinite));
   }
 
-  /** What the first column says for {@code figure}. */
+  /** Returns the first-column label for {@code figure}. */
   public String words(Figure figure) {
     return switch (figure) {
       case RATE -> row.words() + rateUnit();

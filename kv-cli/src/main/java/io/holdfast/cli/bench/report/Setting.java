@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Under what circumstances figures were taken.
+ * The conditions of a benchmark run.
  *
- * @param machine processors, system and JVM
- * @param data where the data lies, and on which file system
- * @param servers with their durability, ours first
- * @param rate of all callers together; 0 for a closed loop
+ * @param machine the processors, operating system and JVM
+ * @param data the file system that holds the data
+ * @param servers the servers and their durability, with Holdfast first
+ * @param rate the total request rate, or 0 for a closed loop
  */
 public record Setting(
     String machine,
@@ -20,7 +20,7 @@ public record Setting(
     int rounds,
     int valueBytes,
     long rate) {
-  /** The machine that this runs on. */
+  /** Describes the current machine. */
   public static String thisMachine() {
     return Runtime.getRuntime().availableProcessors()
         + " processors, "
@@ -31,7 +31,7 @@ public record Setting(
         + System.getProperty("java.version");
   }
 
-  /** How it was measured, in one line. */
+  /** Describes the measurement method in one line. */
   public String method() {
     return rounds
         + (rounds == 1 ? " round of " : " rounds of ")
@@ -42,8 +42,8 @@ public record Setting(
         + valueBytes
         + " bytes, "
         + (rate == 0
-            ? "closed loop (each caller waits for its answer)"
-            : "open loop at " + rate + "/s (latencies from the intended time of sending)")
+            ? "closed loop (each caller waits for its reply)"
+            : "open loop at " + rate + "/s (latency measured from the scheduled send time)")
         + "; median [min–max]";
   }
 

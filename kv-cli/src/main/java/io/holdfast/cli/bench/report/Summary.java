@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One figure over several rounds.
+ * One metric across several rounds.
  *
- * @param rounds in their order; not empty
+ * @param rounds the value of each round, in order; not empty
  */
 public record Summary(List<Double> rounds) {
-  /** Copies. */
+
   public Summary {
     if (rounds.isEmpty()) {
       throw new IllegalArgumentException("a summary needs at least one round");
@@ -17,7 +17,7 @@ public record Summary(List<Double> rounds) {
     rounds = List.copyOf(rounds);
   }
 
-  /** The middle one; the mean of the two in the middle of an even number. */
+  /** Returns the median. */
   public double median() {
     List<Double> sorted = rounds.stream().sorted().toList();
     int middle = sorted.size() / 2;
@@ -26,18 +26,18 @@ public record Summary(List<Double> rounds) {
         : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
   }
 
-  /** The smallest. */
+  /** Returns the minimum. */
   public double min() {
     return rounds.stream().mapToDouble(Double::doubleValue).min().orElseThrow();
   }
 
-  /** The largest. */
+  /** Returns the maximum. */
   public double max() {
     return rounds.stream().mapToDouble(Double::doubleValue).max().orElseThrow();
   }
 
   /**
-   * Round by round, this by {@code other}: rounds that ran beside each other saw the same machine.
+   * Divides by {@code other} round by round, since adjacent rounds ran under similar conditions.
    */
   public Summary dividedBy(Summary other) {
     var ratios = new ArrayList<Double>();

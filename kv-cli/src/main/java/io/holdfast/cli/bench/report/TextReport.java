@@ -4,7 +4,7 @@ import io.holdfast.cli.bench.load.Figure;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/** A table for people, row by row as they are finished. */
+/** Prints a plain-text table, one row at a time. */
 public final class TextReport implements Report {
   private final PrintWriter out;
 
@@ -26,7 +26,7 @@ public final class TextReport implements Report {
         "p50 µs",
         "p99 µs",
         "cpu, memory",
-        "ours ÷ this");
+        "holdfast ÷ this");
   }
 
   @Override
@@ -52,7 +52,7 @@ public final class TextReport implements Report {
     row.servers().forEach(this::remarks);
     out.printf(
         Locale.ROOT,
-        "  the disk by itself: %s forced writes of 4 KiB a second, p50 %s µs, p99 %s µs%n",
+        "  disk baseline: %s synced 4 KiB writes per second, p50 %s µs, p99 %s µs%n",
         Numbers.number(row.disk().perSecond()),
         Numbers.number(row.disk().p50Micros()),
         Numbers.number(row.disk().p99Micros()));
@@ -70,7 +70,7 @@ public final class TextReport implements Report {
                         + server.server()
                         + ": "
                         + Numbers.number(retries.median())
-                        + " refused attempts for each that succeeded"));
+                        + " rejected attempts per success"));
     server
         .figure(Figure.TWO_HOLDERS)
         .filter(twice -> twice.max() > 0)
@@ -81,14 +81,14 @@ public final class TextReport implements Report {
                         + server.server()
                         + ": TWO HOLDERS AT ONCE, up to "
                         + Numbers.number(twice.max())
-                        + " times a round"));
+                        + " times per round"));
     if (server.errors() > 0) {
       out.println(
           "  "
               + server.server()
               + ": "
               + server.errors()
-              + " operations failed, the first with: "
+              + " operations failed; first error: "
               + server.firstError().orElse("no message"));
     }
   }
@@ -122,9 +122,9 @@ public final class TextReport implements Report {
   public void end() {
     out.println();
     out.println(
-        "cpu: processors used by the server + by the callers; memory: the server's; "
-            + "fairness: most grants of a caller by fewest. "
-            + "durable: what has happened to a write before its acknowledgement.");
+        "cpu: cores used by the server + the clients. memory: server only. fairness: most"
+            + " grants per caller divided by fewest. durable: whether writes are synced before"
+            + " they are acknowledged.");
     out.flush();
   }
 }

@@ -1,4 +1,4 @@
-/** Medians, ratios, and the three forms of a table: for people, for documents, for scripts. */
+/** Aggregates results and prints them as text, Markdown or JSON. */
 @NullMarked
 package io.holdfast.cli.bench.report;
 

@@ -3,44 +3,44 @@ package io.holdfast.cli.bench.target;
 import java.util.function.Consumer;
 
 /**
- * One connection through the server's usual client. Thread-safe. Every call waits for its answer,
- * with the client's own time-out. Keys are letters, digits, dots and dashes.
+ * One connection through a server's standard client library. Thread-safe. Calls block until the
+ * reply or the client's timeout. Keys contain letters, digits, dots and dashes.
  */
 public interface BenchClient extends AutoCloseable {
-  /** Writes, whatever is there. */
+  /** Writes a key unconditionally. */
   void put(String key, byte[] value) throws Exception;
 
-  /** Reads what is there; the strongest read that the client offers. */
+  /** Reads a key at the strongest consistency that the client offers. */
   void get(String key) throws Exception;
 
   /**
-   * Reads a decimal number and writes the next one on the condition that nobody wrote meanwhile.
+   * Increments a decimal counter with a read and a compare-and-set.
    *
-   * @return false when somebody did
+   * @return false if another write got there first
    */
   boolean increment(String key) throws Exception;
 
-  /** Writes on the condition that nothing is there. */
+  /** Writes a key only if it does not exist. */
   void create(String key, byte[] value) throws Exception;
 
-  /** Deletes. */
+  /** Deletes a key. */
   void delete(String key) throws Exception;
 
-  /** The lock called {@code name}, for one caller at a time, in the way users of it lock. */
+  /** Returns a handle, for one caller, to the kind of lock commonly used with this server. */
   BenchLock lock(String name) throws Exception;
 
   /**
-   * The lead of the election called {@code name}, as a lock that a candidate acquires when it is
-   * elected and releases when it resigns; the lock itself where the client has no elections.
+   * Returns an election adapted as a lock: acquire campaigns and release resigns. Falls back to a
+   * plain lock if the client has no elections.
    */
   default BenchLock office(String name) throws Exception {
     return lock(name);
   }
 
   /**
-   * Tells {@code listener} the key of every change from now on.
+   * Passes the key of every future change to {@code listener}.
    *
-   * @return ends it
+   * @return a handle that stops the watch
    */
   AutoCloseable watch(Consumer<String> listener) throws Exception;
 

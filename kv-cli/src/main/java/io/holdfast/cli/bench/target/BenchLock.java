@@ -1,10 +1,10 @@
 package io.holdfast.cli.bench.target;
 
-/** A lock as one caller sees it. */
+/** One caller's handle to a lock. */
 public interface BenchLock {
-  /** Waits for it, at most 30 s. */
+  /** Acquires the lock, waiting up to 30 seconds. */
   void acquire() throws Exception;
 
-  /** Gives it back, and waits until the server has confirmed that. */
+  /** Releases the lock and waits for the server's confirmation. */
   void release() throws Exception;
 }

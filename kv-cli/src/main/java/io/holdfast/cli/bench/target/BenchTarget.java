@@ -4,23 +4,23 @@ import io.holdfast.cli.bench.internal.QueueClient;
 import java.util.List;
 
 /**
- * A running server under measurement. Used by one thread at a time. Methods throw what the server's
- * own client throws, since nothing but a message is made of it.
+ * A running server being benchmarked. Not thread-safe. Client exceptions propagate unwrapped, since
+ * only their messages are used.
  */
 public interface BenchTarget extends AutoCloseable {
-  /** Its name in tables. */
+  /** Returns the name used in tables. */
   String name();
 
-  /** What an acknowledgement means. */
+  /** Returns the durability of acknowledged writes. */
   Durability durability();
 
-  /** The server's processes, one for each node; empty where they are not known. */
+  /** Returns the process ID of each node, or an empty list if unknown. */
   List<Long> pids();
 
-  /** Another connection with whatever it needs made ready. */
+  /** Opens a new connection that is ready for use. */
   BenchClient connect() throws Exception;
 
-  /** Whether {@link BenchClient#watch} works. */
+  /** Returns whether {@link BenchClient#watch} is supported. */
   default boolean watches() {
     return true;
   }
@@ -35,17 +35,18 @@ public interface BenchTarget extends AutoCloseable {
     throw new UnsupportedOperationException(name() + " has no queue of kind " + kind);
   }
 
-  /** The end of what its process printed, where this process started it; for messages. */
+  /** Returns the tail of the server's log for error messages, if this process started it. */
   default String lastWords() {
     return "";
   }
 
-  /** SIGKILL, waited for. Only where this process started the server. */
+  /** Sends SIGKILL and waits for the exit. Supported only if this process started the server. */
   default void kill() throws InterruptedException {
-    throw new UnsupportedOperationException(name() + " was not started here");
+    throw new UnsupportedOperationException(
+        name() + " cannot be killed: the benchmark did not start it");
   }
 
-  /** Removes what was made in it, and ends it where this process started it. */
+  /** Removes the benchmark's data, and stops the server if this process started it. */
   @Override
   void close();
 }

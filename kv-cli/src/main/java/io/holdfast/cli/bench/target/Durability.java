@@ -1,12 +1,12 @@
 package io.holdfast.cli.bench.target;
 
-/** What has happened to a write before its acknowledgement. */
+/** How durable a write is when the server acknowledges it. */
 public enum Durability {
-  /** Forced to the disk. */
+  /** Synced to disk. */
   FSYNC("fsync"),
-  /** Handed to the operating system; lost when the machine loses power. */
+  /** In the page cache, so it can be lost in a power failure. */
   NO_FSYNC("no fsync"),
-  /** As somebody else configured that server. */
+  /** Depends on the configuration of an external server. */
   UNKNOWN("unknown");
 
   private final String words;
@@ -15,7 +15,7 @@ public enum Durability {
     this.words = words;
   }
 
-  /** For tables. */
+  /** Returns the label used in tables. */
   public String words() {
     return words;
   }

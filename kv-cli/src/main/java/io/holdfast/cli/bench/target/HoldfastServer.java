@@ -1,5 +1,6 @@
 package io.holdfast.cli.bench.target;
 
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.cli.CliProcess;
 import io.holdfast.cli.FreePorts;
 import io.holdfast.cli.Workplace;
@@ -21,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Our own server, durable, as {@code holdfast server} runs it. */
+/** Starts durable Holdfast servers with {@code holdfast server}. */
 public final class HoldfastServer implements ServerKind {
   private static final Duration LONGEST_ELECTION = Duration.ofSeconds(30);
   private static final Duration LOOK = Duration.ofMillis(20);
@@ -85,7 +86,8 @@ public final class HoldfastServer implements ServerKind {
         var cluster = RemoteCluster.connect(options, scheduler)) {
       while (Waiting.on(cluster.status()).leader().isEmpty()) {
         if (System.nanoTime() > end) {
-          throw new UnavailableException("the cluster had no leader after " + LONGEST_ELECTION);
+          throw new UnavailableException(
+              "the cluster had no leader after " + DurationText.display(LONGEST_ELECTION));
         }
         TimeUnit.NANOSECONDS.sleep(LOOK.toNanos());
       }

@@ -5,29 +5,29 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A kind of server that the bench can start by itself. Found as a service, so that peers can be
- * added to the class path.
+ * A kind of server that the benchmark can start. Peers are discovered with {@link
+ * java.util.ServiceLoader}.
  */
 public interface ServerKind {
-  /** Its name in tables and on the command line. */
+  /** Returns the name used in tables and on the command line. */
   String name();
 
-  /** What an acknowledgement means as it is started here. */
+  /** Returns the durability that the server is started with. */
   Durability durability();
 
-  /** Why it cannot be started on this machine; empty when it can. */
+  /** Returns why the server cannot be started on this machine, or empty if it can. */
   Optional<String> missing();
 
-  /** Whether several nodes of it can be one cluster that keeps every write on a majority. */
+  /** Returns whether the server can form a cluster that replicates every write to a majority. */
   default boolean clusters() {
     return false;
   }
 
   /**
-   * Starts one on {@code data}, which is empty or was left by an earlier one, and returns when it
-   * takes connections.
+   * Starts a server on a new or previously used data directory, and waits until it accepts
+   * connections.
    *
-   * @param nodes that are one cluster; more than 1 only where {@link #clusters}
+   * @param nodes the cluster size; more than 1 requires {@link #clusters}
    */
   BenchTarget start(Workplace place, Path data, int nodes) throws Exception;
 }

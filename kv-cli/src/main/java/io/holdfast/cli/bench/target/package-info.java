@@ -1,7 +1,4 @@
-/**
- * What the bench measures: kinds of servers, running ones, and their clients. A peer is an adapter
- * of these few interfaces; the loads know nothing else.
- */
+/** The interfaces through which workloads use a server. Each benchmarked system implements them. */
 @NullMarked
 package io.holdfast.cli.bench.target;
 

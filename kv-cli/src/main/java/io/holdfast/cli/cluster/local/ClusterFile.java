@@ -14,15 +14,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file that says which nodes there are. Immutable.
+ * The file that lists a local cluster's nodes. Immutable.
  *
- * @param begun whether the cluster has ever served: from then on no node may begin with an empty
- *     directory, since one that has lost its own has forgotten for whom it voted (guarantee G13)
+ * @param begun whether the cluster has been bootstrapped; after that no node may start with an
+ *     empty directory, since it would have forgotten its Raft vote (guarantee G13)
  */
 record ClusterFile(List<NodePorts> nodes, boolean begun) {
   static final String NAME = "cluster.json";
 
-  /** Copies the list. */
   ClusterFile {
     nodes = List.copyOf(nodes);
   }
@@ -66,14 +65,14 @@ record ClusterFile(List<NodePorts> nodes, boolean begun) {
   private static InvalidArgumentException unreadable(Path file, @Nullable Throwable cause) {
     var wrong =
         new InvalidArgumentException(
-            file + " is not what 'holdfast cluster start' writes: name another directory");
+            file + " is not a valid file from 'holdfast cluster start': use another directory");
     if (cause != null) {
       wrong.initCause(cause);
     }
     return wrong;
   }
 
-  /** Puts it in the place of an older one in one step. */
+  /** Replaces the file atomically. */
   void write(Path directory) throws IOException {
     var fields = new LinkedHashMap<String, Object>();
     fields.put("begun", begun);

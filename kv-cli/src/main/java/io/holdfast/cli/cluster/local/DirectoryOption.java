@@ -4,14 +4,14 @@ import io.holdfast.cli.DirectoryConverter;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** Where the cluster of a trial is, and how to print. */
+/** The directory and output options of local cluster commands. */
 final class DirectoryOption {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
       required = true,
       converter = DirectoryConverter.class,
-      description = "Directory of the cluster: the data, logs and process numbers of its nodes.")
+      description = "Cluster directory, which holds the nodes' data, logs and PID files.")
   private Path directory = Path.of("");
 
   @Option(names = "--json", description = "Print JSON.")

@@ -14,14 +14,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "kill",
     mixinStandardHelpOptions = true,
-    description =
-        "Kill nodes of a cluster that 'cluster start' has started, by SIGKILL, to see what the others do.",
-    footer = "%nEnds with 3 when one of them does not run.")
+    description = "Send SIGKILL to nodes of a local cluster, to test failover.",
+    footer = "%nExits with 3 if a node is not running.")
 public final class KillCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private DirectoryOption where = new DirectoryOption();
 
-  @Parameters(paramLabel = "NODE", arity = "1..*", description = "Which.")
+  @Parameters(paramLabel = "NODE", arity = "1..*", description = "Nodes to kill.")
   private List<String> names = List.of();
 
   private KillCommand() {}

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster in a directory. One command at a time works on it; the directory is locked until it
- * is closed. Confined to one thread.
+ * Manages a local cluster. Its directory is locked against other commands until this object is
+ * closed. Not thread-safe.
  */
 final class LocalCluster implements AutoCloseable {
   private static final String LOCK = "cluster.lock";
@@ -38,30 +38,30 @@ final class LocalCluster implements AutoCloseable {
     this.nodes = file.nodes().stream().map(ports -> new LocalNode(directory, ports)).toList();
   }
 
-  /** Where the nodes of a cluster that is not there yet are to listen. */
+  /** Chooses the ports of a new cluster. */
   @FunctionalInterface
   interface Layout {
-    /** Ports that are free. */
+    /** Returns the ports of each node. */
     List<NodePorts> nodes() throws IOException;
   }
 
   /**
-   * Opens the cluster that was started in {@code directory} before.
+   * Opens the existing cluster in {@code directory}.
    *
-   * @throws InvalidArgumentException when there is none
+   * @throws InvalidArgumentException if there is none
    */
   static LocalCluster open(Path directory) throws IOException {
     if (!ClusterFile.isIn(directory)) {
       throw new InvalidArgumentException(
-          "there is no cluster in %s: name the directory that 'holdfast cluster start --dir' was given"
+          ("there is no cluster in %s: use the directory that was passed to 'holdfast"
+                  + " cluster start --dir'")
               .formatted(directory));
     }
     return open(directory, lock(directory));
   }
 
   /**
-   * The same, or a new one as {@code layout} says. A directory that is neither empty nor a
-   * cluster's stays as it is.
+   * Opens or creates a cluster. Fails without changes if the directory contains unrelated files.
    */
   static LocalCluster openOrCreate(Path directory, Layout layout) throws IOException {
     if (!ClusterFile.isIn(directory)) {
@@ -97,13 +97,12 @@ final class LocalCluster implements AutoCloseable {
     }
     if (!Files.isDirectory(directory)) {
       throw new InvalidArgumentException(
-          directory + " is not a directory: name one that is empty or not there yet");
+          directory + " is not a directory: use a new or empty directory");
     }
     try (Stream<Path> found = Files.list(directory)) {
       if (found.anyMatch(each -> !each.endsWith(LOCK))) {
         throw new InvalidArgumentException(
-            directory
-                + " has other files in it, so no cluster was made there: name a directory that is empty or not there yet");
+            directory + " has other files in it: create the cluster in a new or empty directory");
       }
     }
   }
@@ -116,7 +115,7 @@ final class LocalCluster implements AutoCloseable {
     try {
       locked = channel.tryLock() != null;
     } catch (OverlappingFileLockException sameProcess) {
-      // As if it were another process.
+      // Treated like a lock held by another process.
     } finally {
       if (!locked) {
         channel.close();
@@ -124,20 +123,19 @@ final class LocalCluster implements AutoCloseable {
     }
     if (!locked) {
       throw new LocalFaultException(
-          "another 'holdfast cluster' command is at work in " + directory + ": wait until it ends");
+          "another 'holdfast cluster' command is using " + directory + ": wait for it to finish");
     }
     return channel;
   }
 
-  /** All nodes. */
   List<LocalNode> nodes() {
     return nodes;
   }
 
   /**
-   * Those of that name, in the order given; all, when none is named.
+   * Returns the named nodes in the given order, or all nodes if the list is empty.
    *
-   * @throws InvalidArgumentException when there is no such node
+   * @throws InvalidArgumentException if a name is unknown
    */
   List<LocalNode> named(List<String> names) {
     return names.isEmpty() ? nodes : names.stream().map(this::node).toList();
@@ -159,28 +157,29 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Starts the nodes that do not run, and waits until all serve. When one ends instead, those that
-   * were started end.
+   * Starts the stopped nodes and waits until all are ready. If one exits, the newly started ones
+   * are stopped.
    *
-   * @param bound longest wait; nodes that run and do not serve yet are left running after it
-   * @throws AlreadyExistsException when all run
+   * @param bound the timeout, after which nodes that are not ready are left running
+   * @throws AlreadyExistsException if all nodes are already running
    */
   void start(Duration bound) throws IOException, InterruptedException {
     List<LocalNode> stopped = stopped(nodes);
     if (stopped.isEmpty()) {
       throw new AlreadyExistsException(
-          "the cluster in %s runs already (%s); 'holdfast cluster restart' starts its nodes anew, 'holdfast cluster stop' ends them"
+          ("the cluster in %s is already running (%s); use 'holdfast cluster restart' or"
+                  + " 'holdfast cluster stop'")
               .formatted(directory, joined(nodes)));
     }
     start(stopped, nodes, bound);
   }
 
   /**
-   * Starts those of {@code some} that do not run, all at once, since none may serve without the
-   * others, and waits until they serve. All nodes, where the cluster has never served: it begins
-   * with all of them.
+   * Starts the stopped nodes among {@code some} together, since they may need each other for a
+   * quorum, and waits until they are ready. Starts all nodes if the cluster has not been
+   * bootstrapped.
    *
-   * @return which were started
+   * @return the nodes that were started
    */
   List<LocalNode> startStopped(List<LocalNode> some, Duration bound)
       throws IOException, InterruptedException {
@@ -204,7 +203,7 @@ final class LocalCluster implements AutoCloseable {
   private void start(List<LocalNode> stopped, List<LocalNode> awaited, Duration bound)
       throws IOException, InterruptedException {
     for (LocalNode node : stopped) {
-      node.ports().check(file.begun() ? "" : "; --port 0 has free ones found");
+      node.ports().check(file.begun() ? "" : "; use --port 0 to pick free ports");
     }
     try {
       for (LocalNode node : stopped) {
@@ -217,7 +216,7 @@ final class LocalCluster implements AutoCloseable {
       }
       throw e;
     } catch (UnavailableException late) {
-      // The nodes run on: they have begun, and a directory that is lost from here on is lost.
+      // The nodes keep running and may vote, so they must never be bootstrapped again.
       remember();
       throw late;
     }
@@ -231,10 +230,10 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Stops a node, if it runs, starts it, and waits until it serves.
+   * Restarts a node and waits until it is ready.
    *
-   * @param token by which a node joins that is replaced; null: it goes on with its directory
-   * @param bound longest wait; one that runs and does not serve yet is left running after it
+   * @param token the join token of a replacement node, or null to reuse the node's data
+   * @param bound the timeout, after which a node that is not ready is left running
    */
   void restart(LocalNode node, @Nullable String token, Duration bound)
       throws IOException, InterruptedException {
@@ -244,7 +243,7 @@ final class LocalCluster implements AutoCloseable {
     awaitServing(List.of(node), bound);
   }
 
-  /** Stops those that run; those that ran. */
+  /** Stops the given nodes and returns those that were running. */
   List<LocalNode> stop(List<LocalNode> some) throws IOException, InterruptedException {
     var ran = new ArrayList<LocalNode>();
     for (LocalNode node : some) {
@@ -258,12 +257,12 @@ final class LocalCluster implements AutoCloseable {
   /**
    * Kills a node.
    *
-   * @throws UnavailableException when it does not run
+   * @throws UnavailableException if it is not running
    */
   void kill(LocalNode node) throws IOException, InterruptedException {
     if (!node.kill(LONGEST_END)) {
       throw new UnavailableException(
-          "%s does not run; 'holdfast cluster restart %s' starts it"
+          "%s is not running; start it with 'holdfast cluster restart %s'"
               .formatted(node.name(), node.name()));
     }
   }
@@ -287,7 +286,8 @@ final class LocalCluster implements AutoCloseable {
       }
       if (System.nanoTime() - deadline > 0) {
         throw new UnavailableException(
-            "%s: started, and not serving after %d s, which takes more than half of the nodes; look at %s, or wait on with a longer --wait"
+            ("%s: started but not ready after %d s; a majority of the nodes must be"
+                    + " running. Check %s, or increase --wait")
                 .formatted(joined(waiting), bound.toSeconds(), waiting.get(0).log()));
       }
       TimeUnit.MILLISECONDS.sleep(BETWEEN_LOOKS_MILLIS);

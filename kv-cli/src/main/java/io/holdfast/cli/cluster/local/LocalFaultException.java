@@ -1,6 +1,6 @@
 package io.holdfast.cli.cluster.local;
 
-/** A fault of this machine: a port in use, a process that ends instead of serving. */
+/** Thrown for a local failure, such as a port in use or a node that exits during startup. */
 final class LocalFaultException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * One node of a trial: its process, which outlives the command that started it, and its files.
- * Confined to one thread.
+ * The process and files of one local node. The process outlives the command that starts it. Not
+ * thread-safe.
  */
 final class LocalNode {
   private static final String OURS = "holdfast: ";
@@ -43,21 +43,21 @@ final class LocalNode {
     return ports;
   }
 
-  /** Where its output goes, that of every start. */
+  /** Returns the log file, which every start appends to. */
   Path log() {
     return directory.resolve(name() + ".log");
   }
 
-  /** Its process, if it runs. */
+  /** Returns the node's process if it is running. */
   Optional<ProcessHandle> running() throws IOException {
     return pid.running();
   }
 
   /**
-   * Starts it; it does not serve yet.
+   * Starts the process without waiting for it to become ready.
    *
-   * @param peers where every node listens for the others
-   * @param more further options of the server
+   * @param peers the peer address of every node
+   * @param more additional server arguments
    */
   void launch(List<String> peers, List<String> more) throws IOException {
     var options = new ArrayList<String>();
@@ -69,8 +69,7 @@ final class LocalNode {
     options.addAll(List.of("--node", name(), "--cluster", String.join(",", peers)));
     options.addAll(more);
     logStart = Files.exists(log()) ? Files.size(log()) : 0;
-    // Neither end of a pipe is left: whoever waits for this command's output to end would wait for
-    // the node's.
+    // Leave no pipe open, or a reader of this command's output would wait for the node to exit.
     Process process =
         CliProcess.server(log(), options)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
@@ -80,20 +79,19 @@ final class LocalNode {
   }
 
   /**
-   * Whether it serves now.
+   * Returns whether the node is ready.
    *
-   * @throws LocalFaultException when it has ended instead
+   * @throws LocalFaultException if it has exited
    */
   boolean serves(Pages pages) throws IOException, InterruptedException {
     if (running().isEmpty()) {
       throw new LocalFaultException(
-          "%s has ended instead of serving: %s; its log is %s"
-              .formatted(name(), lastWords(), log()));
+          "%s exited during startup: %s; see %s".formatted(name(), lastWords(), log()));
     }
     return pages.ready(ports);
   }
 
-  /** What it said last since it was launched: a server that cannot start says why. */
+  /** Returns the last log line since launch, which explains a failed start. */
   private String lastWords() throws IOException {
     String said;
     try (var channel = FileChannel.open(log(), StandardOpenOption.READ)) {
@@ -104,15 +102,15 @@ final class LocalNode {
     }
     String last = said.substring(said.lastIndexOf('\n') + 1);
     return last.isEmpty()
-        ? "it said nothing"
+        ? "no output"
         : last.startsWith(OURS) ? last.substring(OURS.length()) : last;
   }
 
   /**
-   * Has it end in good order, if it runs.
+   * Stops the node gracefully.
    *
-   * @return whether it ran
-   * @throws LocalFaultException when it has not ended after {@code bound}
+   * @return whether it was running
+   * @throws LocalFaultException if it does not exit within {@code bound}
    */
   boolean stop(Duration bound) throws IOException, InterruptedException {
     Optional<ProcessHandle> process = running();
@@ -123,14 +121,15 @@ final class LocalNode {
     process.get().destroy();
     if (!ends(process.get(), bound)) {
       throw new LocalFaultException(
-          "%s (process %d) has not ended %d s after it was told to; 'holdfast cluster kill %s' ends it at once, and its log is %s"
+          ("%s (process %d) did not stop within %d s; force it with 'holdfast cluster kill"
+                  + " %s', or check %s")
               .formatted(name(), process.get().pid(), bound.toSeconds(), name(), log()));
     }
     pid.remove();
     return true;
   }
 
-  /** SIGKILL, waited for; whether it ran. */
+  /** Sends SIGKILL and waits for the exit. Returns whether the node was running. */
   boolean kill(Duration bound) throws IOException, InterruptedException {
     Optional<ProcessHandle> process = running();
     if (process.isEmpty()) {
@@ -139,7 +138,7 @@ final class LocalNode {
     process.get().destroyForcibly();
     if (!ends(process.get(), bound)) {
       throw new LocalFaultException(
-          "%s (process %d) has not ended although it was killed: it waits for the system, perhaps for a disk"
+          "%s (process %d) is still running after SIGKILL; it may be blocked on disk I/O"
               .formatted(name(), process.get().pid()));
     }
     pid.remove();
@@ -155,7 +154,7 @@ final class LocalNode {
       try {
         process.onExit().get(BETWEEN_LOOKS.toMillis(), TimeUnit.MILLISECONDS);
       } catch (TimeoutException | ExecutionException lookAgain) {
-        // One whose parent does not wait for it never exits: see isAlive.
+        // onExit never completes for an unreaped zombie, so poll isAlive instead.
       }
     }
     return true;

@@ -10,28 +10,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where a node listens on the loopback address, the same at every start. Immutable.
+ * A node's loopback ports, which stay the same across restarts. Immutable.
  *
- * @param name of the node
- * @param clients port for clients
- * @param peers port for the other nodes
- * @param pages port for the pages over HTTP
+ * @param name the node's name
+ * @param clients the client port
+ * @param peers the port for other nodes
+ * @param pages the HTTP port
  */
 record NodePorts(String name, int clients, int peers, int pages) {
-  /** The loopback address, as the server's own default has it. */
+  /** The loopback address, matching the server's default. */
   static final String HOST = "127.0.0.1";
 
-  /** As far apart as the ports that NATS servers have by default: 4222, 6222 and 8222. */
+  /** The offsets match the default NATS ports: 4222, 6222 and 8222. */
   static final int PEERS_AFTER_CLIENTS = 2000;
 
   private static final int PAGES_AFTER_CLIENTS = 4000;
 
-  /** The largest client port of the first of {@code count} nodes. */
+  /** Returns the highest first client port that leaves room for {@code count} nodes. */
   static int largestFirst(int count) {
     return 65_535 - PAGES_AFTER_CLIENTS - (count - 1);
   }
 
-  /** Those of nodes n1, n2 and so on, whose clients use {@code first}, the port after it … */
+  /** Assigns consecutive client ports from {@code first} to nodes n1, n2 and so on. */
   static List<NodePorts> from(int first, int count) {
     var all = new ArrayList<NodePorts>();
     for (int i = 0; i < count; i++) {
@@ -43,7 +43,7 @@ record NodePorts(String name, int clients, int peers, int pages) {
     return all;
   }
 
-  /** Ports that are free now. */
+  /** Assigns ports that are currently free. */
   static List<NodePorts> free(int count) throws IOException {
     List<Integer> ports = FreePorts.find(3 * count);
     var all = new ArrayList<NodePorts>();
@@ -61,30 +61,30 @@ record NodePorts(String name, int clients, int peers, int pages) {
     return InetAddress.getByAddress(HOST, new byte[] {127, 0, 0, 1});
   }
 
-  /** What clients use. */
+  /** Returns the client URL. */
   String url() {
     return "nats://" + HOST + ":" + clients;
   }
 
-  /** The pages over HTTP. */
+  /** Returns the base URL of the HTTP endpoints. */
   String pagesUrl() {
     return "http://" + HOST + ":" + pages;
   }
 
-  /** Where the node listens for the others, as the server takes it. */
+  /** Returns this node's entry for the {@code --cluster} option. */
   String peer() {
     return name + "=" + HOST + ":" + peers;
   }
 
   /**
-   * Fails when the node could not listen.
+   * Checks that the node's ports are available.
    *
-   * @param remedy what the message ends with
+   * @param remedy text to append to the error message
    */
   void check(String remedy) throws IOException {
     checkOne(" for clients of " + name, clients, remedy);
-    checkOne(" for the nodes beside " + name, peers, remedy);
-    checkOne(" for the pages of " + name, pages, remedy);
+    checkOne(" for peers of " + name, peers, remedy);
+    checkOne(" for HTTP endpoints of " + name, pages, remedy);
   }
 
   private static void checkOne(String purpose, int port, String remedy) throws IOException {

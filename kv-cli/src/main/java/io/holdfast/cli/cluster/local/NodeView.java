@@ -6,9 +6,9 @@ import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/** Shows nodes, for people or for scripts. */
+/** Prints the state of local nodes as text or JSON. */
 record NodeView(PrintWriter out, boolean json) {
-  /** A node that serves. */
+  /** Prints the addresses of a ready node. */
   void serving(LocalNode node) throws IOException {
     long process = node.running().map(ProcessHandle::pid).orElse(0L);
     if (json) {
@@ -21,13 +21,13 @@ record NodeView(PrintWriter out, boolean json) {
       out.println(Json.line(fields));
     } else {
       out.printf(
-          "%s serves at %s (process %d, pages %s, log %s)%n",
+          "%s is ready at %s (process %d, HTTP %s, log %s)%n",
           node.name(), node.ports().url(), process, node.ports().pagesUrl(), node.log());
     }
     out.flush();
   }
 
-  /** A node that has been {@code what}: stopped or killed. */
+  /** Prints that a node was "stopped" or "killed". */
   void ended(LocalNode node, String what) {
     if (json) {
       var fields = new LinkedHashMap<String, Object>();
@@ -40,7 +40,7 @@ record NodeView(PrintWriter out, boolean json) {
     out.flush();
   }
 
-  /** What to give clients; scripts have the URL of each node already. */
+  /** Prints the combined client URLs. JSON output omits them, since it has each node's URL. */
   void urls(List<LocalNode> nodes) {
     if (!json) {
       out.println("urls: " + String.join(",", nodes.stream().map(n -> n.ports().url()).toList()));

@@ -7,13 +7,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 
-/** Asks nodes over HTTP whether they serve. Thread-safe. */
+/** Checks node readiness over HTTP. Thread-safe. */
 final class Pages {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private final HttpClient http = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
 
-  /** Whether it serves: it reaches a leader. */
+  /** Returns whether the node is ready, meaning that it can reach a leader. */
   boolean ready(NodePorts node) throws InterruptedException {
     var request =
         HttpRequest.newBuilder(URI.create(node.pagesUrl() + "/readyz")).timeout(PATIENCE).build();

@@ -9,11 +9,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Which process runs a node: its number and when it began, since numbers are used again. Immutable.
- */
+/** Stores a node's process ID together with its start time, because IDs are reused. Immutable. */
 record PidFile(Path path) {
-  /** A start is known to the second or so, and reckoned from when the machine booted. */
+  /** Start times are imprecise, because they are derived from the machine's boot time. */
   private static final Duration SAME_START = Duration.ofSeconds(10);
 
   void write(ProcessHandle process) throws IOException {
@@ -21,7 +19,7 @@ record PidFile(Path path) {
     Files.writeString(path, process.pid() + " " + started + "\n");
   }
 
-  /** The process, if it runs. */
+  /** Returns the recorded process if it is still running. */
   Optional<ProcessHandle> running() throws IOException {
     try {
       String[] parts = Files.readString(path).strip().split(" ", -1);
@@ -33,13 +31,13 @@ record PidFile(Path path) {
       return Optional.empty();
     } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
       throw new LocalFaultException(
-          path + " does not say which process runs: end the process, then remove the file", e);
+          path + " is not a valid PID file: stop the node's process, then delete the file", e);
     }
   }
 
   /**
-   * One that has ended and that nobody has waited for is still listed. Before that its threads end
-   * one by one, and the last one closes its files: until then its ports are taken.
+   * Returns whether a process is alive. An unreaped zombie counts as dead only once all its threads
+   * have exited, because the last thread releases its ports.
    */
   static boolean isAlive(ProcessHandle process) {
     return process.isAlive() && !hasEnded(process);
@@ -52,7 +50,7 @@ record PidFile(Path path) {
     }
     try (Stream<Path> threads = Files.list(kernel.resolve("task"))) {
       String stat = Files.readString(kernel.resolve("stat"));
-      // The state comes after the name, which is in brackets and may have any in it (proc(5)).
+      // The state follows the parenthesized name, which may itself contain ')'; see proc(5).
       char state = stat.charAt(stat.lastIndexOf(')') + 2);
       return (state == 'Z' || state == 'X') && threads.count() <= 1;
     } catch (IOException gone) {

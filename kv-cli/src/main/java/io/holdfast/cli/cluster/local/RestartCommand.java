@@ -20,22 +20,22 @@ import picocli.CommandLine.Spec;
     name = "restart",
     mixinStandardHelpOptions = true,
     description = {
-      "Stop each node of a cluster that 'cluster start' has started, or each that is named, and start it again.",
-      "One after another, so that the cluster serves meanwhile; those that do not run are started first, together."
+      "Restart nodes of a local cluster.",
+      "Nodes restart one at a time, so the cluster stays available. Stopped nodes are"
+          + " started first, together."
     },
-    footer = "%nEnds with 3 when a node does not serve in time, with 7 when one ends.")
+    footer = "%nExits with 3 if a node is not ready in time, or 7 if a node exits.")
 public final class RestartCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private DirectoryOption where = new DirectoryOption();
 
-  @Parameters(paramLabel = "NODE", arity = "0..*", description = "Which; all without.")
+  @Parameters(paramLabel = "NODE", arity = "0..*", description = "Nodes to restart (default: all).")
   private List<String> names = List.of();
 
   @Option(
       names = "--join",
       paramLabel = "TOKEN",
-      description =
-          "Have one node join, with an empty directory, by the token that 'cluster heal' has printed.")
+      description = "Rejoin one node with an empty directory, using the token from 'cluster heal'.")
   private @Nullable String token;
 
   @Option(
@@ -43,7 +43,7 @@ public final class RestartCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       defaultValue = "60s",
-      description = "Longest wait until each of them serves (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait for each node to become ready (default: ${DEFAULT-VALUE}).")
   private Duration wait = Duration.ofSeconds(60);
 
   private RestartCommand() {}
@@ -51,7 +51,7 @@ public final class RestartCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (token != null && names.size() != 1) {
-      throw new InvalidArgumentException("--join is for one node: name it");
+      throw new InvalidArgumentException("--join requires exactly one node name");
     }
     var view = new NodeView(spec.commandLine().getOut(), where.json());
     try (var cluster = LocalCluster.open(where.directory())) {

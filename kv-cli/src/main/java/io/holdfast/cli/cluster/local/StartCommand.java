@@ -20,13 +20,13 @@ import picocli.CommandLine.Spec;
     name = "start",
     mixinStandardHelpOptions = true,
     description = {
-      "Start a cluster on this machine, for a trial: every node a server process of its own, on loopback.",
-      "Returns once all of them serve; they run on in the background until 'holdfast cluster stop'."
+      "Start a trial cluster on this machine, with one server process per node, on loopback.",
+      "Returns when all nodes are ready. They run in the background until 'holdfast cluster stop'."
     },
     footer = {
-      "%nThe directory remembers the nodes and their ports: the next start needs --dir only.",
-      "%nStarts those that do not run. Ends with 1 when all run already, with 3 when it does not serve in time, with 7 when a port is"
-          + " taken or a node ends."
+      "%nThe nodes and ports are saved in the directory, so later starts need only --dir.",
+      "%nStarts only nodes that are stopped. Exits with 1 if all are already running, 3"
+          + " if they are not ready in time, or 7 if a port is in use or a node exits."
     })
 public final class StartCommand implements Callable<Integer> {
   private static final int MOST_NODES = 9;
@@ -39,15 +39,15 @@ public final class StartCommand implements Callable<Integer> {
   @Option(
       names = "--local",
       paramLabel = "N",
-      description = "How many nodes, 1 to 9 (default: 3); they are called n1, n2 and so on.")
+      description = "Number of nodes, 1 to 9 (default: 3), named n1, n2 and so on.")
   private @Nullable Integer count;
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
       description =
-          "Port of n1 for clients, the next nodes have the next ones; for the other nodes 2000 more, for"
-              + " pages over HTTP 4000 more; 0 has free ones found (default: 4222).")
+          "Client port of n1; other nodes use the following ports. Peer ports are 2000"
+              + " higher and HTTP ports 4000 higher. 0 picks free ports (default: 4222).")
   private @Nullable Integer port;
 
   @Option(
@@ -55,7 +55,7 @@ public final class StartCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       defaultValue = "60s",
-      description = "Longest wait until all of them serve (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait for all nodes to become ready (default: ${DEFAULT-VALUE}).")
   private Duration wait = Duration.ofSeconds(60);
 
   private StartCommand() {}
@@ -78,7 +78,9 @@ public final class StartCommand implements Callable<Integer> {
       if (cluster.nodes().size() == 2) {
         spec.commandLine()
             .getErr()
-            .println("holdfast: two nodes serve nobody when one of them is gone; three go on");
+            .println(
+                "holdfast: a two-node cluster is unavailable if either node fails; use"
+                    + " three nodes");
       }
     }
     return ExitCode.DONE;
@@ -91,17 +93,17 @@ public final class StartCommand implements Callable<Integer> {
     return NodePorts.from(port == null ? USUAL_PORT : port, nodes);
   }
 
-  /** Refuses what the cluster that is there is not. */
+  /** Rejects options that contradict the existing cluster. */
   private void checkSame(List<LocalNode> nodes) {
     if (count != null && count != nodes.size()) {
       throw new InvalidArgumentException(
-          "the cluster in %s has %d nodes, not %d: leave --local out, or name another directory"
+          "the cluster in %s has %d nodes, not %d: omit --local or use another directory"
               .formatted(where.directory(), nodes.size(), count));
     }
     int first = nodes.get(0).ports().clients();
     if (port != null && port != 0 && port != first) {
       throw new InvalidArgumentException(
-          "the cluster in %s is on port %d, not %d: leave --port out, or name another directory"
+          "the cluster in %s is on port %d, not %d: omit --port or use another directory"
               .formatted(where.directory(), first, port));
     }
   }

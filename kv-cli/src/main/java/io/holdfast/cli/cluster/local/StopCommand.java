@@ -15,13 +15,12 @@ import picocli.CommandLine.Spec;
     name = "stop",
     mixinStandardHelpOptions = true,
     description =
-        "Stop the nodes of a cluster that 'cluster start' has started, or those that are named; done already when they"
-            + " do not run. The data stays.")
+        "Stop nodes of a local cluster and keep their data. Succeeds if they are already stopped.")
 public final class StopCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private DirectoryOption where = new DirectoryOption();
 
-  @Parameters(paramLabel = "NODE", arity = "0..*", description = "Which; all without.")
+  @Parameters(paramLabel = "NODE", arity = "0..*", description = "Nodes to stop (default: all).")
   private List<String> names = List.of();
 
   private StopCommand() {}

@@ -1,7 +1,6 @@
 /**
- * A cluster for a trial: all of its nodes on this machine, in one directory. Each node is a server
- * process of its own that outlives the command; what the next command needs to find it again is in
- * files of the directory.
+ * Runs a trial cluster on this machine. Each node is a separate server process that outlives the
+ * command; later commands find it through files in the cluster's directory.
  */
 @NullMarked
 package io.holdfast.cli.cluster.local;

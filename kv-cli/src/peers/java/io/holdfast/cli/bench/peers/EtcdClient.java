@@ -26,7 +26,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** jetcd: linearizable reads, transactions, and its lock service under a lease. Thread-safe. */
+/**
+ * Benchmarks etcd through jetcd, using linearizable reads, transactions and the lock service.
+ * Thread-safe.
+ */
 final class EtcdClient implements BenchClient {
   private static final long LONGEST_WAIT_SECONDS = 30;
   private static final long LEASE_SECONDS = 10;
@@ -61,7 +64,7 @@ final class EtcdClient implements BenchClient {
   private KeyValue existing(String key) throws Exception {
     List<KeyValue> found = answer(keys.get(bytes(key))).getKvs();
     if (found.isEmpty()) {
-      throw new IOException("key '" + key + "' is not there");
+      throw new IOException("key '" + key + "' does not exist");
     }
     return found.get(0);
   }
@@ -100,14 +103,14 @@ final class EtcdClient implements BenchClient {
     return new Office(bytes("office/" + name), lease());
   }
 
-  /** One that is renewed until this client is closed. */
+  /** Creates a lease that is renewed until this client closes. */
   private long lease() throws Exception {
     long lease = answer(client.getLeaseClient().grant(LEASE_SECONDS)).getID();
     renewals.add(client.getLeaseClient().keepAlive(lease, Observers.observer(renewed -> {})));
     return lease;
   }
 
-  /** Confined to its caller. */
+  /** Adapts an election for one caller thread. */
   private final class Office implements BenchLock {
     private final ByteSequence name;
     private final long lease;
@@ -131,8 +134,8 @@ final class EtcdClient implements BenchClient {
   }
 
   /**
-   * One lease for each caller, since a lease that holds a lock gets it again at once. Confined to
-   * its caller.
+   * A lock for one caller thread. Each caller needs its own lease, because etcd's lock is reentrant
+   * per lease.
    */
   private final class LeasedLock implements BenchLock {
     private final ByteSequence name;

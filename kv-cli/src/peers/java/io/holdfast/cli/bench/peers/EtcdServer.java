@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** etcd as it comes: it forces its log to the disk before it acknowledges. */
+/** Starts etcd with its default durability: it syncs its log before acknowledging. */
 public final class EtcdServer implements ServerKind {
   private static final Executable PROGRAM = new Executable("etcd");
 
@@ -92,7 +92,7 @@ public final class EtcdServer implements ServerKind {
         peers,
         "--initial-cluster",
         cluster,
-        // It keeps every revision until told to compact; the default is 2 GiB.
+        // etcd keeps every revision until compacted, and its default quota is 2 GiB.
         "--quota-backend-bytes",
         Long.toString(8L << 30),
         "--log-level",

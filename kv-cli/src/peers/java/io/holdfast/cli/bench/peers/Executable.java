@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A server's program: where it is, and how it is started. */
+/** Locates and starts a server's executable. */
 record Executable(String name) {
   private static final Duration LONGEST_START = Duration.ofSeconds(30);
 
-  /** Where it is; distributions put some servers where only root looks. */
+  /** Searches the PATH and the sbin directories, where distributions install some servers. */
   Optional<Path> path() {
     return Stream.concat(
             Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)),
@@ -34,13 +34,13 @@ record Executable(String name) {
     return path().isPresent() ? Optional.empty() : Optional.of("no " + name + " on the PATH");
   }
 
-  /** Starts it and waits until {@code port} takes connections. */
+  /** Starts the executable and waits until {@code port} accepts connections. */
   Process start(Workplace place, Path data, int port, List<String> arguments)
       throws IOException, InterruptedException {
     return start(place, data, port, command(arguments));
   }
 
-  /** The command with these arguments. */
+  /** Builds the command line. */
   ProcessBuilder command(List<String> arguments) {
     Path program =
         path().orElseThrow(() -> new UnavailableException("no " + name + " on the PATH"));
@@ -49,7 +49,7 @@ record Executable(String name) {
     return new ProcessBuilder(command);
   }
 
-  /** Starts {@code command} and waits until {@code port} takes connections. */
+  /** Starts {@code command} and waits until {@code port} accepts connections. */
   static Process start(Workplace place, Path data, int port, ProcessBuilder command)
       throws IOException, InterruptedException {
     Process process = launch(place, data, command);
@@ -57,7 +57,7 @@ record Executable(String name) {
     return process;
   }
 
-  /** Starts {@code command}; nodes that wait for each other are all started first. */
+  /** Starts {@code command} without waiting, for nodes that need each other to become ready. */
   static Process launch(Workplace place, Path data, ProcessBuilder command) throws IOException {
     return place.launch(
         command
@@ -65,7 +65,7 @@ record Executable(String name) {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log(data).toFile())));
   }
 
-  /** Waits until {@code port} takes connections; ends {@code process} when it does not come. */
+  /** Waits until {@code port} accepts connections, and stops the process on timeout. */
   static void await(Workplace place, Path data, int port, Process process)
       throws IOException, InterruptedException {
     long started = System.nanoTime();
@@ -81,7 +81,7 @@ record Executable(String name) {
     }
   }
 
-  /** Where the output of a server with this data directory goes. */
+  /** Returns the log file for the server that uses this data directory. */
   static Path log(Path data) {
     return data.resolveSibling(data.getFileName() + ".log");
   }
@@ -89,8 +89,7 @@ record Executable(String name) {
   private static boolean takesConnections(int port) {
     try (var socket = new Socket()) {
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1_000);
-      // A connection that got the server's port as its own was to itself, and holds it for a
-      // moment.
+      // A socket that is assigned the target port connects to itself, not to the server.
       return socket.getLocalPort() != port;
     } catch (IOException notYet) {
       return false;

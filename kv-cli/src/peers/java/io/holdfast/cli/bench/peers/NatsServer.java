@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** nats-server with JetStream as it comes: it acknowledges from the page cache. */
+/** Starts nats-server with JetStream's default durability: it acknowledges from the page cache. */
 public final class NatsServer implements ServerKind {
   private static final Executable PROGRAM = new Executable("nats-server");
 

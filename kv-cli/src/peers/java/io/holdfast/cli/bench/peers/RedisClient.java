@@ -22,7 +22,10 @@ import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
-/** Lettuce for keys, Redisson for locks, one connection of each. Thread-safe. */
+/**
+ * Benchmarks Redis with one Lettuce connection for keys and one Redisson connection for locks.
+ * Thread-safe.
+ */
 final class RedisClient implements BenchClient {
   private static final long LONGEST_WAIT_SECONDS = 30;
   private static final String COMPARE_AND_SET =
@@ -50,7 +53,7 @@ final class RedisClient implements BenchClient {
       commands = connection.sync();
       compareAndSet = commands.scriptLoad(COMPARE_AND_SET);
     } catch (RuntimeException e) {
-      // It reads its file still; what is left open would try to connect for ever.
+      // Redis may still be loading its data. An unclosed client would reconnect forever.
       client.shutdown(Duration.ZERO, Duration.ofSeconds(2));
       throw e;
     }
@@ -69,7 +72,7 @@ final class RedisClient implements BenchClient {
   private byte[] existing(String key) throws IOException {
     byte[] value = commands.get(key);
     if (value == null) {
-      throw new IOException("key '" + key + "' is not there");
+      throw new IOException("key '" + key + "' does not exist");
     }
     return value;
   }
@@ -118,7 +121,7 @@ final class RedisClient implements BenchClient {
     @Override
     public void acquire() throws InterruptedException, TimeoutException {
       if (!lock.tryLock(LONGEST_WAIT_SECONDS, TimeUnit.SECONDS)) {
-        throw new TimeoutException("lock '" + name + "' was not free within 30 s");
+        throw new TimeoutException("lock '" + name + "' was not acquired within 30 s");
       }
     }
 

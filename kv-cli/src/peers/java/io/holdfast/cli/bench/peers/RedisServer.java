@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** One Redis with {@code appendfsync always}: it forces its file to the disk before it answers. */
+/** Starts one Redis server with {@code appendfsync always}, so it syncs before replying. */
 public final class RedisServer implements ServerKind {
   private static final Executable PROGRAM = new Executable("redis-server");
 

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A peer that was started here.
+ * A peer server that this process started.
  *
- * @param log what it prints
- * @param processes one for each node
- * @param connector makes a client of it
+ * @param log its log file
+ * @param processes one process per node
+ * @param connector opens a client connection
  */
 record StartedPeer(
     ServerKind kind,
@@ -50,12 +50,12 @@ record StartedPeer(
         });
   }
 
-  /** Makes a client for a queue workload. */
+  /** Opens a connection for a queue workload. */
   interface QueueConnector {
     QueueClient connect(QueueClient.Kind queue) throws Exception;
   }
 
-  /** Makes a client. */
+  /** Opens a client connection. */
   interface Connector {
     BenchClient connect() throws Exception;
   }

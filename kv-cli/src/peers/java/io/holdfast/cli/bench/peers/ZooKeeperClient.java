@@ -22,8 +22,8 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Curator: nodes below one folder, conditions on their versions, and its mutex. Reads are those of
- * the server that it is connected to. Thread-safe.
+ * Benchmarks ZooKeeper through Curator, using versioned znodes under one parent and Curator's
+ * mutex. Reads are served locally by the connected server. Thread-safe.
  */
 final class ZooKeeperClient implements BenchClient {
   private static final String FOLDER = "/bench";
@@ -37,7 +37,7 @@ final class ZooKeeperClient implements BenchClient {
     try {
       client.create().forPath(FOLDER);
     } catch (NodeExistsException made) {
-      // By an earlier client.
+      // An earlier client created it.
     }
   }
 
@@ -47,7 +47,7 @@ final class ZooKeeperClient implements BenchClient {
     client.start();
     if (!client.blockUntilConnected(LONGEST_CONNECT_SECONDS, TimeUnit.SECONDS)) {
       client.close();
-      throw new IOException("no ZooKeeper answers at " + address);
+      throw new IOException("cannot connect to ZooKeeper at " + address);
     }
     return client;
   }
@@ -105,7 +105,7 @@ final class ZooKeeperClient implements BenchClient {
     @Override
     public void acquire() throws Exception {
       if (!mutex.acquire(LONGEST_WAIT_SECONDS, TimeUnit.SECONDS)) {
-        throw new TimeoutException("lock '" + name + "' was not free within 30 s");
+        throw new TimeoutException("lock '" + name + "' was not acquired within 30 s");
       }
     }
 
@@ -121,8 +121,8 @@ final class ZooKeeperClient implements BenchClient {
   }
 
   /**
-   * A latch that has led once does not lead again, so each term has its own. Confined to its
-   * caller.
+   * Adapts an election for one caller thread. A LeaderLatch is single-use, so each term creates
+   * one.
    */
   private static final class Latch implements BenchLock {
     private final CuratorFramework client;
@@ -151,7 +151,10 @@ final class ZooKeeperClient implements BenchClient {
     }
   }
 
-  /** Its events carry no value: a user who needs that reads it, which is not counted here. */
+  /**
+   * Watches the keys. ZooKeeper events carry no value, and the extra read to get it is not
+   * measured.
+   */
   @Override
   public AutoCloseable watch(Consumer<String> listener) throws Exception {
     Watcher watcher =

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * ZooKeeper from its published jar, with the heap that its own start script gives it: it forces its
- * log to the disk before it acknowledges.
+ * Starts ZooKeeper from its published jar, with its start script's heap size. It syncs its log
+ * before acknowledging.
  */
 public final class ZooKeeperServer implements ServerKind {
   private static final Duration LONGEST_START = Duration.ofSeconds(30);
@@ -119,8 +119,8 @@ public final class ZooKeeperServer implements ServerKind {
   }
 
   /**
-   * It takes connections before it serves, and one that asks for a session in between is never
-   * answered.
+   * Waits until ZooKeeper is serving. It accepts connections earlier, but never answers session
+   * requests on them.
    */
   private static void awaitService(Process process, int port)
       throws IOException, InterruptedException {
@@ -128,7 +128,7 @@ public final class ZooKeeperServer implements ServerKind {
     while (!serves(port)) {
       if (!process.isAlive() || System.nanoTime() - started > LONGEST_START.toNanos()) {
         process.destroyForcibly();
-        throw new UnavailableException("ZooKeeper took connections and did not serve");
+        throw new UnavailableException("ZooKeeper accepted connections but did not become ready");
       }
       Thread.sleep(2);
     }

@@ -1,6 +1,6 @@
 /**
- * Other servers, each through the client that its own users have. Not part of the product: compiled
- * only in the profile {@code peers}, for {@code holdfast bench --peers}.
+ * Adapters for etcd, ZooKeeper, Redis and NATS. They are compiled only in the {@code peers}
+ * profile, for {@code holdfast bench --peers}.
  */
 @NullMarked
 package io.holdfast.cli.bench.peers;

@@ -3,7 +3,6 @@ package io.holdfast.config;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
-import io.holdfast.config.ConfigSnapshot.Item;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.ListenerCall;
@@ -41,7 +40,7 @@ public class FollowedValueTest {
   @Actor
   public void change() {
     var items = new TreeMap<>(Map.of("k", new Item(1, Bytes.utf8("new"))));
-    value.follow(new ConfigSnapshot(1, items)).run();
+    value.follow(Snapshots.create(1, items)).run();
   }
 
   @Actor

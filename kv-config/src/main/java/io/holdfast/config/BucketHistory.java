@@ -1,6 +1,5 @@
 package io.holdfast.config;
 
-import io.holdfast.config.ConfigSnapshot.Item;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.CompactedException;
@@ -96,7 +95,7 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
     var items = new TreeMap<String, Item>();
     long oldest = status.traceFloor();
     for (var kept : entries.values()) {
-      if (kept.get(0).key().equals(StagedChange.KEY)) {
+      if (kept.get(0).key().equals(StagedChanges.KEY)) {
         continue; // A staged change is not yet part of the configuration.
       }
       Entry then = null;
@@ -123,7 +122,7 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
               + name()
               + " --history 20' to keep more from now on");
     }
-    return new ConfigSnapshot(revision, items);
+    return Snapshots.create(revision, items);
   }
 
   /**

@@ -1,26 +1,22 @@
 package io.holdfast.config;
 
-import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Options for a {@link CachedBucket}. Immutable; start from {@link #on}. */
 public final class CacheOptions {
   private final Scheduler scheduler;
-  private final long maxKeys;
-  private final Duration longestAge;
-  private final @Nullable MeterRegistry meters;
+  private final Values values;
 
-  private CacheOptions(
-      Scheduler scheduler, long maxKeys, Duration longestAge, @Nullable MeterRegistry meters) {
+  private CacheOptions(Scheduler scheduler, Values values) {
     this.scheduler = scheduler;
-    this.maxKeys = maxKeys;
-    this.longestAge = longestAge;
-    this.meters = meters;
+    this.values = values;
   }
 
   /**
@@ -30,7 +26,7 @@ public final class CacheOptions {
    * @return the default options
    */
   public static CacheOptions on(Scheduler scheduler) {
-    return new CacheOptions(scheduler, 10_000, Duration.ofSeconds(30), null);
+    return new CacheOptions(scheduler, new Values());
   }
 
   /**
@@ -44,7 +40,7 @@ public final class CacheOptions {
     if (keys < 1) {
       throw new InvalidArgumentException("maxKeys must be at least 1, got " + keys);
     }
-    return new CacheOptions(scheduler, keys, longestAge, meters);
+    return with(copy -> copy.maxKeys = keys);
   }
 
   /**
@@ -60,7 +56,7 @@ public final class CacheOptions {
       throw new InvalidArgumentException(
           "longestAge must be at least 1ms, got " + DurationText.of(age));
     }
-    return new CacheOptions(scheduler, maxKeys, age, meters);
+    return with(copy -> copy.longestAge = age);
   }
 
   /**
@@ -70,7 +66,7 @@ public final class CacheOptions {
    * @return a copy with this setting
    */
   public CacheOptions meters(MeterRegistry registry) {
-    return new CacheOptions(scheduler, maxKeys, longestAge, registry);
+    return with(copy -> copy.meters = registry);
   }
 
   Scheduler scheduler() {
@@ -78,14 +74,35 @@ public final class CacheOptions {
   }
 
   long maxKeys() {
-    return maxKeys;
+    return values.maxKeys;
   }
 
   Duration longestAge() {
-    return longestAge;
+    return values.longestAge;
   }
 
   Optional<MeterRegistry> meters() {
-    return Optional.ofNullable(meters);
+    return Optional.ofNullable(values.meters);
+  }
+
+  private CacheOptions with(Consumer<Values> change) {
+    Values copy = values.copy();
+    change.accept(copy);
+    return new CacheOptions(scheduler, copy);
+  }
+
+  /** Never modified once assigned to the final field, which publishes it safely. */
+  private static final class Values {
+    long maxKeys = 10_000;
+    Duration longestAge = Duration.ofSeconds(30);
+    @Nullable MeterRegistry meters;
+
+    Values copy() {
+      var copy = new Values();
+      copy.maxKeys = maxKeys;
+      copy.longestAge = longestAge;
+      copy.meters = meters;
+      return copy;
+    }
   }
 }

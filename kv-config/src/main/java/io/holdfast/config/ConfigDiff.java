@@ -1,6 +1,5 @@
 package io.holdfast.config;
 
-import io.holdfast.config.ConfigSnapshot.Item;
 import io.holdfast.kv.watch.KeyFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +30,8 @@ public record ConfigDiff(long from, long to, List<ConfigChange> changes) {
     keys.addAll(after.keys());
     var changes = new ArrayList<ConfigChange>();
     for (String key : keys) {
-      Item old = before.item(key);
-      Item now = after.item(key);
+      Item old = Snapshots.items(before).get(key);
+      Item now = Snapshots.items(after).get(key);
       if (old == null || now == null || !old.value().equals(now.value())) {
         changes.add(
             new ConfigChange(

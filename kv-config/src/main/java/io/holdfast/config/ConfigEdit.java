@@ -71,7 +71,7 @@ public final class ConfigEdit {
   }
 
   private static String checked(String key) {
-    if (key.equals(StagedChange.KEY)) {
+    if (key.equals(StagedChanges.KEY)) {
       throw new InvalidArgumentException(
           "'" + key + "' is reserved for the staged change: use another key");
     }

@@ -27,6 +27,11 @@ final class ConfigMeters implements ConfigListener {
         counter("holdfast.config.rejections", "Invalid configuration values that were rejected");
   }
 
+  /** Registers the meters of a view. The options must have a registry. */
+  static ConfigListener of(ConfigOptions options, String bucket) {
+    return new ConfigMeters(options.meters().orElseThrow(), bucket);
+  }
+
   private Counter counter(String name, String description) {
     return Counter.builder(name).description(description).tag("bucket", bucket).register(registry);
   }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Options for a {@link ConfigView}. Immutable; start from {@link #on}. */
@@ -19,28 +20,11 @@ public final class ConfigOptions {
   private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(100);
 
   private final Scheduler scheduler;
-  private final List<String> filters;
-  private final Duration checkInterval;
-  private final @Nullable Path localCopy;
-  private final @Nullable MeterRegistry meters;
-  private final @Nullable Instance instance;
-  private final Duration closeTimeout;
+  private final Values values;
 
-  private ConfigOptions(
-      Scheduler scheduler,
-      List<String> filters,
-      Duration checkInterval,
-      @Nullable Path localCopy,
-      @Nullable MeterRegistry meters,
-      @Nullable Instance instance,
-      Duration closeTimeout) {
+  private ConfigOptions(Scheduler scheduler, Values values) {
     this.scheduler = scheduler;
-    this.filters = filters;
-    this.checkInterval = checkInterval;
-    this.localCopy = localCopy;
-    this.meters = meters;
-    this.instance = instance;
-    this.closeTimeout = closeTimeout;
+    this.values = values;
   }
 
   /**
@@ -50,8 +34,7 @@ public final class ConfigOptions {
    * @return the default options
    */
   public static ConfigOptions on(Scheduler scheduler) {
-    return new ConfigOptions(
-        scheduler, List.of(">"), Duration.ofSeconds(10), null, null, null, Duration.ofSeconds(1));
+    return new ConfigOptions(scheduler, new Values());
   }
 
   /**
@@ -68,8 +51,7 @@ public final class ConfigOptions {
     for (String filter : anyOf) {
       Names.checkFilter(filter);
     }
-    return new ConfigOptions(
-        scheduler, List.of(anyOf), checkInterval, localCopy, meters, instance, closeTimeout);
+    return with(copy -> copy.filters = List.of(anyOf));
   }
 
   /**
@@ -81,14 +63,7 @@ public final class ConfigOptions {
    * @return a copy with this setting
    */
   public ConfigOptions localCopy(Path file) {
-    return new ConfigOptions(
-        scheduler,
-        filters,
-        checkInterval,
-        Objects.requireNonNull(file),
-        meters,
-        instance,
-        closeTimeout);
+    return with(copy -> copy.localCopy = Objects.requireNonNull(file));
   }
 
   /**
@@ -104,7 +79,7 @@ public final class ConfigOptions {
       throw new InvalidArgumentException(
           "check interval must be 100 ms to one day, got " + DurationText.of(time));
     }
-    return new ConfigOptions(scheduler, filters, time, localCopy, meters, instance, closeTimeout);
+    return with(copy -> copy.checkInterval = time);
   }
 
   /**
@@ -115,14 +90,7 @@ public final class ConfigOptions {
    * @return a copy with this setting
    */
   public ConfigOptions meters(MeterRegistry registry) {
-    return new ConfigOptions(
-        scheduler,
-        filters,
-        checkInterval,
-        localCopy,
-        Objects.requireNonNull(registry),
-        instance,
-        closeTimeout);
+    return with(copy -> copy.meters = Objects.requireNonNull(registry));
   }
 
   /**
@@ -148,14 +116,7 @@ public final class ConfigOptions {
    * @throws InvalidArgumentException if the name is not a valid key; see {@link Names#checkKey}
    */
   public ConfigOptions instance(String name, Map<String, String> labels) {
-    return new ConfigOptions(
-        scheduler,
-        filters,
-        checkInterval,
-        localCopy,
-        meters,
-        new Instance(name, new TreeMap<>(labels)),
-        closeTimeout);
+    return with(copy -> copy.instance = new Instance(name, new TreeMap<>(labels)));
   }
 
   /**
@@ -171,8 +132,7 @@ public final class ConfigOptions {
       throw new InvalidArgumentException(
           "close timeout must not be negative, got " + DurationText.of(longest));
     }
-    return new ConfigOptions(
-        scheduler, filters, checkInterval, localCopy, meters, instance, longest);
+    return with(copy -> copy.closeTimeout = longest);
   }
 
   /** {@return the scheduler that supplies time and threads} */
@@ -182,35 +142,58 @@ public final class ConfigOptions {
 
   /** {@return the filters that select the watched keys} */
   public List<String> keys() {
-    return filters;
+    return values.filters;
   }
 
   /** {@return the interval between checks of the store} */
   public Duration checkInterval() {
-    return checkInterval;
+    return values.checkInterval;
   }
 
   /** {@return the file for the last known values, if set} */
   public Optional<Path> localCopy() {
-    return Optional.ofNullable(localCopy);
+    return Optional.ofNullable(values.localCopy);
   }
 
   /** {@return the meter registry, if set} */
   public Optional<MeterRegistry> meters() {
-    return Optional.ofNullable(meters);
+    return Optional.ofNullable(values.meters);
   }
 
   /** {@return the name and labels of this instance, if set} */
   public Optional<Instance> instance() {
-    return Optional.ofNullable(instance);
+    return Optional.ofNullable(values.instance);
   }
 
   /** {@return how long closing a view waits for its report to be deleted} */
   public Duration closeTimeout() {
-    return closeTimeout;
+    return values.closeTimeout;
   }
 
-  ConfigListener listener(String bucket) {
-    return meters == null ? ConfigListener.NONE : new ConfigMeters(meters, bucket);
+  private ConfigOptions with(Consumer<Values> change) {
+    Values copy = values.copy();
+    change.accept(copy);
+    return new ConfigOptions(scheduler, copy);
+  }
+
+  /** Never modified once assigned to the final field, which publishes it safely. */
+  private static final class Values {
+    List<String> filters = List.of(">");
+    Duration checkInterval = Duration.ofSeconds(10);
+    Duration closeTimeout = Duration.ofSeconds(1);
+    @Nullable Path localCopy;
+    @Nullable MeterRegistry meters;
+    @Nullable Instance instance;
+
+    Values copy() {
+      var copy = new Values();
+      copy.filters = filters;
+      copy.checkInterval = checkInterval;
+      copy.closeTimeout = closeTimeout;
+      copy.localCopy = localCopy;
+      copy.meters = meters;
+      copy.instance = instance;
+      return copy;
+    }
   }
 }

@@ -1,7 +1,6 @@
 package io.holdfast.config;
 
 import io.holdfast.kv.Bytes;
-import io.holdfast.kv.Entry;
 import io.holdfast.kv.Operation;
 import java.util.Collection;
 import java.util.Collections;
@@ -9,39 +8,36 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The values of a bucket at one revision. It never contains a partial transaction. Immutable.
  * {@link #toString} shows no values.
  */
 public final class ConfigSnapshot {
-  static final ConfigSnapshot EMPTY = new ConfigSnapshot(0, new TreeMap<>());
+  static {
+    SnapshotAccess.register(
+        new SnapshotAccess() {
+          @Override
+          protected ConfigSnapshot create(
+              long revision, SortedMap<String, Item> items, long staged) {
+            return new ConfigSnapshot(revision, items, staged);
+          }
+
+          @Override
+          protected SortedMap<String, Item> items(ConfigSnapshot snapshot) {
+            return snapshot.items;
+          }
+        });
+  }
 
   private final long revision;
   private final SortedMap<String, Item> items;
   private final long staged;
 
-  /** A stored value and the revision that wrote it. */
-  record Item(long revision, Bytes value) {}
-
-  ConfigSnapshot(long revision, SortedMap<String, Item> items) {
-    this(revision, items, 0);
-  }
-
-  ConfigSnapshot(long revision, SortedMap<String, Item> items, long staged) {
+  private ConfigSnapshot(long revision, SortedMap<String, Item> items, long staged) {
     this.revision = revision;
     this.items = Collections.unmodifiableSortedMap(items);
     this.staged = staged;
-  }
-
-  /** Creates a snapshot from live entries. */
-  static ConfigSnapshot of(Collection<Entry> entries, long revision) {
-    var items = new TreeMap<String, Item>();
-    for (Entry entry : entries) {
-      items.put(entry.key(), new Item(entry.revision(), entry.value()));
-    }
-    return new ConfigSnapshot(revision, items);
   }
 
   /** {@return the bucket's revision, or 0 if nothing has been loaded} */
@@ -79,32 +75,6 @@ public final class ConfigSnapshot {
     return Optional.ofNullable(items.get(key)).map(Item::value);
   }
 
-  SortedMap<String, Item> items() {
-    return items;
-  }
-
-  @Nullable Item item(String key) {
-    return items.get(key);
-  }
-
-  /** Returns a snapshot with only the given keys. */
-  ConfigSnapshot only(Collection<String> keys) {
-    var some = new TreeMap<String, Item>();
-    for (String key : keys) {
-      Item item = items.get(key);
-      if (item != null) {
-        some.put(key, item);
-      }
-    }
-    return new ConfigSnapshot(revision, some);
-  }
-
-  ConfigSnapshot without(String key) {
-    var others = new TreeMap<>(items);
-    others.remove(key);
-    return new ConfigSnapshot(revision, others);
-  }
-
   /** Returns a snapshot with {@code operations} applied. */
   ConfigSnapshot after(Collection<Operation> operations) {
     var then = new TreeMap<>(items);
@@ -115,7 +85,7 @@ public final class ConfigSnapshot {
         then.remove(delete.key());
       }
     }
-    return new ConfigSnapshot(revision, then);
+    return Snapshots.create(revision, then);
   }
 
   @Override

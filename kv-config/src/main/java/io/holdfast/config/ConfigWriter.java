@@ -60,7 +60,9 @@ public final class ConfigWriter {
     return bucket
         .entriesAsync()
         .thenApply(
-            found -> ConfigSnapshot.of(found.items(), found.revision()).without(StagedChange.KEY));
+            found ->
+                Snapshots.without(
+                    Snapshots.of(found.items(), found.revision()), StagedChanges.KEY));
   }
 
   /**

@@ -1,12 +1,10 @@
 package io.holdfast.config;
 
 import io.holdfast.kv.Bucket;
-import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Waiting;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +22,6 @@ import java.util.concurrent.CompletionStage;
  * @param instances the latest report of each instance, sorted by name
  */
 public record Fleet(long revision, List<InstanceReport> instances) {
-  /** How long a report lives without being refreshed. */
-  static final Duration REPORTS_LIVE = Duration.ofSeconds(90);
 
   /** Creates a fleet with a copy of the reports. */
   public Fleet {
@@ -68,7 +64,7 @@ public record Fleet(long revision, List<InstanceReport> instances) {
         .thenCompose(
             status ->
                 store
-                    .bucketAsync(reportsOf(bucket))
+                    .bucketAsync(InstanceReports.reportsOf(bucket))
                     .thenCompose(Bucket::entriesAsync)
                     .thenApply(Listing::items)
                     .exceptionallyCompose(Fleet::noneWhereNobodyReported)
@@ -77,7 +73,7 @@ public record Fleet(long revision, List<InstanceReport> instances) {
                             new Fleet(
                                 status.lastRevision(),
                                 entries.stream()
-                                    .map(InstanceReport::read)
+                                    .map(InstanceReports::read)
                                     .sorted(Comparator.comparing(each -> each.instance().name()))
                                     .toList())));
   }
@@ -99,25 +95,5 @@ public record Fleet(long revision, List<InstanceReport> instances) {
    */
   public static Fleet of(KeyValueStore store, String bucket) throws InterruptedException {
     return Waiting.on(ofAsync(store, bucket));
-  }
-
-  private static String reportsOf(String bucket) {
-    return bucket + "-instances";
-  }
-
-  /** Opens the bucket of instance reports, creating it if necessary. */
-  static CompletionStage<Bucket> reports(KeyValueStore store, String bucket) {
-    String name = reportsOf(bucket);
-    return store
-        .bucketAsync(name)
-        .exceptionallyCompose(
-            missing ->
-                Waiting.causeOf(missing) instanceof NotFoundException
-                    ? store.createBucketAsync(
-                        BucketConfig.builder(name)
-                            .description("what the instances say that follow " + bucket)
-                            .ttl(REPORTS_LIVE)
-                            .build())
-                    : CompletableFuture.failedFuture(missing));
   }
 }

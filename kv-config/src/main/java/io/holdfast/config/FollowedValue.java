@@ -1,6 +1,5 @@
 package io.holdfast.config;
 
-import io.holdfast.config.ConfigSnapshot.Item;
 import io.holdfast.config.internal.ConflatingQueue;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.Clock;
@@ -37,7 +36,7 @@ final class FollowedValue<T> implements ConfigValue<T> {
     this.events = events;
     this.calls = calls;
     this.callbacks = new ConflatingQueue<>(callbacks, clock, Change::then);
-    T unset = reader.read(ConfigSnapshot.EMPTY, new Complaints());
+    T unset = reader.read(Snapshots.EMPTY, new Complaints());
     this.reading = new Reading<>(unset, 0, true, null, null);
   }
 
@@ -69,8 +68,8 @@ final class FollowedValue<T> implements ConfigValue<T> {
 
   /** Restores the value that a previous run accepted, for use until the store replies. */
   void begin(ConfigSnapshot accepted) {
-    var source = accepted.only(reader.keys());
-    T value = source.items().isEmpty() ? null : reader.read(source, new Complaints());
+    var source = Snapshots.only(accepted, reader.keys());
+    T value = Snapshots.items(source).isEmpty() ? null : reader.read(source, new Complaints());
     if (value != null) {
       reading = new Reading<>(value, revision(source, null), false, null, null);
     }
@@ -83,8 +82,8 @@ final class FollowedValue<T> implements ConfigValue<T> {
    */
   Runnable follow(ConfigSnapshot now) {
     var before = reading;
-    var source = now.only(reader.keys());
-    if (before.source != null && source.items().equals(before.source.items())) {
+    var source = Snapshots.only(now, reader.keys());
+    if (before.source != null && Snapshots.items(source).equals(Snapshots.items(before.source))) {
       return () -> {};
     }
     long revision = revision(source, before.source);
@@ -95,7 +94,7 @@ final class FollowedValue<T> implements ConfigValue<T> {
     }
     // Call the user's equals() first, so that an exception leaves the state unchanged.
     boolean same = value.equals(before.value);
-    reading = new Reading<>(value, revision, source.items().isEmpty(), source, null);
+    reading = new Reading<>(value, revision, Snapshots.items(source).isEmpty(), source, null);
     if (same) {
       return () -> {};
     }
@@ -129,7 +128,7 @@ final class FollowedValue<T> implements ConfigValue<T> {
     boolean lost = before != null && !source.keys().containsAll(before.keys());
     return lost
         ? source.revision()
-        : source.items().values().stream().mapToLong(Item::revision).max().orElse(0);
+        : Snapshots.items(source).values().stream().mapToLong(Item::revision).max().orElse(0);
   }
 
   @Override

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class KeptConfig {
   private final @Nullable LocalCopy file;
   private final Mailbox disk;
-  private volatile Kept newest = new Kept(ConfigSnapshot.EMPTY, ConfigSnapshot.EMPTY, Instant.MIN);
+  private volatile Kept newest = new Kept(Snapshots.EMPTY, Snapshots.EMPTY, Instant.MIN);
 
   /** Creates an instance that saves nothing if {@code file} is null. */
   KeptConfig(@Nullable LocalCopy file, Executor threads) {
@@ -59,14 +59,14 @@ final class KeptConfig {
 
   /** Updates the accepted values. Unbound keys are retained, since they may be bound later. */
   private ConfigSnapshot judged(ConfigSnapshot now, List<FollowedValue<?>> values) {
-    var texts = new TreeMap<>(newest.accepted.items());
+    var texts = new TreeMap<>(Snapshots.items(newest.accepted));
     for (var value : values) {
       if (value.rejection().isEmpty()) {
         texts.keySet().removeAll(value.keys());
-        texts.putAll(now.only(value.keys()).items());
+        texts.putAll(Snapshots.items(Snapshots.only(now, value.keys())));
       }
     }
-    return new ConfigSnapshot(now.revision(), texts);
+    return Snapshots.create(now.revision(), texts);
   }
 
   /** Runs {@code task} after pending saves finish. */

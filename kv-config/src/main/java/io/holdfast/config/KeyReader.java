@@ -1,6 +1,5 @@
 package io.holdfast.config;
 
-import io.holdfast.config.ConfigSnapshot.Item;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,7 @@ record KeyReader<T>(String name, Codec<T> codec, @Nullable T fallback) implement
 
   @Override
   public @Nullable T read(ConfigSnapshot from, Complaints complaints) {
-    Item item = from.item(name);
+    Item item = Snapshots.items(from).get(name);
     if (item == null) {
       if (fallback == null) {
         complaints.missing(name, codec);

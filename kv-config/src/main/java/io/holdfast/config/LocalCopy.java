@@ -1,6 +1,5 @@
 package io.holdfast.config;
 
-import io.holdfast.config.ConfigSnapshot.Item;
 import io.holdfast.config.KeptConfig.Kept;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.DamagedException;
@@ -91,8 +90,8 @@ final class LocalCopy {
   }
 
   private static boolean isSame(Kept one, Kept other) {
-    return one.known().items().equals(other.known().items())
-        && one.accepted().items().equals(other.accepted().items());
+    return Snapshots.items(one.known()).equals(Snapshots.items(other.known()))
+        && Snapshots.items(one.accepted()).equals(Snapshots.items(other.accepted()));
   }
 
   private void replace(byte[] data, Instant confirmed) throws IOException {
@@ -128,7 +127,7 @@ final class LocalCopy {
   private static void write(ConfigSnapshot snapshot, BinaryWriter out) {
     out.varint(snapshot.revision());
     out.list(
-        snapshot.items().entrySet(),
+        Snapshots.items(snapshot).entrySet(),
         item -> {
           out.string(item.getKey());
           out.varint(item.getValue().revision());
@@ -166,7 +165,7 @@ final class LocalCopy {
     for (var item : in.list(() -> item(in))) {
       items.put(item.key, item.value);
     }
-    return new ConfigSnapshot(revision, items);
+    return Snapshots.create(revision, items);
   }
 
   private record Keyed(String key, Item value) {}

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Presence {
   private static final Duration LOOKS = Duration.ofSeconds(2);
-  private static final Duration KEEP_ALIVE = Fleet.REPORTS_LIVE.dividedBy(3);
+  private static final Duration KEEP_ALIVE = InstanceReports.REPORTS_LIVE.dividedBy(3);
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
 
   private static final Logger log = LoggerFactory.getLogger(Presence.class);
@@ -72,7 +72,7 @@ final class Presence {
     }
     Told before = last.join();
     InstanceReport saying = report.get();
-    String now = saying.text();
+    String now = InstanceReports.encode(saying);
     long nanos = scheduler.clock().nanos();
     if (!now.equals(before.text) || nanos - before.againNanos >= 0) {
       last =
@@ -90,7 +90,7 @@ final class Presence {
     }
     KeyValueStore store = open.get();
     var written =
-        Fleet.reports(store, opener.name())
+        InstanceReports.reports(store, opener.name())
             .thenCompose(
                 reports -> reports.putAsync(instance, Bytes.utf8(text), WriteOptions.DEFAULT));
     return refusesStaged ? written.thenCompose(revision -> judge(store)) : written;
@@ -104,7 +104,7 @@ final class Presence {
     return Fleet.ofAsync(store, opener.name())
         .thenCombine(
             store.bucketAsync(opener.name()),
-            (fleet, bucket) -> Rollout.on(bucket).judgeAsync(fleet))
+            (fleet, bucket) -> StagedChanges.withdrawIfRejected(bucket, fleet))
         .thenCompose(judged -> judged)
         .thenAccept(
             withdrawn ->
@@ -156,7 +156,7 @@ final class Presence {
         .store()
         .map(
             store ->
-                Fleet.reports(store, opener.name())
+                InstanceReports.reports(store, opener.name())
                     .thenCompose(reports -> reports.deleteAsync(instance)))
         .orElseGet(() -> CompletableFuture.completedFuture(0L));
   }

@@ -37,18 +37,6 @@ public final class PropertiesText {
     return settings;
   }
 
-  /** Returns the settings whose keys start with {@code prefix}, with the prefix removed. */
-  static SortedMap<String, String> under(String prefix, SortedMap<String, String> settings) {
-    var found = new TreeMap<String, String>();
-    settings.forEach(
-        (key, value) -> {
-          if (key.startsWith(prefix)) {
-            found.put(key.substring(prefix.length()), value);
-          }
-        });
-    return found;
-  }
-
   /**
    * Formats properties.
    *

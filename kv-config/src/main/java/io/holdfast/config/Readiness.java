@@ -1,8 +1,8 @@
 package io.holdfast.config;
 
-import io.holdfast.kv.time.DurationText;
 import io.holdfast.config.ConfigView.State;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;

@@ -12,12 +12,10 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result.Committed;
 import io.holdfast.kv.Transaction.Result.Refused;
 import io.holdfast.kv.Waiting;
-import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.WrongRevisionException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
@@ -67,10 +65,11 @@ public final class Rollout {
               + values.size());
     }
     var conditions = new ArrayList<Condition>(edit.conditions());
-    conditions.add(new Condition.KeyAbsent(StagedChange.KEY));
+    conditions.add(new Condition.KeyAbsent(StagedChanges.KEY));
     var change = new StagedChange(0, audience, values, "");
     var write =
-        new Transaction(conditions, List.of(Operation.Put.of(StagedChange.KEY, change.text())));
+        new Transaction(
+            conditions, List.of(Operation.Put.of(StagedChanges.KEY, StagedChanges.encode(change))));
     return bucket
         .commitAsync(write)
         .thenApply(
@@ -108,7 +107,7 @@ public final class Rollout {
    * @return a stage with the change, or empty if there is none
    */
   public CompletionStage<Optional<StagedChange>> stagedAsync() {
-    return bucket.getAsync(StagedChange.KEY).thenApply(found -> found.map(Rollout::read));
+    return bucket.getAsync(StagedChanges.KEY).thenApply(found -> found.map(StagedChanges::read));
   }
 
   /**
@@ -130,7 +129,8 @@ public final class Rollout {
   public CompletionStage<StagedChange> showAsync(Audience audience) {
     return change(
         (entry, staged) ->
-            write(entry, new StagedChange(staged.revision(), audience, staged.values(), "")));
+            StagedChanges.update(
+                bucket, entry, new StagedChange(staged.revision(), audience, staged.values(), "")));
   }
 
   /**
@@ -190,8 +190,8 @@ public final class Rollout {
               + ": drop it, or set its audience again to reinstate it");
     }
     var all =
-        Transaction.when(new Condition.KeyAt(StagedChange.KEY, entry.revision()))
-            .then(Operation.Delete.of(StagedChange.KEY));
+        Transaction.when(new Condition.KeyAt(StagedChanges.KEY, entry.revision()))
+            .then(Operation.Delete.of(StagedChanges.KEY));
     staged
         .values()
         .forEach(
@@ -208,7 +208,7 @@ public final class Rollout {
       return done.firstRevision() + done.revisions() - 1;
     }
     long actual = result instanceof Refused refused ? refused.actualRevision() : 0;
-    throw new WrongRevisionException(bucket.name(), StagedChange.KEY, expected.revision(), actual);
+    throw new WrongRevisionException(bucket.name(), StagedChanges.KEY, expected.revision(), actual);
   }
 
   /**
@@ -242,7 +242,7 @@ public final class Rollout {
   public CompletionStage<StagedChange> dropAsync() {
     return change(
         (entry, staged) ->
-            bucket.deleteAsync(StagedChange.KEY, entry.revision()).thenApply(revision -> staged));
+            bucket.deleteAsync(StagedChanges.KEY, entry.revision()).thenApply(revision -> staged));
   }
 
   /**
@@ -255,44 +255,9 @@ public final class Rollout {
     return Waiting.on(dropAsync());
   }
 
-  /** Withdraws the staged change if too many instances of {@code fleet} reject it. */
-  CompletionStage<Optional<StagedChange>> judgeAsync(Fleet fleet) {
-    return bucket
-        .getAsync(StagedChange.KEY)
-        .thenCompose(
-            found -> {
-              if (found.isEmpty()) {
-                return CompletableFuture.completedFuture(Optional.empty());
-              }
-              var staged = read(found.get());
-              var complaints = fleet.refusalsOf(staged);
-              if (!staged.withdrawn().isEmpty()
-                  || complaints.size() <= staged.audience().mostRefusals()) {
-                return CompletableFuture.completedFuture(Optional.empty());
-              }
-              String why =
-                  "it was refused by "
-                      + complaints.size()
-                      + " of "
-                      + fleet.instances().size()
-                      + " instances, such as "
-                      + complaints.get(0);
-              return write(
-                      found.get(),
-                      new StagedChange(staged.revision(), staged.audience(), staged.values(), why))
-                  .thenApply(Optional::of);
-            });
-  }
-
-  private CompletionStage<StagedChange> write(Entry before, StagedChange change) {
-    return bucket
-        .updateAsync(StagedChange.KEY, change.text(), before.revision(), WriteOptions.DEFAULT)
-        .thenApply(revision -> change);
-  }
-
   private <T> CompletionStage<T> change(BiFunction<Entry, StagedChange, CompletionStage<T>> next) {
     return bucket
-        .getAsync(StagedChange.KEY)
+        .getAsync(StagedChanges.KEY)
         .thenCompose(
             found -> {
               Entry entry =
@@ -300,11 +265,7 @@ public final class Rollout {
                       () ->
                           new NotFoundException(
                               "nothing is staged in bucket '" + bucket.name() + "'"));
-              return next.apply(entry, read(entry));
+              return next.apply(entry, StagedChanges.read(entry));
             });
-  }
-
-  private static StagedChange read(Entry entry) {
-    return StagedChange.read(entry.revision(), entry.value());
   }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.config;
 
-import io.holdfast.config.ConfigSnapshot.Item;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.watch.KeyFilter;
 import java.util.ArrayList;
@@ -33,19 +32,19 @@ final class Staging {
   /** Returns the filters to watch, including the reserved key for a named instance. */
   List<String> filters() {
     var filters = new ArrayList<>(followed.patterns());
-    if (instance != null && !followed.matches(StagedChange.KEY)) {
-      filters.add(StagedChange.KEY);
+    if (instance != null && !followed.matches(StagedChanges.KEY)) {
+      filters.add(StagedChanges.KEY);
     }
     return filters;
   }
 
   /** Returns {@code stored} as this instance should see it. */
   ConfigSnapshot seen(ConfigSnapshot stored) {
-    Item staged = stored.item(StagedChange.KEY);
+    Item staged = Snapshots.items(stored).get(StagedChanges.KEY);
     if (staged == null) {
       return stored;
     }
-    var plain = stored.without(StagedChange.KEY);
+    var plain = Snapshots.without(stored, StagedChanges.KEY);
     if (instance == null) {
       return plain;
     }
@@ -53,14 +52,14 @@ final class Staging {
       source = staged;
       change = read(staged);
     }
-    return change != null && change.isSeenBy(instance)
-        ? change.in(plain, followed::matches)
+    return change != null && change.withdrawn().isEmpty() && change.audience().includes(instance)
+        ? StagedChanges.apply(change, plain, followed::matches)
         : plain;
   }
 
   private static @Nullable StagedChange read(Item staged) {
     try {
-      return StagedChange.read(staged.revision(), staged.value());
+      return StagedChanges.read(staged.revision(), staged.value());
     } catch (InvalidArgumentException e) {
       log.warn("Ignoring a malformed staged change: {}", e.getMessage());
       return null;

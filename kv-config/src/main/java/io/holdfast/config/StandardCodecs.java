@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.time.DurationText;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -10,11 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /** The built-in codecs. */
 final class StandardCodecs {
-  private static final Pattern SHORT_DURATION = Pattern.compile("(\\d{1,18})(ns|us|ms|s|m|h|d)");
 
   private static final Map<Class<?>, Codec<?>> BY_TYPE =
       Map.ofEntries(
@@ -34,7 +33,7 @@ final class StandardCodecs {
           codec(
               Duration.class,
               "a duration such as 500ms, 30s, 5m, 2h or PT1.5S",
-              StandardCodecs::duration));
+              text -> DurationText.parse(text).orElseGet(() -> Duration.parse(text))));
 
   private static final Map<Class<?>, Class<?>> OBJECTS =
       Map.of(
@@ -132,22 +131,5 @@ final class StandardCodecs {
       throw new IllegalArgumentException();
     }
     return number;
-  }
-
-  private static Duration duration(String text) {
-    var found = SHORT_DURATION.matcher(text);
-    if (!found.matches()) {
-      return Duration.parse(text);
-    }
-    long amount = Long.parseLong(found.group(1));
-    return switch (found.group(2)) {
-      case "ns" -> Duration.ofNanos(amount);
-      case "us" -> Duration.ofNanos(Math.multiplyExact(amount, 1000L));
-      case "ms" -> Duration.ofMillis(amount);
-      case "s" -> Duration.ofSeconds(amount);
-      case "m" -> Duration.ofMinutes(amount);
-      case "h" -> Duration.ofHours(amount);
-      default -> Duration.ofDays(amount);
-    };
   }
 }

@@ -45,7 +45,7 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
   private final List<KeyListener> listeners = new CopyOnWriteArrayList<>();
   private final Readiness readiness;
 
-  private volatile Known known = new Known(ConfigSnapshot.EMPTY, State.LOADING, 0, "");
+  private volatile Known known = new Known(Snapshots.EMPTY, State.LOADING, 0, "");
 
   /**
    * The view's state at one moment.
@@ -61,7 +61,8 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
     this.scheduler = options.scheduler();
     this.followed = KeyFilter.of(options.keys());
     this.staging = new Staging(options.instance().orElse(null), followed);
-    this.events = options.listener(opener.name());
+    this.events =
+        options.meters().isEmpty() ? ConfigListener.NONE : ConfigMeters.of(options, opener.name());
     this.closeTimeout = options.closeTimeout();
     this.afterClose = afterClose;
     this.listenerThreads = new ListenerThreads(this::execute);
@@ -83,7 +84,7 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
             .map(
                 who ->
                     new Presence(
-                        opener, who.name(), () -> InstanceReport.of(who, this, values), scheduler))
+                        opener, who.name(), () -> InstanceReports.of(who, this, values), scheduler))
             .orElse(null);
   }
 
@@ -132,7 +133,7 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
   @Override
   public void listed(Listing<Entry> found) {
     var before = known;
-    var now = staging.seen(ConfigSnapshot.of(found.items(), found.revision()));
+    var now = staging.seen(Snapshots.of(found.items(), found.revision()));
     known = new Known(now, State.CURRENT, scheduler.clock().nanos(), "");
     if (now.revision() < before.snapshot.revision()) {
       log.warn(
@@ -145,7 +146,8 @@ final class WatchedConfig implements ConfigView, BucketFollower.Listener {
     if (!before.problem.isEmpty()) {
       log.info("Resumed watching bucket '{}': {}", opener.name(), now);
     }
-    if (before.state == State.LOADING || !before.snapshot.items().equals(now.items())) {
+    if (before.state == State.LOADING
+        || !Snapshots.items(before.snapshot).equals(Snapshots.items(now))) {
       changed(before.snapshot, now);
     }
     keep();

@@ -127,7 +127,7 @@ class FleetTest {
     world.time().advance(SOON);
     assertEquals("died 0 of 0", revisions());
 
-    world.time().advance(Fleet.REPORTS_LIVE);
+    world.time().advance(InstanceReports.REPORTS_LIVE);
     assertEquals(" of 0", revisions());
   }
 
@@ -150,7 +150,8 @@ class FleetTest {
   }
 
   private long reportsWritten() {
-    var reports = settings.get(Fleet.reports(world.server().store(), SettingsWriter.BUCKET));
+    var reports =
+        settings.get(InstanceReports.reports(world.server().store(), SettingsWriter.BUCKET));
     return settings.get(reports.statusAsync()).lastRevision();
   }
 

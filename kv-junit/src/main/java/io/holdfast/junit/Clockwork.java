@@ -1,8 +1,8 @@
 package io.holdfast.junit;
 
-import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.Clock;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.testkit.simulation.ClientScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;

@@ -36,7 +36,7 @@ final class Duty {
   /** The current leadership and the jobs bucket. */
   record Term(Leadership leadership, Bucket bucket) {}
 
-  private final Job job;
+  private final JobSpec job;
   private final String by;
   private final Scheduler scheduler;
   private final Mailbox mailbox;
@@ -56,7 +56,7 @@ final class Duty {
   /** A finished run whose outcome is not yet stored. */
   private @Nullable Run unrecorded;
 
-  Duty(Job job, LocksOptions options, Mailbox mailbox, JobListener events) {
+  Duty(JobSpec job, LocksOptions options, Mailbox mailbox, JobListener events) {
     this.job = job;
     this.by = options.owner();
     this.scheduler = options.scheduler();
@@ -233,7 +233,7 @@ final class Duty {
       log.warn("Job '{}' failed in run {}", job.name(), run.number(), failure);
     }
     tell(() -> events.ended(failure == null ? Ending.SUCCEEDED : Ending.FAILED, took));
-    unrecorded = run.ended(scheduler.clock().wallTime(), failure);
+    unrecorded = RunForm.ended(run, scheduler.clock().wallTime(), failure);
   }
 
   /** Reports an event in a separate task, so that a failing meter cannot stop the job. */

@@ -84,7 +84,7 @@ final class FleetJobs implements Jobs {
           "jobs are already started: pass all jobs in one call to start()");
     }
     for (Job job : jobs) {
-      duties.add(job.name(), new Duty(job, options, mailbox, listener(job)));
+      duties.add(job.name(), new Duty(job.spec(), options, mailbox, listener(job)));
     }
     candidacy = election.stand(Bytes.EMPTY, duties);
   }

@@ -15,34 +15,17 @@ import java.time.ZoneId;
  * {@link #rerunning}, a recorded tick runs <em>at least once</em>.
  */
 public final class Job {
-  private static final int LONGEST_NAME = 100;
   private static final int MOST_KEPT = 100;
 
-  private final String name;
-  private final Ticks ticks;
-  private final Running.Starter starter;
-  private final boolean reruns;
-  private final Duration startingDeadline;
-  private final int kept;
+  private final JobSpec spec;
 
-  private Job(
-      String name,
-      Ticks ticks,
-      Running.Starter starter,
-      boolean reruns,
-      Duration startingDeadline,
-      int kept) {
-    this.name = name;
-    this.ticks = ticks;
-    this.starter = starter;
-    this.reruns = reruns;
-    this.startingDeadline = startingDeadline;
-    this.kept = kept;
+  private Job(JobSpec spec) {
+    this.spec = spec;
   }
 
   /** Creates a job with default settings, whose work need not occupy a thread. */
   static Job of(String name, Ticks ticks, Running.Starter starter) {
-    return new Job(name, ticks, starter, false, Duration.ofMinutes(1), 20);
+    return new Job(new JobSpec(name, ticks, starter, false, Duration.ofMinutes(1), 20));
   }
 
   /**
@@ -62,7 +45,7 @@ public final class Job {
    *     matches
    */
   public static Job cron(String name, String expression, ZoneId zone, Work work) {
-    String checked = checkName(name);
+    String checked = JobSpec.checkName(name);
     return of(checked, CronTicks.of(checked, expression, zone), starter(checked, work));
   }
 
@@ -77,21 +60,12 @@ public final class Job {
    * @throws InvalidArgumentException if the name or period is invalid
    */
   public static Job every(String name, Duration period, Work work) {
-    String checked = checkName(name);
+    String checked = JobSpec.checkName(name);
     return of(checked, Ticks.every(checked, period), starter(checked, work));
   }
 
   private static Running.Starter starter(String name, Work work) {
     return (scheduler, run) -> ThreadWork.start(name, work, scheduler, run);
-  }
-
-  /** Validates and returns a job name. */
-  static String checkName(String name) {
-    if (!name.matches("[A-Za-z0-9_-]{1," + LONGEST_NAME + "}")) {
-      throw new InvalidArgumentException(
-          "job name '" + name + "' must be 1 to " + LONGEST_NAME + " letters, digits, '-' or '_'");
-    }
-    return name;
   }
 
   /**
@@ -103,7 +77,7 @@ public final class Job {
    * @return a copy with this setting
    */
   public Job rerunning() {
-    return new Job(name, ticks, starter, true, startingDeadline, kept);
+    return with(true, spec.startingDeadline(), spec.kept());
   }
 
   /**
@@ -119,11 +93,11 @@ public final class Job {
     if (latest.compareTo(Duration.ofSeconds(1)) < 0 || latest.compareTo(Duration.ofDays(365)) > 0) {
       throw new InvalidArgumentException(
           "job '"
-              + name
+              + name()
               + "': the starting deadline must be 1 s to 365 days, got "
               + DurationText.of(latest));
     }
-    return new Job(name, ticks, starter, reruns, latest, kept);
+    return with(spec.reruns(), latest, spec.kept());
   }
 
   /**
@@ -136,33 +110,22 @@ public final class Job {
   public Job keeping(int runs) {
     if (runs < 1 || runs > MOST_KEPT) {
       throw new InvalidArgumentException(
-          "job '" + name + "': runs to keep must be 1 to " + MOST_KEPT + ", got " + runs);
+          "job '" + name() + "': runs to keep must be 1 to " + MOST_KEPT + ", got " + runs);
     }
-    return new Job(name, ticks, starter, reruns, startingDeadline, runs);
+    return with(spec.reruns(), spec.startingDeadline(), runs);
   }
 
   /** {@return the job's name} */
   public String name() {
-    return name;
+    return spec.name();
   }
 
-  Ticks ticks() {
-    return ticks;
+  JobSpec spec() {
+    return spec;
   }
 
-  Running.Starter starter() {
-    return starter;
-  }
-
-  boolean reruns() {
-    return reruns;
-  }
-
-  Duration startingDeadline() {
-    return startingDeadline;
-  }
-
-  int kept() {
-    return kept;
+  private Job with(boolean reruns, Duration startingDeadline, int kept) {
+    return new Job(
+        new JobSpec(spec.name(), spec.ticks(), spec.starter(), reruns, startingDeadline, kept));
   }
 }

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 record JobControl(Supplier<CompletionStage<Bucket>> open) {
   /** Reads a job's state. Fails if no leader has registered the job. */
   CompletableFuture<JobState> state(String job) {
-    Job.checkName(job);
+    JobSpec.checkName(job);
     return open.get().thenCompose(bucket -> state(bucket, job)).toCompletableFuture();
   }
 
@@ -32,7 +32,7 @@ record JobControl(Supplier<CompletionStage<Bucket>> open) {
 
   /** Commits the transaction that {@code change} computes from the state, retrying on conflict. */
   CompletableFuture<Void> change(String job, Function<JobState, Optional<Transaction>> change) {
-    Job.checkName(job);
+    JobSpec.checkName(job);
     return open.get().thenCompose(bucket -> change(bucket, job, change)).toCompletableFuture();
   }
 

@@ -91,7 +91,7 @@ final class JobState {
   boolean awaitsEndOf(Run run) {
     Run newest = newest();
     return newest != null
-        && newest.isOpen()
+        && newest.outcome() == Run.Outcome.BEGUN
         && newest.number() == run.number()
         && newest.token().equals(run.token());
   }

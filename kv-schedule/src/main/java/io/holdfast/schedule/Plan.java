@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param epoch the fencing token of the term
  * @param by the owner label of this process
  */
-record Plan(Job job, FencingToken epoch, String by) {
+record Plan(JobSpec job, FencingToken epoch, String by) {
   /** The next action. After a change, read the state and plan again. */
   sealed interface Step {
     /**
@@ -44,7 +44,7 @@ record Plan(Job job, FencingToken epoch, String by) {
    */
   Step next(JobState state, Instant now) {
     Run newest = state.newest();
-    if (newest != null && newest.isOpen()) {
+    if (newest != null && newest.outcome() == Run.Outcome.BEGUN) {
       if (newest.token().equals(epoch)) {
         return new Step.Start(newest);
       }

@@ -59,23 +59,4 @@ public record Run(
   public boolean isRerun() {
     return cause == Cause.RERUN;
   }
-
-  boolean isOpen() {
-    return outcome == Outcome.BEGUN;
-  }
-
-  /** Returns the run with its end time and outcome set. */
-  Run ended(Instant now, @Nullable Throwable failure) {
-    return new Run(
-        number,
-        cause,
-        scheduled,
-        started,
-        now,
-        failure == null ? Outcome.SUCCEEDED : Outcome.FAILED,
-        skipped,
-        token,
-        by,
-        failure == null ? "" : failure.toString());
-  }
 }

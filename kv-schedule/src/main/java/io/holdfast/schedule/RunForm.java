@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a run as readable text with one field per line. */
+/** Builds the stored records of runs: readable text with one field per line. */
 final class RunForm {
   private static final int LONGEST_ERROR = 500;
 
@@ -73,5 +73,20 @@ final class RunForm {
 
   private static String part(Map<String, String> lines, String name) {
     return lines.getOrDefault(name, "");
+  }
+
+  /** Returns the run with its end time and outcome set. */
+  static Run ended(Run run, Instant now, @Nullable Throwable failure) {
+    return new Run(
+        run.number(),
+        run.cause(),
+        run.scheduled(),
+        run.started(),
+        now,
+        failure == null ? Outcome.SUCCEEDED : Outcome.FAILED,
+        run.skipped(),
+        run.token(),
+        run.by(),
+        failure == null ? "" : failure.toString());
   }
 }

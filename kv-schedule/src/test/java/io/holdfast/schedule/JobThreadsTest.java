@@ -121,7 +121,7 @@ class JobThreadsTest {
             });
 
     try (var log = new LogText()) {
-      stubborn.set(job.starter().start(time, RUN));
+      stubborn.set(job.spec().starter().start(time, RUN));
       time.run();
 
       assertEquals(1, log.lines("Job 'report' still runs"), log.all());

@@ -45,8 +45,8 @@ class RunFormTest {
   @Test
   void shouldReadWhatItWrote() {
     var failed =
-        BEGUN.ended(
-            BEGUN.started().plusSeconds(60), new IllegalStateException("a: b\r\nnumber: 7"));
+        RunForm.ended(
+            BEGUN, BEGUN.started().plusSeconds(60), new IllegalStateException("a: b\r\nnumber: 7"));
 
     assertEquals(BEGUN, RunForm.read(RunForm.write(BEGUN)));
     var read = requireNonNull(RunForm.read(RunForm.write(failed)));

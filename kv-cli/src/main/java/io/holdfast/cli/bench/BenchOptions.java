@@ -1,6 +1,7 @@
 package io.holdfast.cli.bench;
 
 import io.holdfast.cli.DurationConverter;
+import io.holdfast.cli.Limits;
 import io.holdfast.cli.bench.load.LoadOptions;
 import io.holdfast.cli.bench.load.Row;
 import io.holdfast.cli.bench.load.Workload;
@@ -118,10 +119,10 @@ final class BenchOptions {
     boolean queues = chosen.stream().anyMatch(QUEUES::contains);
     // JIT compilation would otherwise dominate the CPU time of the first queues.
     Duration unmeasured = warmUp == null ? Duration.ofSeconds(queues ? 20 : 3) : warmUp;
-    between("--warm-up", unmeasured.toMillis(), 0, 60_000);
-    between("--queue-timeout in seconds", queueTimeout.toSeconds(), 1, 3_600);
+    Limits.check("--warm-up", unmeasured.toMillis(), 0, 60_000);
+    Limits.check("--queue-timeout in seconds", queueTimeout.toSeconds(), 1, 3_600);
     if (waiters != null) {
-      between("--waiters", waiters, 1, 10_000);
+      Limits.check("--waiters", waiters, 1, 10_000);
       if (!queues) {
         throw new InvalidArgumentException(
             "--waiters applies only to queue workloads: run 'holdfast bench queue'");
@@ -131,18 +132,18 @@ final class BenchOptions {
       throw new InvalidArgumentException(
           "--callers does not apply to queue workloads: use --waiters");
     }
-    between("--duration", round.toMillis(), 50, 600_000);
-    between("--rounds", rounds, 1, 100);
-    between("--value-size", valueBytes, 0, 65_536);
-    between("--rate", rate, 0, 10_000_000);
+    Limits.check("--duration", round.toMillis(), 50, 600_000);
+    Limits.check("--rounds", rounds, 1, 100);
+    Limits.check("--value-size", valueBytes, 0, 65_536);
+    Limits.check("--rate", rate, 0, 10_000_000);
     if (callers != null) {
-      between("--callers", callers, 1, 1_024);
+      Limits.check("--callers", callers, 1, 1_024);
     }
     if (connections != null) {
-      between("--connections", connections, 1, 256);
+      Limits.check("--connections", connections, 1, 256);
     }
     if (keys != null) {
-      between("--keys", keys, 1, 1_000_000);
+      Limits.check("--keys", keys, 1, 1_000_000);
     }
     return new BenchPlan(
         chosen.stream().flatMap(one -> rows(one).stream()).toList(),
@@ -208,12 +209,5 @@ final class BenchOptions {
     return workload == Workload.FAN_OUT
         ? callers
         : Math.min(callers, connections == null ? workload.connections() : connections);
-  }
-
-  private static void between(String option, long value, long least, long most) {
-    if (value < least || value > most) {
-      throw new InvalidArgumentException(
-          option + " must be " + least + " to " + most + ", got " + value);
-    }
   }
 }

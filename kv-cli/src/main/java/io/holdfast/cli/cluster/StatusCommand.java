@@ -1,6 +1,7 @@
 package io.holdfast.cli.cluster;
 
 import io.holdfast.cli.Json;
+import io.holdfast.cli.Table;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
@@ -17,6 +18,8 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     description = "Show each node's role and whether it is reachable.")
 final class StatusCommand extends ClusterWork<ClusterStatus> {
+  private static final Table NODES = new Table(" ", 16, 24, 9);
+
   @Override
   CompletionStage<ClusterStatus> ask(ClusterControl cluster) {
     return cluster.status();
@@ -31,9 +34,12 @@ final class StatusCommand extends ClusterWork<ClusterStatus> {
           "cluster %s, term %d, membership version %d%n",
           status.cluster(), status.term(), status.version());
       for (NodeStatus node : status.nodes()) {
-        out.printf(
-            "%-16s %-24s %-9s %s%n",
-            node.name(), node.address(), role(node), node.answers() ? tells(node) : "no answer");
+        out.println(
+            NODES.row(
+                node.name(),
+                node.address(),
+                role(node),
+                node.answers() ? tells(node) : "no answer"));
       }
     }
     out.flush();

@@ -1,8 +1,8 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.cli.CliProcess;
 import io.holdfast.cli.Workplace;
+import io.holdfast.kv.internal.DaemonThreads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.cli.CliProcess;
 import io.holdfast.cli.Workplace;
+import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.net.remote.RemoteOptions;

@@ -2,6 +2,7 @@ package io.holdfast.cli.elect;
 
 import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.Json;
+import io.holdfast.cli.Table;
 import io.holdfast.cli.TerminalText;
 import io.holdfast.cli.held.InspectCommand;
 import io.holdfast.election.Elections;
@@ -40,10 +41,11 @@ final class LsCommand extends InspectCommand {
   }
 
   private static String text(LockStatus status) {
-    return String.format(
-        "%-32s %s, %d waiting",
+    return Table.NAMED.row(
         TerminalText.shown(status.name()),
-        status.holder().map(Leaders::text).orElse("no leader"),
-        status.waiters().size());
+        status.holder().map(Leaders::text).orElse("no leader")
+            + ", "
+            + status.waiters().size()
+            + " waiting");
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.cli.job;
 
+import io.holdfast.cli.Table;
 import io.holdfast.cli.TerminalText;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.schedule.JobStatus;
@@ -18,8 +19,7 @@ final class Runs {
   /** Formats a job and its newest run. */
   static String line(JobStatus job) {
     String newest = job.runs().isEmpty() ? "no run yet" : text(job.runs().get(0));
-    return TerminalText.line(
-        String.format("%-32s %s%s", job.job(), job.paused() ? "paused, " : "", newest));
+    return TerminalText.line(Table.NAMED.row(job.job(), (job.paused() ? "paused, " : "") + newest));
   }
 
   /** Formats a job and all its stored runs. */

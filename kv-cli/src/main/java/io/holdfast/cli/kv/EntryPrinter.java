@@ -1,6 +1,7 @@
 package io.holdfast.cli.kv;
 
 import io.holdfast.cli.Json;
+import io.holdfast.cli.Table;
 import io.holdfast.cli.TerminalText;
 import io.holdfast.kv.Entry;
 import java.io.PrintWriter;
@@ -10,18 +11,16 @@ import java.util.Map;
 
 /** Prints entries and revisions as text or JSON. */
 record EntryPrinter(PrintWriter out, boolean json, boolean terminal) {
+  private static final Table ENTRIES = new Table("  ", 10, 0, 6);
+
   /** Prints an entry. Returns false if the output is closed, as after {@code | head}. */
   boolean entry(Entry entry) {
     if (json) {
       out.println(Json.line(fields(entry)));
     } else {
-      out.printf(
-          "%10d  %s  %-6s  %s%s%n",
-          entry.revision(),
-          entry.created(),
-          kind(entry),
-          shown(entry.key()),
-          entry.isMarker() ? "" : " = " + shown(entry.value().utf8()));
+      String value = entry.isMarker() ? "" : " = " + shown(entry.value().utf8());
+      out.println(
+          ENTRIES.row(entry.revision(), entry.created(), kind(entry), shown(entry.key()) + value));
     }
     return !out.checkError(); // Also flushes.
   }

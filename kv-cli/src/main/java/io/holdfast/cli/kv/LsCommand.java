@@ -3,6 +3,7 @@ package io.holdfast.cli.kv;
 import io.holdfast.cli.ClientOptions;
 import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.Json;
+import io.holdfast.cli.Table;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.KeyValueStore;
 import java.io.PrintWriter;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = "List buckets, or the keys of one bucket.")
 final class LsCommand implements Callable<Integer> {
+  private static final Table BUCKETS = new Table(" ", 32, 8, 4, 10, 6);
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
 
@@ -64,9 +66,14 @@ final class LsCommand implements Callable<Integer> {
         fields.put("last_revision", status.lastRevision());
         out.println(Json.line(fields));
       } else {
-        out.printf(
-            "%-32s %8d keys %10d bytes  revision %d%n",
-            status.config().name(), status.keys(), status.bytes(), status.lastRevision());
+        out.println(
+            BUCKETS.row(
+                status.config().name(),
+                status.keys(),
+                "keys",
+                status.bytes(),
+                "bytes",
+                "revision " + status.lastRevision()));
       }
     }
     out.flush();

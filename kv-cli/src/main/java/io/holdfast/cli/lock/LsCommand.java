@@ -2,6 +2,7 @@ package io.holdfast.cli.lock;
 
 import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.Json;
+import io.holdfast.cli.Table;
 import io.holdfast.cli.TerminalText;
 import io.holdfast.cli.held.InspectCommand;
 import io.holdfast.locks.Locks;
@@ -26,7 +27,7 @@ final class LsCommand extends InspectCommand {
           .println(
               json()
                   ? Json.line(Holders.fields(lock))
-                  : String.format("%-32s %s", TerminalText.shown(name), Holders.text(lock)));
+                  : Table.NAMED.row(TerminalText.shown(name), Holders.text(lock)));
     }
     out().flush();
     return ExitCode.DONE;

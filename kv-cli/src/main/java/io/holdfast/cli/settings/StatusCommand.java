@@ -3,6 +3,7 @@ package io.holdfast.cli.settings;
 import io.holdfast.cli.ClientOptions;
 import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.Json;
+import io.holdfast.cli.Table;
 import io.holdfast.cli.TerminalText;
 import io.holdfast.config.Fleet;
 import io.holdfast.config.InstanceReport;
@@ -74,14 +75,13 @@ final class StatusCommand implements Callable<Integer> {
                 : ", " + refusing + (refusing == 1 ? " rejects a value" : " reject a value")));
     staged.ifPresent(change -> out.println(TerminalText.line(text(change))));
     for (InstanceReport each : fleet.instances()) {
-      out.println(
-          TerminalText.line(
-              String.format(
-                  "%-32s revision %d, %s%s",
-                  each.instance().name(),
-                  each.revision(),
-                  standing(fleet, each),
-                  each.staged() > 0 ? ", sees the staged change" : "")));
+      String status =
+          "revision "
+              + each.revision()
+              + ", "
+              + standing(fleet, each)
+              + (each.staged() > 0 ? ", sees the staged change" : "");
+      out.println(TerminalText.line(Table.NAMED.row(each.instance().name(), status)));
       each.refusals()
           .forEach(
               (name, why) ->

@@ -3,12 +3,44 @@ package io.holdfast.kv.time;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
-/** Formats durations for messages and configuration files. */
+/** Formats and parses durations for messages, options and configuration files. */
 public final class DurationText {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
+  private static final Pattern SYNTAX = Pattern.compile("(\\d{1,18})(ns|us|ms|s|m|h|d)");
+
   private DurationText() {}
+
+  /**
+   * Parses a non-negative integer followed by a unit, such as {@code 250ms} or {@code 7d}.
+   *
+   * @param text the text; its unit must be ns, us, ms, s, m, h or d
+   * @return the duration, or empty if the text is malformed or the value overflows
+   */
+  public static Optional<Duration> parse(String text) {
+    var parts = SYNTAX.matcher(text);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    long amount = Long.parseLong(parts.group(1));
+    try {
+      return Optional.of(
+          switch (parts.group(2)) {
+            case "ns" -> Duration.ofNanos(amount);
+            case "us" -> Duration.ofNanos(Math.multiplyExact(amount, 1000L));
+            case "ms" -> Duration.ofMillis(amount);
+            case "s" -> Duration.ofSeconds(amount);
+            case "m" -> Duration.ofMinutes(amount);
+            case "h" -> Duration.ofHours(amount);
+            default -> Duration.ofDays(amount);
+          });
+    } catch (ArithmeticException overflow) {
+      return Optional.empty();
+    }
+  }
 
   /**
    * Formats a duration for a message, rounded to at most one decimal place.

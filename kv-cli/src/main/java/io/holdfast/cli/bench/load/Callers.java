@@ -1,7 +1,7 @@
 package io.holdfast.cli.bench.load;
 
-import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,10 @@
 package io.holdfast.cli.bench.report;
 
-import io.holdfast.cli.Json;
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.cli.bench.load.Figure;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -77,7 +79,11 @@ public final class JsonReport implements Report {
   }
 
   private void print(Map<String, Object> fields) {
-    out.println(Json.line(fields));
+    try {
+      out.println(JSON.std.asString(fields));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot format the results as JSON", e);
+    }
     out.flush();
   }
 

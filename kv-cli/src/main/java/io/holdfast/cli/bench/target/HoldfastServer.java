@@ -1,12 +1,12 @@
 package io.holdfast.cli.bench.target;
 
-import io.holdfast.kv.time.DurationText;
 import io.holdfast.cli.CliProcess;
 import io.holdfast.cli.FreePorts;
 import io.holdfast.cli.Workplace;
 import io.holdfast.cli.bench.jnats.NatsTarget;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.remote.RemoteCluster;
 import io.holdfast.net.remote.RemoteOptions;

@@ -30,6 +30,7 @@
     <module>kv-shedlock</module>
     <module>kv-node</module>
     <module>kv-junit</module>
+    <module>kv-bench</module>
     <module>kv-cli</module>
     <module>samples</module>
     <module>interop/jnats</module>
@@ -75,7 +76,7 @@
     <jmh.version>1.37</jmh.version>
     <jopt-simple.version>5.0.4</jopt-simple.version>
 
-    <!-- Clients and servers that the bench compares with, in the profile peers of kv-cli -->
+    <!-- Clients and servers that the bench compares with, in the profile peers of kv-bench -->
     <jetcd.version>0.8.5</jetcd.version>
     <curator.version>5.9.0</curator.version>
     <zookeeper.version>3.9.5</zookeeper.version>
@@ -184,6 +185,11 @@
       <dependency>
         <groupId>io.holdfast</groupId>
         <artifactId>kv-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
+        <artifactId>kv-bench</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -51,6 +51,10 @@
       <artifactId>kv-schedule</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>kv-bench</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.jr</groupId>
       <artifactId>jackson-jr-objects</artifactId>
     </dependency>
@@ -75,11 +79,6 @@
       <groupId>io.holdfast</groupId>
       <artifactId>kv-testkit</artifactId>
       <scope>test</scope>
-    </dependency>
-    <!-- The official client, unmodified, as users run it: for the bench, and in the tests. -->
-    <dependency>
-      <groupId>io.nats</groupId>
-      <artifactId>jnats</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -109,102 +108,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Other servers for the bench. ./holdfast bench with peers builds this by itself. -->
-    <profile>
-      <id>peers</id>
-      <properties>
-        <!-- Their clients agree with neither each other nor our rules, and reach no user: scope test. -->
-        <enforcer.skip>true</enforcer.skip>
-      </properties>
-      <dependencies>
-        <dependency>
-          <groupId>io.etcd</groupId>
-          <artifactId>jetcd-core</artifactId>
-          <version>${jetcd.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.curator</groupId>
-          <artifactId>curator-recipes</artifactId>
-          <version>${curator.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.zookeeper</groupId>
-          <artifactId>zookeeper</artifactId>
-          <version>${zookeeper.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>ch.qos.logback</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <!-- ZooKeeper's server does not start without it and does not name it. -->
-        <dependency>
-          <groupId>org.xerial.snappy</groupId>
-          <artifactId>snappy-java</artifactId>
-          <version>${snappy.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.lettuce</groupId>
-          <artifactId>lettuce-core</artifactId>
-          <version>${lettuce.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.redisson</groupId>
-          <artifactId>redisson</artifactId>
-          <version>${redisson.version}</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>peers-compile</id>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>testCompile</goal>
-                </goals>
-                <configuration>
-                  <skip>false</skip>
-                  <compileSourceRoots>
-                    <compileSourceRoot>${project.basedir}/src/peers/java</compileSourceRoot>
-                  </compileSourceRoots>
-                  <outputDirectory>${project.build.directory}/peers-classes</outputDirectory>
-                  <compilerArgs combine.children="append">
-                    <arg>${errorprone.main}</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>peers-libraries</id>
-                <phase>prepare-package</phase>
-                <goals>
-                  <goal>copy-dependencies</goal>
-                </goals>
-                <configuration>
-                  <excludeScope>runtime</excludeScope>
-                  <outputDirectory>${project.build.directory}/peers-lib</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

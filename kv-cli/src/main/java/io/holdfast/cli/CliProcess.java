@@ -18,7 +18,7 @@ public final class CliProcess {
   /**
    * Builds a {@code holdfast} command with this process's JVM options; stderr goes to {@code log}.
    */
-  public static ProcessBuilder like(Path log, List<String> arguments) {
+  public static ProcessBuilder client(Path log, List<String> arguments) {
     return command("HOLDFAST_JVM", "-XX:+UseSerialGC -Xmx256m", log, arguments);
   }
 
@@ -45,10 +45,10 @@ public final class CliProcess {
   }
 
   private static ProcessBuilder command(
-      String optionsVariable, String otherwise, Path log, List<String> arguments) {
+      String optionsVariable, String fallback, Path log, List<String> arguments) {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    String options = System.getenv().getOrDefault(optionsVariable, otherwise);
+    String options = System.getenv().getOrDefault(optionsVariable, fallback);
     command.addAll(List.of(options.strip().split("\\s+")));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Holdfast.class.getName()));
     command.addAll(arguments);

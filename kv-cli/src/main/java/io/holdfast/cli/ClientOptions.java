@@ -48,7 +48,7 @@ public final class ClientOptions {
             .scheduler(scheduler)
             .requestTimeout(timeout)
             .connectTimeout(timeout);
-    login.at(options);
+    login.applyTo(options);
     return options.build();
   }
 

@@ -89,10 +89,10 @@ public final class Holdfast implements Runnable {
   }
 
   private static int written(StandardOutput output) {
-    Optional<String> wrong = output.failure();
-    wrong.ifPresent(
+    Optional<String> error = output.failure();
+    error.ifPresent(
         what -> System.err.println("holdfast: " + what + "; the operation itself succeeded"));
-    return wrong.isPresent() ? ExitCode.LOCAL_FAULT : ExitCode.DONE;
+    return error.isPresent() ? ExitCode.LOCAL_FAULT : ExitCode.DONE;
   }
 
   /** Runs the command line {@code args} and returns its exit code. */
@@ -102,8 +102,8 @@ public final class Holdfast implements Runnable {
     line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
     line.setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
     line.setUsageHelpAutoWidth(true);
-    WholeNumbers.registerAt(line);
-    VersionText.showAt(line);
+    IntegerConverters.registerAt(line);
+    VersionText.install(line);
     line.setParameterExceptionHandler(new UsageErrors());
     line.setStopAtPositional(false);
     line.setExecutionExceptionHandler((failure, command, parsed) -> top.report(failure, command));

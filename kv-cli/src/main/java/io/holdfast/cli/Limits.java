@@ -9,43 +9,39 @@ public final class Limits {
   private Limits() {}
 
   /** Checks that a number is within an inclusive range. */
-  public static void check(String option, long found, long least, long most) {
-    if (found < least || found > most) {
+  public static void check(String option, long found, long min, long max) {
+    if (found < min || found > max) {
       throw new InvalidArgumentException(
-          option + " must be " + least + " to " + most + ", got " + found);
+          option + " must be " + min + " to " + max + ", got " + found);
     }
   }
 
   /** Checks that a duration is within an inclusive range. */
-  public static void check(String option, Duration found, Duration least, Duration most) {
-    if (found.compareTo(least) < 0 || found.compareTo(most) > 0) {
+  public static void check(String option, Duration found, Duration min, Duration max) {
+    if (found.compareTo(min) < 0 || found.compareTo(max) > 0) {
       throw new InvalidArgumentException(
           option
               + " must be "
-              + DurationText.of(least)
+              + DurationText.of(min)
               + " to "
-              + DurationText.of(most)
+              + DurationText.of(max)
               + ", got "
               + DurationText.of(found));
     }
   }
 
   /** Checks a number's lower bound. */
-  public static void check(String option, long found, long least) {
-    if (found < least) {
-      throw new InvalidArgumentException(option + " must be at least " + least + ", got " + found);
+  public static void check(String option, long found, long min) {
+    if (found < min) {
+      throw new InvalidArgumentException(option + " must be at least " + min + ", got " + found);
     }
   }
 
   /** Checks a duration's lower bound. */
-  public static void check(String option, Duration found, Duration least) {
-    if (found.compareTo(least) < 0) {
+  public static void check(String option, Duration found, Duration min) {
+    if (found.compareTo(min) < 0) {
       throw new InvalidArgumentException(
-          option
-              + " must be at least "
-              + DurationText.of(least)
-              + ", got "
-              + DurationText.of(found));
+          option + " must be at least " + DurationText.of(min) + ", got " + DurationText.of(found));
     }
   }
 

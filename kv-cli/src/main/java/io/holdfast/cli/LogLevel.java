@@ -12,14 +12,14 @@ public final class LogLevel {
   private LogLevel() {}
 
   /**
-   * Sets the level to {@code HOLDFAST_LOG}, or to {@code otherwise} if that is unset. Must be
-   * called before any logger is created. Commands that do not call it log only problems.
+   * Sets the level to {@code HOLDFAST_LOG}, or to {@code fallback} if that is unset. Must be called
+   * before any logger is created. Commands that do not call it log only problems.
    *
    * @throws InvalidArgumentException if {@code HOLDFAST_LOG} is not a valid level
    */
-  public static void set(String otherwise) {
+  public static void set(String fallback) {
     String asked = System.getenv().getOrDefault("HOLDFAST_LOG", "");
-    String level = asked.isEmpty() ? otherwise : asked.toLowerCase(Locale.ROOT);
+    String level = asked.isEmpty() ? fallback : asked.toLowerCase(Locale.ROOT);
     if (!LEVELS.contains(level)) {
       throw new InvalidArgumentException(
           "HOLDFAST_LOG is '" + asked + "', expected debug, info, warn or error");

@@ -78,7 +78,7 @@ final class LoginOptions {
   private boolean first;
 
   /** Applies these options. A login flag overrides every login method set in the environment. */
-  void at(RemoteOptions.Builder options) {
+  void applyTo(RemoteOptions.Builder options) {
     login(options);
     encrypt(options);
   }
@@ -87,17 +87,19 @@ final class LoginOptions {
     boolean other = Stream.of(tokenFile, nkey, credentials).anyMatch(Objects::nonNull);
     boolean byFlag = other || user != null;
     String name = other ? user : or(user, "HOLDFAST_USER");
-    String token = tokenFile == null ? unless(byFlag, "HOLDFAST_TOKEN") : firstLine(tokenFile);
-    Path seed = nkey == null ? path(unless(byFlag, "HOLDFAST_NKEY")) : nkey;
-    Path file = credentials == null ? path(unless(byFlag, "HOLDFAST_CREDS")) : credentials;
-    List<String> ways = new ArrayList<>();
-    add(ways, "a user", name);
-    add(ways, "a token", token);
-    add(ways, "an nkey", seed);
-    add(ways, "credentials", file);
-    if (ways.size() > 1) {
+    String token =
+        tokenFile == null ? environmentUnless(byFlag, "HOLDFAST_TOKEN") : firstLine(tokenFile);
+    Path seed = nkey == null ? path(environmentUnless(byFlag, "HOLDFAST_NKEY")) : nkey;
+    Path file =
+        credentials == null ? path(environmentUnless(byFlag, "HOLDFAST_CREDS")) : credentials;
+    List<String> methods = new ArrayList<>();
+    add(methods, "a user", name);
+    add(methods, "a token", token);
+    add(methods, "an nkey", seed);
+    add(methods, "credentials", file);
+    if (methods.size() > 1) {
       throw new InvalidArgumentException(
-          "conflicting login methods, " + String.join(" and ", ways) + ": choose one");
+          "conflicting login methods, " + String.join(" and ", methods) + ": choose one");
     }
     if (passwordFile != null && name == null) {
       throw new InvalidArgumentException(
@@ -114,15 +116,17 @@ final class LoginOptions {
     }
   }
 
-  private static void add(List<String> ways, String way, @Nullable Object given) {
+  private static void add(List<String> methods, String way, @Nullable Object given) {
     if (given != null) {
-      ways.add(way);
+      methods.add(way);
     }
   }
 
   private String password(String name) {
     String found =
-        passwordFile == null ? unless(false, "HOLDFAST_PASSWORD") : firstLine(passwordFile);
+        passwordFile == null
+            ? environmentUnless(false, "HOLDFAST_PASSWORD")
+            : firstLine(passwordFile);
     if (found == null) {
       throw new InvalidArgumentException(
           "user '" + name + "' has no password: set HOLDFAST_PASSWORD or --password-file");
@@ -131,22 +135,23 @@ final class LoginOptions {
   }
 
   private void encrypt(RemoteOptions.Builder options) {
-    Path trusted = authorities == null ? path(unless(false, "HOLDFAST_TLS_CA")) : authorities;
+    Path trusted =
+        authorities == null ? path(environmentUnless(false, "HOLDFAST_TLS_CA")) : authorities;
     boolean own = certificate != null || key != null;
-    Path shown = own ? certificate : path(unless(false, "HOLDFAST_TLS_CERT"));
-    Path secret = own ? key : path(unless(false, "HOLDFAST_TLS_KEY"));
+    Path shown = own ? certificate : path(environmentUnless(false, "HOLDFAST_TLS_CERT"));
+    Path secret = own ? key : path(environmentUnless(false, "HOLDFAST_TLS_KEY"));
     if (trusted != null || shown != null || secret != null || first) {
       options.tls(new ClientTls(trusted, shown, secret, first));
     }
   }
 
   private static @Nullable String or(@Nullable String flag, String variable) {
-    return flag == null ? unless(false, variable) : flag;
+    return flag == null ? environmentUnless(false, variable) : flag;
   }
 
   /** Returns an environment variable, or null if it is overridden, unset or empty. */
-  private static @Nullable String unless(boolean beaten, String variable) {
-    String value = beaten ? null : System.getenv(variable);
+  private static @Nullable String environmentUnless(boolean overridden, String variable) {
+    String value = overridden ? null : System.getenv(variable);
     return value == null || value.isEmpty() ? null : value;
   }
 

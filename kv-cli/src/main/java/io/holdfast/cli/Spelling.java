@@ -10,11 +10,11 @@ final class Spelling {
 
   /** Returns the closest word within one edit of {@code typed}, or two edits for a long word. */
   static Optional<String> closest(String typed, Collection<String> words) {
-    int most = typed.length() < 5 ? 1 : 2;
+    int max = typed.length() < 5 ? 1 : 2;
     return words.stream()
-        .filter(word -> slips(typed, word) <= most)
+        .filter(word -> distance(typed, word) <= max)
         .min(
-            Comparator.comparingInt((String word) -> slips(typed, word))
+            Comparator.comparingInt((String word) -> distance(typed, word))
                 .thenComparing(word -> word));
   }
 
@@ -22,26 +22,27 @@ final class Spelling {
    * Returns the optimal string alignment distance: insertions, deletions, substitutions and
    * adjacent transpositions.
    */
-  static int slips(String typed, String meant) {
-    int[][] slips = new int[typed.length() + 1][meant.length() + 1];
+  static int distance(String typed, String meant) {
+    int[][] distance = new int[typed.length() + 1][meant.length() + 1];
     for (int i = 0; i <= typed.length(); i++) {
       for (int j = 0; j <= meant.length(); j++) {
         if (i == 0 || j == 0) {
-          slips[i][j] = i + j;
+          distance[i][j] = i + j;
           continue;
         }
         int mistaken = typed.charAt(i - 1) == meant.charAt(j - 1) ? 0 : 1;
-        slips[i][j] =
+        distance[i][j] =
             Math.min(
-                slips[i - 1][j - 1] + mistaken, 1 + Math.min(slips[i - 1][j], slips[i][j - 1]));
+                distance[i - 1][j - 1] + mistaken,
+                1 + Math.min(distance[i - 1][j], distance[i][j - 1]));
         if (i > 1
             && j > 1
             && typed.charAt(i - 1) == meant.charAt(j - 2)
             && typed.charAt(i - 2) == meant.charAt(j - 1)) {
-          slips[i][j] = Math.min(slips[i][j], slips[i - 2][j - 2] + 1);
+          distance[i][j] = Math.min(distance[i][j], distance[i - 2][j - 2] + 1);
         }
       }
     }
-    return slips[typed.length()][meant.length()];
+    return distance[typed.length()][meant.length()];
   }
 }

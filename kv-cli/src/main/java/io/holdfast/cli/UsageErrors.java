@@ -11,18 +11,18 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Prints a usage error as two lines: the problem and the relevant help command. */
 final class UsageErrors implements IParameterExceptionHandler {
   @Override
-  public int handleParseException(ParameterException wrong, String[] args) {
-    CommandLine command = wrong.getCommandLine();
+  public int handleParseException(ParameterException error, String[] args) {
+    CommandLine command = error.getCommandLine();
     PrintWriter err = command.getErr();
-    err.println("holdfast: " + text(wrong));
+    err.println("holdfast: " + text(error));
     err.println("See '" + helpOf(command) + "'.");
     return ExitCode.USAGE;
   }
 
-  private static String text(ParameterException wrong) {
-    if (wrong instanceof UnmatchedArgumentException unmatched) {
+  private static String text(ParameterException error) {
+    if (error instanceof UnmatchedArgumentException unmatched) {
       String first = unmatched.getUnmatched().get(0);
-      CommandLine command = wrong.getCommandLine();
+      CommandLine command = error.getCommandLine();
       if (unmatched.isUnknownOption()) {
         String option = first.split("=", 2)[0];
         return "unknown option '"
@@ -40,7 +40,7 @@ final class UsageErrors implements IParameterExceptionHandler {
               + "'"
               + Spelling.closest(first, visible(command)).map(UsageErrors::meant).orElse("");
     }
-    String message = wrong.getMessage();
+    String message = error.getMessage();
     return message == null
         ? "invalid command line"
         : firstToLower(

@@ -7,10 +7,10 @@ import picocli.CommandLine.IVersionProvider;
 /** Supplies the output of {@code --version} from the jar's manifest. */
 final class VersionText implements IVersionProvider {
   /** Installs the provider on every subcommand, since each accepts {@code --version}. */
-  static void showAt(CommandLine line) {
+  static void install(CommandLine line) {
     for (CommandLine each : line.getSubcommands().values()) {
       each.getCommandSpec().versionProvider(new VersionText());
-      showAt(each);
+      install(each);
     }
   }
 

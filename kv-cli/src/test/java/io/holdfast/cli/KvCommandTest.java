@@ -152,7 +152,7 @@ class KvCommandTest {
     done("put", "b", "k", "2");
 
     assertEquals(
-        "bucket b: history was 3, is 1; max-value was 65536, is none\n",
+        "bucket b: history changed from 3 to 1; max-value changed from 65536 to none\n",
         done("edit", "b", "--history", "1", "--max-value", "none"));
 
     assertEquals(1, done("history", "b", "k").lines().count());

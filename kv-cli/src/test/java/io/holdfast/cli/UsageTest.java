@@ -44,7 +44,7 @@ class UsageTest {
         "kv | kv needs a command | holdfast help kv",
         "'' | holdfast needs a command | holdfast help",
         "lock | lock needs the name of a lock | holdfast help lock",
-        "lock a ls | after '--': holdfast lock NAME -- ls | holdfast help lock ls",
+        "lock a ls | use: holdfast lock NAME -- ls | holdfast help lock ls",
         "elect | elect needs the name of an election | holdfast help elect",
         "elect work | elect needs the name of an election | holdfast help elect",
         "elect --url nats://127.0.0.1 ls | option '--url' must come after 'ls' | holdfast help elect ls",

@@ -56,12 +56,12 @@ public record Audience(int percent, SortedMap<String, String> labels, int mostRe
   /**
    * Withdraws the change automatically when too many instances reject it.
    *
-   * @param most the number of rejections to tolerate
+   * @param max the number of rejections to tolerate
    * @return a copy with this setting
-   * @throws InvalidArgumentException if {@code most} is negative
+   * @throws InvalidArgumentException if {@code max} is negative
    */
-  public Audience mostRefusals(int most) {
-    return new Audience(percent, labels, most);
+  public Audience mostRefusals(int max) {
+    return new Audience(percent, labels, max);
   }
 
   /**

@@ -1,5 +1,8 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.rollout.StagedChanges;
+import io.holdfast.config.internal.snapshot.Snapshots;
+import io.holdfast.config.internal.snapshot.StoredValue;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.CompactedException;
@@ -33,7 +36,7 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
   }
 
   private static CompletionStage<BucketHistory> read(Bucket bucket) {
-    var collected = new Collected();
+    var collected = new Collector();
     var watch = bucket.watch(WatchOptions.all().from(Start.HISTORY), collected);
     return collected
         .complete
@@ -46,7 +49,7 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
   }
 
   /** Collects the watch's initial replay and ignores later entries. */
-  private static final class Collected implements WatchListener {
+  private static final class Collector implements WatchListener {
     final Map<String, List<Entry>> entries = new TreeMap<>();
     final CompletableFuture<Long> complete = new CompletableFuture<>();
 
@@ -91,8 +94,8 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
       throw new InvalidArgumentException(
           "bucket '" + name() + "' has revisions up to " + last + ", got " + revision);
     }
-    checkWhole(revision);
-    var items = new TreeMap<String, Item>();
+    checkTransactionBoundary(revision);
+    var items = new TreeMap<String, StoredValue>();
     long oldest = status.traceFloor();
     for (var kept : entries.values()) {
       if (kept.get(0).key().equals(StagedChanges.KEY)) {
@@ -102,10 +105,10 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
       for (Entry entry : kept) {
         then = entry.revision() <= revision ? entry : then;
       }
-      if (then == null && hasLostSome(kept)) {
+      if (then == null && mayBeTruncated(kept)) {
         oldest = Math.max(oldest, kept.get(0).revision());
       } else if (then != null && !then.isMarker()) {
-        items.put(then.key(), new Item(then.revision(), then.value()));
+        items.put(then.key(), new StoredValue(then.revision(), then.value()));
       }
     }
     if (revision < oldest) {
@@ -130,7 +133,7 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
    * unique timestamp. Concurrent writes can also share a log entry; rejecting a revision between
    * those is safer than restoring half a change.
    */
-  private void checkWhole(long revision) {
+  private void checkTransactionBoundary(long revision) {
     long written =
         all()
             .filter(entry -> entry.revision() <= revision)
@@ -165,7 +168,7 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
   }
 
   /** Returns whether the history limit or a purge may have removed older entries. */
-  private boolean hasLostSome(List<Entry> kept) {
+  private boolean mayBeTruncated(List<Entry> kept) {
     return kept.size() >= status.config().history() || kept.get(0).kind() == EntryKind.PURGE;
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import com.github.benmanes.caffeine.cache.AsyncCache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.holdfast.config.internal.sync.CacheInvalidator;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Waiting;
@@ -23,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 public final class CachedBucket implements AutoCloseable {
   private final Bucket bucket;
   private final AsyncCache<String, Optional<Entry>> known;
-  private final Invalidation invalidation;
+  private final CacheInvalidator invalidation;
 
   private CachedBucket(Bucket bucket, CacheOptions options) {
     this.bucket = bucket;
@@ -40,7 +41,7 @@ public final class CachedBucket implements AutoCloseable {
         .meters()
         .ifPresent(
             registry -> CaffeineCacheMetrics.monitor(registry, known, bucket.name(), Tags.empty()));
-    this.invalidation = new Invalidation(bucket, known.asMap(), scheduler);
+    this.invalidation = new CacheInvalidator(bucket, known.asMap(), scheduler);
   }
 
   /**
@@ -52,7 +53,7 @@ public final class CachedBucket implements AutoCloseable {
    */
   public static CachedBucket of(Bucket bucket, CacheOptions options) {
     var cached = new CachedBucket(bucket, options);
-    cached.invalidation.begin();
+    cached.invalidation.start();
     return cached;
   }
 
@@ -64,7 +65,7 @@ public final class CachedBucket implements AutoCloseable {
    * @return a stage with the latest known entry, or empty if the key has no value
    */
   public CompletionStage<Optional<Entry>> getAsync(String key) {
-    return invalidation.isHeard()
+    return invalidation.isActive()
         ? known.get(key, (missing, executor) -> read(missing)).copy()
         : read(key);
   }
@@ -81,10 +82,10 @@ public final class CachedBucket implements AutoCloseable {
    * @throws InterruptedException if interrupted while waiting
    */
   public Optional<Entry> get(String key) throws InterruptedException {
-    if (invalidation.isHeard()) {
-      var there = known.getIfPresent(key);
-      if (there != null && there.isDone() && !there.isCompletedExceptionally()) {
-        return there.join();
+    if (invalidation.isActive()) {
+      var hit = known.getIfPresent(key);
+      if (hit != null && hit.isDone() && !hit.isCompletedExceptionally()) {
+        return hit.join();
       }
     }
     return Waiting.on(getAsync(key));
@@ -99,9 +100,9 @@ public final class CachedBucket implements AutoCloseable {
    * @return a stage with the entry, or empty if the key has no value
    */
   public CompletionStage<Optional<Entry>> getAsync(String key, long revision) {
-    var there = known.getIfPresent(key);
-    if (there != null && !isAt(there, revision)) {
-      known.asMap().remove(key, there);
+    var hit = known.getIfPresent(key);
+    if (hit != null && !isAt(hit, revision)) {
+      known.asMap().remove(key, hit);
     }
     return getAsync(key);
   }

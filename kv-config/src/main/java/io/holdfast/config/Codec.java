@@ -1,5 +1,8 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.binding.DescribedCodec;
+import io.holdfast.config.internal.binding.InvalidFormatException;
+import io.holdfast.config.internal.binding.StandardCodecs;
 import io.holdfast.kv.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +70,7 @@ public interface Codec<T> {
         bytes -> {
           T value = decode(bytes);
           if (!test.test(value)) {
-            throw new WrongFormException(bytes.utf8(), form);
+            throw new InvalidFormatException(bytes.utf8(), form);
           }
           return value;
         });

@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.binding.SecretKeys;
 import io.holdfast.kv.Bytes;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ public final class ConfigChange {
    * @return true if its values should not be displayed
    */
   public boolean isSecret() {
-    return SecretKeys.has(key);
+    return SecretKeys.isSecret(key);
   }
 
   /** {@return the old value, or empty if the key was added} */

@@ -1,5 +1,7 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.snapshot.Snapshots;
+import io.holdfast.config.internal.snapshot.StoredValue;
 import io.holdfast.kv.watch.KeyFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +32,8 @@ public record ConfigDiff(long from, long to, List<ConfigChange> changes) {
     keys.addAll(after.keys());
     var changes = new ArrayList<ConfigChange>();
     for (String key : keys) {
-      Item old = Snapshots.items(before).get(key);
-      Item now = Snapshots.items(after).get(key);
+      StoredValue old = Snapshots.items(before).get(key);
+      StoredValue now = Snapshots.items(after).get(key);
       if (old == null || now == null || !old.value().equals(now.value())) {
         changes.add(
             new ConfigChange(

@@ -1,5 +1,7 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.binding.RecordBinding;
+import io.holdfast.config.internal.rollout.StagedChanges;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Options for a {@link ConfigView}. Immutable; start from {@link #on}. */
 public final class ConfigOptions {
-  private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(100);
+  private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
   private final Scheduler scheduler;
   private final Values values;
@@ -75,7 +75,7 @@ public final class ConfigOptions {
    * @throws InvalidArgumentException if the interval is out of range
    */
   public ConfigOptions checkInterval(Duration time) {
-    if (time.compareTo(SHORTEST_INTERVAL) < 0 || time.compareTo(Duration.ofDays(1)) > 0) {
+    if (time.compareTo(MIN_INTERVAL) < 0 || time.compareTo(Duration.ofDays(1)) > 0) {
       throw new InvalidArgumentException(
           "check interval must be 100 ms to one day, got " + DurationText.of(time));
     }
@@ -123,16 +123,16 @@ public final class ConfigOptions {
    * Sets how long closing a named view waits for its report to be deleted. It does not wait if the
    * store is unreachable. The default is 1 second.
    *
-   * @param longest the maximum wait
+   * @param timeout the maximum wait
    * @return a copy with this setting
    * @throws InvalidArgumentException if the timeout is negative
    */
-  public ConfigOptions closeTimeout(Duration longest) {
-    if (longest.isNegative()) {
+  public ConfigOptions closeTimeout(Duration timeout) {
+    if (timeout.isNegative()) {
       throw new InvalidArgumentException(
-          "close timeout must not be negative, got " + DurationText.of(longest));
+          "close timeout must not be negative, got " + DurationText.of(timeout));
     }
-    return with(copy -> copy.closeTimeout = longest);
+    return with(copy -> copy.closeTimeout = timeout);
   }
 
   /** {@return the scheduler that supplies time and threads} */

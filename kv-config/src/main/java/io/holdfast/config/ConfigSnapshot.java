@@ -1,5 +1,8 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.snapshot.SnapshotAccess;
+import io.holdfast.config.internal.snapshot.Snapshots;
+import io.holdfast.config.internal.snapshot.StoredValue;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Operation;
 import java.util.Collection;
@@ -19,22 +22,22 @@ public final class ConfigSnapshot {
         new SnapshotAccess() {
           @Override
           protected ConfigSnapshot create(
-              long revision, SortedMap<String, Item> items, long staged) {
+              long revision, SortedMap<String, StoredValue> items, long staged) {
             return new ConfigSnapshot(revision, items, staged);
           }
 
           @Override
-          protected SortedMap<String, Item> items(ConfigSnapshot snapshot) {
+          protected SortedMap<String, StoredValue> items(ConfigSnapshot snapshot) {
             return snapshot.items;
           }
         });
   }
 
   private final long revision;
-  private final SortedMap<String, Item> items;
+  private final SortedMap<String, StoredValue> items;
   private final long staged;
 
-  private ConfigSnapshot(long revision, SortedMap<String, Item> items, long staged) {
+  private ConfigSnapshot(long revision, SortedMap<String, StoredValue> items, long staged) {
     this.revision = revision;
     this.items = Collections.unmodifiableSortedMap(items);
     this.staged = staged;
@@ -72,7 +75,7 @@ public final class ConfigSnapshot {
    * @return the value, or empty if the key has none
    */
   public Optional<Bytes> bytes(String key) {
-    return Optional.ofNullable(items.get(key)).map(Item::value);
+    return Optional.ofNullable(items.get(key)).map(StoredValue::value);
   }
 
   /** Returns a snapshot with {@code operations} applied. */
@@ -80,7 +83,7 @@ public final class ConfigSnapshot {
     var then = new TreeMap<>(items);
     for (Operation operation : operations) {
       if (operation instanceof Operation.Put put) {
-        then.put(put.key(), new Item(revision, put.value()));
+        then.put(put.key(), new StoredValue(revision, put.value()));
       } else if (operation instanceof Operation.Delete delete) {
         then.remove(delete.key());
       }

@@ -1,5 +1,8 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.sync.BucketOpener;
+import io.holdfast.config.internal.sync.ConnectingOpener;
+import io.holdfast.config.internal.view.DefaultConfigView;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
@@ -43,7 +46,7 @@ public interface ConfigView extends AutoCloseable {
   static ConfigView on(Bucket bucket, UnaryOperator<ConfigOptions> adjust) {
     var threads = ThreadScheduler.create("holdfast-config");
     var options = adjust.apply(ConfigOptions.on(threads));
-    return WatchedConfig.begun(opener(bucket, options), options, threads::close);
+    return DefaultConfigView.start(opener(bucket, options), options, threads::close);
   }
 
   /**
@@ -55,7 +58,7 @@ public interface ConfigView extends AutoCloseable {
    * @throws InvalidArgumentException if the options name an instance, which requires a store
    */
   static ConfigView on(Bucket bucket, ConfigOptions options) {
-    return WatchedConfig.begun(opener(bucket, options), options, () -> {});
+    return DefaultConfigView.start(opener(bucket, options), options, () -> {});
   }
 
   private static BucketOpener opener(Bucket bucket, ConfigOptions options) {
@@ -85,7 +88,7 @@ public interface ConfigView extends AutoCloseable {
    */
   static ConfigView on(KeyValueStore store, String bucket, UnaryOperator<ConfigOptions> adjust) {
     var threads = ThreadScheduler.create("holdfast-config");
-    return WatchedConfig.begun(
+    return DefaultConfigView.start(
         BucketOpener.of(store, bucket), adjust.apply(ConfigOptions.on(threads)), threads::close);
   }
 
@@ -100,7 +103,7 @@ public interface ConfigView extends AutoCloseable {
    * @throws InvalidArgumentException if the bucket name is invalid
    */
   static ConfigView on(KeyValueStore store, String bucket, ConfigOptions options) {
-    return WatchedConfig.begun(BucketOpener.of(store, bucket), options, () -> {});
+    return DefaultConfigView.start(BucketOpener.of(store, bucket), options, () -> {});
   }
 
   /**
@@ -117,7 +120,7 @@ public interface ConfigView extends AutoCloseable {
   static ConfigView connecting(
       StoreConnector connector, String bucket, UnaryOperator<ConfigOptions> adjust) {
     var threads = ThreadScheduler.create("holdfast-config");
-    return WatchedConfig.begun(
+    return DefaultConfigView.start(
         new ConnectingOpener(connector, bucket, threads),
         adjust.apply(ConfigOptions.on(threads)),
         threads::close);
@@ -134,7 +137,7 @@ public interface ConfigView extends AutoCloseable {
    * @throws InvalidArgumentException if the bucket name is invalid
    */
   static ConfigView connecting(StoreConnector connector, String bucket, ConfigOptions options) {
-    return WatchedConfig.begun(
+    return DefaultConfigView.start(
         new ConnectingOpener(connector, bucket, options.scheduler()), options, () -> {});
   }
 
@@ -262,23 +265,23 @@ public interface ConfigView extends AutoCloseable {
    * stage fails with {@link io.holdfast.kv.UnavailableException} if there is no local copy or the
    * view closes first. The view keeps retrying after a timeout.
    *
-   * @param longest how long to wait for the store
+   * @param timeout how long to wait for the store
    * @return a stage with {@link State#CURRENT} if the store replied, or {@link State#RESTORED} if
    *     the local copy is in use
    */
-  CompletionStage<State> readyAsync(Duration longest);
+  CompletionStage<State> readyAsync(Duration timeout);
 
   /**
    * Waits for the first values; see {@link #readyAsync}.
    *
-   * @param longest how long to wait for the store
+   * @param timeout how long to wait for the store
    * @return {@link State#CURRENT} or {@link State#RESTORED}
    * @throws io.holdfast.kv.UnavailableException if the timeout expires without a local copy, or the
    *     view closes first
    * @throws InterruptedException if interrupted while waiting
    */
-  default State ready(Duration longest) throws InterruptedException {
-    return Waiting.on(readyAsync(longest));
+  default State ready(Duration timeout) throws InterruptedException {
+    return Waiting.on(readyAsync(timeout));
   }
 
   /**

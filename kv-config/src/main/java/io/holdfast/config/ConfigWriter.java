@@ -1,5 +1,7 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.rollout.StagedChanges;
+import io.holdfast.config.internal.snapshot.Snapshots;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.InvalidArgumentException;
@@ -24,7 +26,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class ConfigWriter {
   /** Limits the attempts of a rollback that conflicts with concurrent writes. */
-  private static final int MOST_ATTEMPTS = 10;
+  private static final int MAX_ATTEMPTS = 10;
 
   private final Bucket bucket;
 
@@ -155,7 +157,7 @@ public final class ConfigWriter {
                           done ->
                               done > 0
                                   ? CompletableFuture.completedFuture(done)
-                                  : again(revision, keys, attempt));
+                                  : retry(revision, keys, attempt));
             });
   }
 
@@ -177,8 +179,8 @@ public final class ConfigWriter {
                     : 0L);
   }
 
-  private CompletionStage<Long> again(long revision, KeyFilter keys, int attempt) {
-    return attempt < MOST_ATTEMPTS
+  private CompletionStage<Long> retry(long revision, KeyFilter keys, int attempt) {
+    return attempt < MAX_ATTEMPTS
         ? rollBack(revision, keys, attempt + 1)
         : CompletableFuture.failedFuture(
             new UnavailableException(

@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Listing;
@@ -45,7 +46,7 @@ public record Fleet(long revision, List<InstanceReport> instances) {
    * @return one line per instance, with its name and first reason
    */
   public List<String> refusalsOf(StagedChange change) {
-    return instances.stream().flatMap(each -> each.complaint(change).stream()).toList();
+    return instances.stream().flatMap(each -> each.rejectionOf(change).stream()).toList();
   }
 
   /**
@@ -64,10 +65,10 @@ public record Fleet(long revision, List<InstanceReport> instances) {
         .thenCompose(
             status ->
                 store
-                    .bucketAsync(InstanceReports.reportsOf(bucket))
+                    .bucketAsync(InstanceReports.bucketName(bucket))
                     .thenCompose(Bucket::entriesAsync)
                     .thenApply(Listing::items)
-                    .exceptionallyCompose(Fleet::noneWhereNobodyReported)
+                    .exceptionallyCompose(Fleet::emptyIfNotFound)
                     .thenApply(
                         entries ->
                             new Fleet(
@@ -78,7 +79,7 @@ public record Fleet(long revision, List<InstanceReport> instances) {
                                     .toList())));
   }
 
-  private static <T> CompletionStage<List<T>> noneWhereNobodyReported(Throwable failure) {
+  private static <T> CompletionStage<List<T>> emptyIfNotFound(Throwable failure) {
     return Waiting.causeOf(failure) instanceof NotFoundException
         ? CompletableFuture.completedFuture(List.of())
         : CompletableFuture.failedFuture(failure);

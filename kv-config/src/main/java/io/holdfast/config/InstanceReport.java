@@ -33,7 +33,7 @@ public record InstanceReport(
   }
 
   /** Returns the instance's name and its first rejection caused by {@code change}, if any. */
-  Optional<String> complaint(StagedChange change) {
+  Optional<String> rejectionOf(StagedChange change) {
     return staged == change.revision()
         ? refusals.entrySet().stream()
             .filter(refused -> isDueTo(change, refused.getKey(), refused.getValue()))

@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.rollout.StagedChanges;
 import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;

@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.rollout.StagedChanges;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;

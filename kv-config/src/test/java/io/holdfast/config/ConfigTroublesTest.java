@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * {@code docs/troubles.md} has it all.
  */
 class ConfigTroublesTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Test
   @Tag("extended")
@@ -70,10 +70,10 @@ class ConfigTroublesTest {
 
       opened.complete(store);
 
-      assertEquals(ConfigView.State.CURRENT, Eventually.within(PATIENCE, ready));
+      assertEquals(ConfigView.State.CURRENT, Eventually.within(TIMEOUT, ready));
       goOn.complete(null);
-      Eventually.within(PATIENCE, before.toCompletableFuture());
-      Eventually.within(PATIENCE, after.toCompletableFuture());
+      Eventually.within(TIMEOUT, before.toCompletableFuture());
+      Eventually.within(TIMEOUT, after.toCompletableFuture());
     } finally {
       goOn.complete(null);
     }
@@ -87,7 +87,7 @@ class ConfigTroublesTest {
         var view =
             ConfigView.on(
                 store.createBucket(BucketConfig.of("settings")), ConfigOptions.on(threads))) {
-      view.ready(PATIENCE);
+      view.ready(TIMEOUT);
       var stuck = new CompletableFuture<Integer>();
       var slow = view.value("slow", 0);
       slow.onChange(
@@ -100,11 +100,11 @@ class ConfigTroublesTest {
 
       var bucket = store.bucket("settings");
       bucket.put("slow", "1");
-      assertEquals(1, Eventually.within(PATIENCE, stuck));
+      assertEquals(1, Eventually.within(TIMEOUT, stuck));
       bucket.put("slow", "2");
       bucket.put("quick", "3");
 
-      assertEquals(3, Eventually.within(PATIENCE, told));
+      assertEquals(3, Eventually.within(TIMEOUT, told));
       assertEquals(2, slow.get());
     } finally {
       goOn.complete(null);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.config.ConfigView.State;
+import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -127,7 +128,7 @@ class FleetTest {
     world.time().advance(SOON);
     assertEquals("died 0 of 0", revisions());
 
-    world.time().advance(InstanceReports.REPORTS_LIVE);
+    world.time().advance(InstanceReports.TTL);
     assertEquals(" of 0", revisions());
   }
 
@@ -151,7 +152,7 @@ class FleetTest {
 
   private long reportsWritten() {
     var reports =
-        settings.get(InstanceReports.reports(world.server().store(), SettingsWriter.BUCKET));
+        settings.get(InstanceReports.openBucket(world.server().store(), SettingsWriter.BUCKET));
     return settings.get(reports.statusAsync()).lastRevision();
   }
 

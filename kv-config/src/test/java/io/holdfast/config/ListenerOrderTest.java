@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Who begins to listen while a change is told. */
 class ListenerOrderTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Calls listeners while the change is still being told, as a quick thread would. */
   private record AtOnce(Scheduler timers) implements Scheduler {
@@ -43,7 +43,7 @@ class ListenerOrderTest {
             ConfigView.on(
                 store.createBucket(BucketConfig.of("settings")),
                 ConfigOptions.on(new AtOnce(threads)))) {
-      view.ready(PATIENCE);
+      view.ready(TIMEOUT);
       var heard = new CopyOnWriteArrayList<Long>();
       var value = view.value("a", 0);
       value.onChange(
@@ -55,10 +55,10 @@ class ListenerOrderTest {
 
       var settings = store.bucket("settings");
       settings.put("a", "1");
-      Eventually.until(PATIENCE, "the first change", () -> value.get() == 1);
+      Eventually.until(TIMEOUT, "the first change", () -> value.get() == 1);
       long second = settings.put("a", "2");
 
-      Eventually.until(PATIENCE, "a change", () -> !heard.isEmpty());
+      Eventually.until(TIMEOUT, "a change", () -> !heard.isEmpty());
       assertEquals(List.of(second), heard);
     }
   }

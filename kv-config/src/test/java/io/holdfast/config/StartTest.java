@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A service that starts and runs while its store is away, over a simulated network. */
 class StartTest {
   private static final String BUCKET = SettingsWriter.BUCKET;
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final SimulatedWorld world = SimulatedWorld.of(7);
   private final SettingsWriter settings = new SettingsWriter(world);
@@ -52,7 +52,7 @@ class StartTest {
   }
 
   private State ready(ConfigView view) {
-    return settings.get(view.readyAsync(PATIENCE));
+    return settings.get(view.readyAsync(TIMEOUT));
   }
 
   /** An earlier run of the service, with a connection of its own. */

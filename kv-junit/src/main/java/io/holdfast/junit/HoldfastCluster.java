@@ -38,9 +38,9 @@ public final class HoldfastCluster implements AutoCloseable {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
   /** An election takes a second or two, but much longer on a busy machine. */
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private static final long LOOK_AGAIN_MILLIS = 10;
+  private static final long POLL_MILLIS = 10;
 
   private final Path folder;
   private final Map<String, InetSocketAddress> peers = new TreeMap<>();
@@ -122,7 +122,7 @@ public final class HoldfastCluster implements AutoCloseable {
       String[] urls = NAMES.stream().map(this::url).toArray(String[]::new);
       remote =
           RemoteStore.connect(
-              RemoteOptions.to(urls).requestTimeout(PATIENCE).meters(meters).build());
+              RemoteOptions.to(urls).requestTimeout(TIMEOUT).meters(meters).build());
     }
     return remote;
   }
@@ -135,7 +135,7 @@ public final class HoldfastCluster implements AutoCloseable {
    *     stopped
    */
   public String leader() {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() - end < 0) {
       for (HoldfastNode node : running.values()) {
         Optional<String> leader = leaderAsSeenBy(node).filter(running::containsKey);
@@ -147,7 +147,7 @@ public final class HoldfastCluster implements AutoCloseable {
     }
     throw new UnavailableException(
         "no leader was elected within "
-            + PATIENCE.toSeconds()
+            + TIMEOUT.toSeconds()
             + " s; running nodes: "
             + running.keySet());
   }
@@ -155,7 +155,7 @@ public final class HoldfastCluster implements AutoCloseable {
   private static Optional<String> leaderAsSeenBy(HoldfastNode node) {
     try {
       ClusterStatus status =
-          node.cluster().orElseThrow().status().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+          node.cluster().orElseThrow().status().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       return status.leader().filter(NodeStatus::answers).map(NodeStatus::name);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -167,7 +167,7 @@ public final class HoldfastCluster implements AutoCloseable {
 
   private static void pause() {
     try {
-      TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new UnavailableException("interrupted while waiting for a leader", e);

@@ -48,7 +48,7 @@ final class HoldfastExtension
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    if (!Leftover.THREADS.isAllowed(settings(context))) {
+    if (!LeakCheck.THREADS.isAllowed(settings(context))) {
       context.getStore(NAMESPACE).put(RunningThreads.class, RunningThreads.now());
     }
   }
@@ -65,18 +65,18 @@ final class HoldfastExtension
     try (var cluster = kept.remove(HoldfastCluster.class, HoldfastCluster.class);
         var store = kept.remove(TestStore.class, TestStore.class)) {
       if (passed && cluster != null) {
-        Leftover.LOCKS.check(settings, cluster::heldLocks);
-        Leftover.WATCHES.check(settings, cluster::openWatches);
+        LeakCheck.LOCKS.check(settings, cluster::heldLocks);
+        LeakCheck.WATCHES.check(settings, cluster::openWatches);
       }
       if (passed && store != null) {
-        Leftover.LOCKS.check(settings, store::heldLocks);
+        LeakCheck.LOCKS.check(settings, store::heldLocks);
         store.closeLocks();
-        Leftover.WATCHES.check(settings, store::openWatches);
+        LeakCheck.WATCHES.check(settings, store::openWatches);
       }
     }
     // Cluster nodes leave shared threads running for later clusters.
     if (passed && threads != null && !hasCluster && !runsBesideOthers(context)) {
-      Leftover.THREADS.check(settings, threads::since);
+      LeakCheck.THREADS.check(settings, threads::since);
     }
   }
 

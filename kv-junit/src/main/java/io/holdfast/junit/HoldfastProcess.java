@@ -33,17 +33,17 @@ import org.jspecify.annotations.Nullable;
  * on a paused process blocks until it resumes. The test's own threads are never paused.
  */
 public final class HoldfastProcess implements Scheduler {
-  private final Clockwork clockwork;
+  private final TestScheduler scheduler;
   private final ClientScheduler process;
-  private final Connection connection;
+  private final FaultInjectingLog connection;
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   private final LocalStore store;
   private @Nullable Locks locks;
 
-  HoldfastProcess(String name, Clockwork clockwork, CommandLog log, StateMachine state) {
-    this.clockwork = clockwork;
-    this.process = clockwork.process(name);
-    this.connection = new Connection(log, clockwork);
+  HoldfastProcess(String name, TestScheduler scheduler, CommandLog log, StateMachine state) {
+    this.scheduler = scheduler;
+    this.process = scheduler.process(name);
+    this.connection = new FaultInjectingLog(log, scheduler);
     // The process's callbacks are deferred while it is paused; the shared log keeps running.
     this.store =
         new LogBackedStore(
@@ -97,7 +97,7 @@ public final class HoldfastProcess implements Scheduler {
    */
   public void resume() throws InterruptedException {
     wake();
-    clockwork.advance(Duration.ZERO);
+    scheduler.advance(Duration.ZERO);
   }
 
   /**
@@ -162,7 +162,7 @@ public final class HoldfastProcess implements Scheduler {
   @Override
   public void execute(Runnable task) {
     if (process.running()) {
-      clockwork.execute(task);
+      scheduler.execute(task);
     } else {
       schedule(Duration.ZERO, task);
     }
@@ -170,7 +170,7 @@ public final class HoldfastProcess implements Scheduler {
 
   @Override
   public Cancellation schedule(Duration delay, Runnable task) {
-    return process.schedule(delay, () -> clockwork.execute(task));
+    return process.schedule(delay, () -> scheduler.execute(task));
   }
 
   /** Counts the open watches on this process's store, including those of {@link #locks}. */

@@ -13,11 +13,11 @@ import java.time.Duration;
  * {@link HoldfastProcess}. The test's own threads run in real time.
  */
 public final class HoldfastTime implements Scheduler {
-  private final Clockwork clockwork;
+  private final TestScheduler scheduler;
   private final HoldfastProcess own;
 
-  HoldfastTime(Clockwork clockwork, HoldfastProcess own) {
-    this.clockwork = clockwork;
+  HoldfastTime(TestScheduler scheduler, HoldfastProcess own) {
+    this.scheduler = scheduler;
     this.own = own;
   }
 
@@ -29,7 +29,7 @@ public final class HoldfastTime implements Scheduler {
    * @throws InterruptedException if interrupted while waiting
    */
   public void advance(Duration time) throws InterruptedException {
-    clockwork.advance(time);
+    scheduler.advance(time);
   }
 
   /**
@@ -43,7 +43,7 @@ public final class HoldfastTime implements Scheduler {
   public void pause(Duration time) throws InterruptedException {
     own.pause();
     try {
-      clockwork.advance(time);
+      scheduler.advance(time);
     } finally {
       own.resume();
     }

@@ -17,7 +17,7 @@ record RunningThreads(Set<Thread> before) {
           "globalEventExecutor",
           "holdfast-locks-pool",
           "holdfast-net",
-          Clockwork.THREADS);
+          TestScheduler.THREADS);
 
   /** The thread groups of process reapers and virtual thread carriers. */
   private static final Set<String> JVM_GROUPS = Set.of("InnocuousThreadGroup", "CarrierThreads");

@@ -32,17 +32,17 @@ final class TestStore implements AutoCloseable {
           HoldfastServer.class,
           TestStore::server);
 
-  private final Clockwork clockwork = Clockwork.start();
+  private final TestScheduler scheduler = TestScheduler.start();
   private final StateMachine state = new StateMachine();
-  private final CommandLog log = DirectLog.open(state, clockwork);
+  private final CommandLog log = DirectLog.open(state, scheduler);
   private final List<HoldfastProcess> processes = new ArrayList<>();
 
   /** Processes that the test left paused. They count as crashed, so their watches are not leaks. */
-  private final Set<HoldfastProcess> stoodStill = new HashSet<>();
+  private final Set<HoldfastProcess> leftPaused = new HashSet<>();
 
   private final HoldfastProcess own = process("test");
   private final HoldfastProcess checks = process("checks");
-  private final HoldfastTime time = new HoldfastTime(clockwork, own);
+  private final HoldfastTime time = new HoldfastTime(scheduler, own);
   private @Nullable HoldfastServer server;
 
   static boolean has(Class<?> type) {
@@ -55,7 +55,7 @@ final class TestStore implements AutoCloseable {
   }
 
   private synchronized HoldfastProcess process(String name) {
-    var process = new HoldfastProcess(name, clockwork, log, state);
+    var process = new HoldfastProcess(name, scheduler, log, state);
     processes.add(process);
     return process;
   }
@@ -74,7 +74,7 @@ final class TestStore implements AutoCloseable {
     if (held.isEmpty()) {
       return held;
     }
-    processes.stream().filter(process -> !process.runs()).forEach(stoodStill::add);
+    processes.stream().filter(process -> !process.runs()).forEach(leftPaused::add);
     processes.forEach(HoldfastProcess::wake);
     return HeldLocks.in(checks.store());
   }
@@ -91,7 +91,7 @@ final class TestStore implements AutoCloseable {
   synchronized List<String> openWatches() {
     long open =
         processes.stream()
-            .filter(process -> process.runs() && !stoodStill.contains(process))
+            .filter(process -> process.runs() && !leftPaused.contains(process))
             .mapToLong(HoldfastProcess::openWatches)
             .sum();
     return open == 0 ? List.of() : List.of(Long.toString(open));
@@ -105,6 +105,6 @@ final class TestStore implements AutoCloseable {
     }
     processes.forEach(HoldfastProcess::close);
     log.close();
-    clockwork.close();
+    scheduler.close();
   }
 }

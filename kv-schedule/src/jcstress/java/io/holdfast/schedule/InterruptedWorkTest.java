@@ -3,6 +3,8 @@ package io.holdfast.schedule;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.schedule.internal.model.RunningWork;
+import io.holdfast.schedule.internal.runner.ThreadWork;
 import java.time.Duration;
 import java.time.Instant;
 import org.openjdk.jcstress.annotations.Actor;
@@ -38,7 +40,7 @@ public class InterruptedWorkTest {
 
   private final Later later = new Later();
   private boolean seen;
-  private final Running work =
+  private final RunningWork work =
       ThreadWork.start("job", run -> seen = Thread.currentThread().isInterrupted(), later, RUN);
   private volatile Thread worker = Thread.currentThread();
 

@@ -2,6 +2,11 @@ package io.holdfast.schedule;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.schedule.internal.model.CronTicks;
+import io.holdfast.schedule.internal.model.JobSpec;
+import io.holdfast.schedule.internal.model.RunningWork;
+import io.holdfast.schedule.internal.model.Ticks;
+import io.holdfast.schedule.internal.runner.ThreadWork;
 import java.time.Duration;
 import java.time.ZoneId;
 
@@ -15,7 +20,7 @@ import java.time.ZoneId;
  * {@link #rerunning}, a recorded tick runs <em>at least once</em>.
  */
 public final class Job {
-  private static final int MOST_KEPT = 100;
+  private static final int MAX_KEPT = 100;
 
   private final JobSpec spec;
 
@@ -24,7 +29,7 @@ public final class Job {
   }
 
   /** Creates a job with default settings, whose work need not occupy a thread. */
-  static Job of(String name, Ticks ticks, Running.Starter starter) {
+  static Job of(String name, Ticks ticks, RunningWork.Starter starter) {
     return new Job(new JobSpec(name, ticks, starter, false, Duration.ofMinutes(1), 20));
   }
 
@@ -64,7 +69,7 @@ public final class Job {
     return of(checked, Ticks.every(checked, period), starter(checked, work));
   }
 
-  private static Running.Starter starter(String name, Work work) {
+  private static RunningWork.Starter starter(String name, Work work) {
     return (scheduler, run) -> ThreadWork.start(name, work, scheduler, run);
   }
 
@@ -108,9 +113,9 @@ public final class Job {
    * @throws InvalidArgumentException if the number is out of range
    */
   public Job keeping(int runs) {
-    if (runs < 1 || runs > MOST_KEPT) {
+    if (runs < 1 || runs > MAX_KEPT) {
       throw new InvalidArgumentException(
-          "job '" + name() + "': runs to keep must be 1 to " + MOST_KEPT + ", got " + runs);
+          "job '" + name() + "': runs to keep must be 1 to " + MAX_KEPT + ", got " + runs);
     }
     return with(spec.reruns(), spec.startingDeadline(), runs);
   }

@@ -46,7 +46,7 @@ public interface Jobs extends AutoCloseable {
   static Jobs on(KeyValueStore store, UnaryOperator<LocksOptions> adjust) {
     var scheduler = ThreadScheduler.create("holdfast-jobs");
     var options = adjust.apply(LocksOptions.on(scheduler)).bucketUnlessSet(BUCKET);
-    return new FleetJobs(store, options, scheduler::close);
+    return new DefaultJobs(store, options, scheduler::close);
   }
 
   /**
@@ -61,7 +61,7 @@ public interface Jobs extends AutoCloseable {
    *     transactions
    */
   static Jobs on(KeyValueStore store, LocksOptions options) {
-    return new FleetJobs(store, options.bucketUnlessSet(BUCKET), () -> {});
+    return new DefaultJobs(store, options.bucketUnlessSet(BUCKET), () -> {});
   }
 
   /**
@@ -170,20 +170,20 @@ public interface Jobs extends AutoCloseable {
    * Shuts down gracefully: stops starting runs, waits for active ones, interrupts any that remain,
    * and releases leadership.
    *
-   * @param longest how long to wait before interrupting
+   * @param timeout how long to wait before interrupting
    * @return a future with true if all runs finished in time
    */
-  CompletableFuture<Boolean> drainAsync(Duration longest);
+  CompletableFuture<Boolean> drainAsync(Duration timeout);
 
   /**
    * Shuts down gracefully; see {@link #drainAsync}.
    *
-   * @param longest how long to wait before interrupting active runs
+   * @param timeout how long to wait before interrupting active runs
    * @return true if all runs finished in time
    * @throws InterruptedException if interrupted while waiting
    */
-  default boolean drain(Duration longest) throws InterruptedException {
-    return Waiting.on(drainAsync(longest));
+  default boolean drain(Duration timeout) throws InterruptedException {
+    return Waiting.on(drainAsync(timeout));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.holdfast.schedule;
 
+import io.holdfast.schedule.internal.model.RunningWork;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -7,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param obedient whether it returns when it is interrupted
  */
-record EndlessWork(boolean obedient, CompletableFuture<Void> ended) implements Running {
+record EndlessWork(boolean obedient, CompletableFuture<Void> ended) implements RunningWork {
   EndlessWork(boolean obedient) {
     this(obedient, new CompletableFuture<>());
   }

@@ -1,6 +1,7 @@
 package io.holdfast.schedule;
 
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.schedule.internal.model.Ticks;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;

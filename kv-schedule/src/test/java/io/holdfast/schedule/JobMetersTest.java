@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.schedule.internal.model.RunningWork;
+import io.holdfast.schedule.internal.model.Ticks;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -22,11 +24,11 @@ class JobMetersTest {
   private final VirtualScheduler time = new VirtualScheduler(8);
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
-  private void run(Running.Starter starter, Duration time) {
+  private void run(RunningWork.Starter starter, Duration time) {
     run(registry, starter, time);
   }
 
-  private void run(MeterRegistry registry, Running.Starter starter, Duration time) {
+  private void run(MeterRegistry registry, RunningWork.Starter starter, Duration time) {
     var options =
         LocksOptions.on(this.time)
             .bucket(Jobs.BUCKET)

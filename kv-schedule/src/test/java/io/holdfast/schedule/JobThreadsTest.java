@@ -10,6 +10,8 @@ import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.schedule.Run.Cause;
 import io.holdfast.schedule.Run.Outcome;
+import io.holdfast.schedule.internal.model.RunningWork;
+import io.holdfast.schedule.internal.runner.ThreadWork;
 import io.holdfast.testkit.CallingThreads;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.LogText;
@@ -110,7 +112,7 @@ class JobThreadsTest {
   @Test
   void shouldNameTheJobThatIgnoresItsInterruption() {
     var time = new VirtualScheduler(1);
-    var stubborn = new AtomicReference<Running>();
+    var stubborn = new AtomicReference<RunningWork>();
     var job =
         Job.every(
             "report",

@@ -15,6 +15,7 @@ import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Run.Cause;
 import io.holdfast.schedule.Run.Outcome;
+import io.holdfast.schedule.internal.model.Ticks;
 import io.holdfast.testkit.LogText;
 import io.holdfast.testkit.simulation.ClientScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;

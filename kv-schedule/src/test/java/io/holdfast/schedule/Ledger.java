@@ -6,6 +6,8 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.watch.StoreView;
 import io.holdfast.schedule.Run.Cause;
 import io.holdfast.schedule.Run.Outcome;
+import io.holdfast.schedule.internal.model.JobState;
+import io.holdfast.schedule.internal.model.RunRecords;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -59,7 +61,7 @@ final class Ledger {
     for (Entry entry = bucket.next(seen + 1, "job.*.run.*");
         entry != null;
         entry = bucket.next(entry.revision() + 1, "job.*.run.*")) {
-      recorded(JobState.jobOf(entry.key()), requireNonNull(RunForm.read(entry.value())));
+      recorded(JobState.jobOf(entry.key()), requireNonNull(RunRecords.read(entry.value())));
     }
     seen = bucket.lastRevision();
   }

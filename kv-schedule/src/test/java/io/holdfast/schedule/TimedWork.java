@@ -1,13 +1,14 @@
 package io.holdfast.schedule;
 
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.schedule.internal.model.RunningWork;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Work that takes virtual time and keeps no thread. It gives up when it is interrupted. */
-final class TimedWork implements Running {
+final class TimedWork implements RunningWork {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   private TimedWork() {}
@@ -17,7 +18,7 @@ final class TimedWork implements Running {
    *
    * @param done is told of each run that went to its end
    */
-  static Running start(Scheduler scheduler, Duration time, Run run, Consumer<Run> done) {
+  static RunningWork start(Scheduler scheduler, Duration time, Run run, Consumer<Run> done) {
     var work = new TimedWork();
     scheduler.schedule(
         time,

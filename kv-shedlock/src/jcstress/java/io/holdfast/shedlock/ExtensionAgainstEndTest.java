@@ -30,7 +30,7 @@ public class ExtensionAgainstEndTest implements Clock, Scheduler {
   @Actor
   public void end(ZZ_Result result) {
     nanos = 10;
-    limit.look();
+    limit.expireIfDue();
     result.r2 = ended;
   }
 

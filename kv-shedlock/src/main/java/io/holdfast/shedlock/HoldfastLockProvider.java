@@ -41,14 +41,14 @@ import net.javacrumbs.shedlock.support.LockException;
  */
 public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoCloseable {
   private final Locks locks;
-  private final ShortestTimes shortestTimes;
+  private final MinimumHoldTimes minimumHoldTimes;
   private final Scheduler scheduler;
   private final Runnable afterClose;
 
   private HoldfastLockProvider(KeyValueStore store, LocksOptions options, Runnable afterClose) {
     store.capabilities().requireOwnedKeysAndTransactions("ShedLock locks");
     this.locks = Locks.on(store, options);
-    this.shortestTimes = new ShortestTimes(store, options.bucket());
+    this.minimumHoldTimes = new MinimumHoldTimes(store, options.bucket());
     this.scheduler = options.scheduler();
     this.afterClose = afterClose;
   }
@@ -104,33 +104,34 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
    * for the store: up to {@link LocksOptions#leaseTtl} for the lock, and one request timeout for
    * each later step.
    *
-   * @param asked the lock's name and durations
+   * @param configuration the lock's name and durations
    * @return the lock, or empty if it is taken
    * @throws LockException if the store is unreachable or rejects the request, in which case the
    *     task does not run; after a lost reply, it may stay blocked for {@code lockAtLeastFor}
    */
   @Override
-  public Optional<SimpleLock> lock(LockConfiguration asked) {
+  public Optional<SimpleLock> lock(LockConfiguration configuration) {
     try {
-      var held = locks.mutex(asked.getName()).tryAcquire();
-      return held.isEmpty() ? Optional.empty() : begin(held.get(), asked);
+      var held = locks.mutex(configuration.getName()).tryAcquire();
+      return held.isEmpty() ? Optional.empty() : begin(held.get(), configuration);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new LockException("interrupted while acquiring lock '" + asked.getName() + "'", e);
+      throw new LockException(
+          "interrupted while acquiring lock '" + configuration.getName() + "'", e);
     } catch (HoldfastException e) {
       throw new LockException(
-          "lock '" + asked.getName() + "' could not be acquired: " + e.getMessage(), e);
+          "lock '" + configuration.getName() + "' could not be acquired: " + e.getMessage(), e);
     }
   }
 
-  private Optional<SimpleLock> begin(MutexHandle held, LockConfiguration asked)
+  private Optional<SimpleLock> begin(MutexHandle held, LockConfiguration configuration)
       throws InterruptedException {
     boolean begun = false;
     try {
-      if (!shortestTimes.begin(held, asked.getLockAtLeastFor())) {
+      if (!minimumHoldTimes.begin(held, configuration.getLockAtLeastFor())) {
         return Optional.empty();
       }
-      var hold = new TaskHold(held, shortestTimes, scheduler, asked.getLockAtMostFor());
+      var hold = new TaskHold(held, minimumHoldTimes, scheduler, configuration.getLockAtMostFor());
       ThreadTasks.add(hold);
       begun = true;
       return Optional.of(new TaskLock(hold));

@@ -17,14 +17,15 @@ final class TaskHold {
   private static final Logger log = LoggerFactory.getLogger(TaskHold.class);
 
   private final MutexHandle held;
-  private final ShortestTimes shortestTimes;
+  private final MinimumHoldTimes minimumHoldTimes;
   private final TimeLimit limit;
   private volatile boolean unlocked;
 
-  TaskHold(MutexHandle held, ShortestTimes shortestTimes, Scheduler scheduler, Duration longest) {
+  TaskHold(
+      MutexHandle held, MinimumHoldTimes minimumHoldTimes, Scheduler scheduler, Duration timeout) {
     this.held = held;
-    this.shortestTimes = shortestTimes;
-    this.limit = TimeLimit.begin(scheduler, longest, this::timeUp);
+    this.minimumHoldTimes = minimumHoldTimes;
+    this.limit = TimeLimit.begin(scheduler, timeout, this::timeUp);
   }
 
   String name() {
@@ -41,12 +42,12 @@ final class TaskHold {
   }
 
   /** Restarts both durations from now. Returns false if the lock is no longer held. */
-  boolean extend(Duration longest, Duration shortest) throws InterruptedException {
-    if (!held.held() || !limit.restart(longest)) {
+  boolean extend(Duration timeout, Duration minimum) throws InterruptedException {
+    if (!held.held() || !limit.restart(timeout)) {
       return false;
     }
     try {
-      shortestTimes.replace(held, shortest);
+      minimumHoldTimes.replace(held, minimum);
       return true;
     } catch (LockLostException lost) {
       return false;

@@ -27,18 +27,18 @@ final class TimeLimit {
    *
    * @param end the action, run at most once on a scheduler thread
    */
-  static TimeLimit begin(Scheduler scheduler, Duration longest, Runnable end) {
+  static TimeLimit begin(Scheduler scheduler, Duration timeout, Runnable end) {
     var limit = new TimeLimit(scheduler, end);
-    limit.count(longest);
+    limit.schedule(timeout);
     return limit;
   }
 
   /** Restarts the timeout. Returns false if it has already expired or been cancelled. */
-  synchronized boolean restart(Duration longest) {
+  synchronized boolean restart(Duration timeout) {
     if (over || isPast()) {
       return false;
     }
-    count(longest);
+    schedule(timeout);
     return true;
   }
 
@@ -51,16 +51,16 @@ final class TimeLimit {
   /**
    * Runs the action if the deadline has passed. A timer that was cancelled too late has no effect.
    */
-  void look() {
+  void expireIfDue() {
     if (endsNow()) {
       end.run();
     }
   }
 
-  private synchronized void count(Duration longest) {
+  private synchronized void schedule(Duration timeout) {
     timer.cancel();
-    endNanos = clock.nanos() + longest.toNanos();
-    timer = scheduler.schedule(longest, this::look);
+    endNanos = clock.nanos() + timeout.toNanos();
+    timer = scheduler.schedule(timeout, this::expireIfDue);
   }
 
   private synchronized boolean endsNow() {

@@ -23,7 +23,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 final class Fleet {
   static final Duration LEASE_TTL = Duration.ofSeconds(10);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The lock that the processes want; not every sign of its name may be in a key. */
   static final String LOCK = "report 1.5*";
@@ -57,7 +57,7 @@ final class Fleet {
       var answer =
           CompletableFuture.supplyAsync(
               () -> provider.lock(asked), task -> new Thread(task).start());
-      return Eventually.within(PATIENCE, answer);
+      return Eventually.within(TIMEOUT, answer);
     }
 
     /** Whether it could begin the task now; it ends it at once. */

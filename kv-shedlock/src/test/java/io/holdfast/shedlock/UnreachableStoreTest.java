@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** ShedLock takes an empty answer for "others have it", so this must be another one. */
 class UnreachableStoreTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Fleet fleet = new Fleet();
 
@@ -62,12 +62,12 @@ class UnreachableStoreTest {
             });
     // Time stands still until it has asked, and waits.
     Eventually.until(
-        PATIENCE,
+        TIMEOUT,
         "the call to wait",
         () -> caller.get() != null && caller.get().getState() == Thread.State.WAITING);
     long began = System.nanoTime();
     while (!answer.isDone()) {
-      assertTrue(System.nanoTime() - began < PATIENCE.toNanos(), "no answer");
+      assertTrue(System.nanoTime() - began < TIMEOUT.toNanos(), "no answer");
       fleet.time.advance(Duration.ofMillis(100));
     }
 

@@ -2,7 +2,6 @@ package io.holdfast.compatibility;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.cli.Holdfast;
-import io.holdfast.cli.bench.load.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +29,9 @@ public final class Surface {
       Path directory = Path.of(args[0]);
       var surface = new Surface();
       surface.addCommand("holdfast", new CommandLine(Holdfast.class));
-      for (Workload workload : Workload.values()) {
-        surface.add("workload " + workload.word());
+      Class<?> workloads = workloadEnum();
+      for (Object workload : workloads.getEnumConstants()) {
+        surface.add("workload " + workloads.getMethod("word").invoke(workload));
       }
       ConfigKeyProbe.run(surface, directory);
       MonitoringProbe.run(surface, directory);
@@ -86,5 +86,14 @@ public final class Surface {
                 addCommand(name + " " + word, subcommand);
               }
             });
+  }
+
+  /** Finds the enum by name, because the released build has it in a different package. */
+  private static Class<?> workloadEnum() throws ClassNotFoundException {
+    try {
+      return Class.forName("io.holdfast.bench.load.Workload");
+    } catch (ClassNotFoundException released) {
+      return Class.forName("io.holdfast.cli.bench.load.Workload");
+    }
   }
 }

@@ -29,7 +29,7 @@ class JUnitSampleTest {
     nats.keyValueManagement().create(KeyValueConfiguration.builder().name("settings").build());
     nats.keyValue("settings").put("colour", "green");
 
-    // The same store, without a network between.
+    // The same store, accessed directly.
     var settings = store.bucket("settings");
     assertEquals("green", settings.get("colour").orElseThrow().value().utf8());
     nats.close();

@@ -1,17 +1,20 @@
 package io.holdfast.cli.bench;
 
+import io.holdfast.bench.BenchPlan;
+import io.holdfast.bench.BenchRun;
+import io.holdfast.bench.Contender;
+import io.holdfast.bench.Progress;
+import io.holdfast.bench.jnats.NatsTarget;
+import io.holdfast.bench.machine.DiskBaseline;
+import io.holdfast.bench.process.ProcessWorkspace;
+import io.holdfast.bench.report.JsonReport;
+import io.holdfast.bench.report.MarkdownReport;
+import io.holdfast.bench.report.Report;
+import io.holdfast.bench.report.RunConditions;
+import io.holdfast.bench.report.TextReport;
+import io.holdfast.bench.target.ServerKind;
 import io.holdfast.cli.DirectoryConverter;
 import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Workplace;
-import io.holdfast.cli.bench.jnats.NatsTarget;
-import io.holdfast.cli.bench.machine.DiskFloor;
-import io.holdfast.cli.bench.report.JsonReport;
-import io.holdfast.cli.bench.report.MarkdownReport;
-import io.holdfast.cli.bench.report.Report;
-import io.holdfast.cli.bench.report.Setting;
-import io.holdfast.cli.bench.report.TextReport;
-import io.holdfast.cli.bench.target.HoldfastServer;
-import io.holdfast.cli.bench.target.ServerKind;
 import io.holdfast.kv.InvalidArgumentException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -87,8 +90,8 @@ public final class BenchCommand implements Callable<Integer> {
     check();
     BenchPlan plan = options.plan(url == null && nodes == 1);
     List<Contender> contenders = new ArrayList<>();
-    try (var place = Workplace.in(data, "holdfast-bench");
-        var disk = new DiskFloor(place.directory())) {
+    try (var place = ProcessWorkspace.in(data, "holdfast-bench");
+        var disk = new DiskBaseline(place.directory())) {
       try {
         contenders.addAll(contenders(place));
         if (disk.inMemory()) {
@@ -136,7 +139,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
   }
 
-  private List<Contender> contenders(Workplace place) throws Exception {
+  private List<Contender> contenders(ProcessWorkspace place) throws Exception {
     List<Contender> contenders = new ArrayList<>();
     if (url == null) {
       contenders.add(Contender.of(new HoldfastServer(), place, nodes));
@@ -181,11 +184,11 @@ public final class BenchCommand implements Callable<Integer> {
     return markdown ? new MarkdownReport(out) : new TextReport(out);
   }
 
-  private Setting setting(BenchPlan plan, List<Contender> contenders, DiskFloor disk) {
-    return new Setting(
-        Setting.thisMachine(),
+  private RunConditions setting(BenchPlan plan, List<Contender> contenders, DiskBaseline disk) {
+    return new RunConditions(
+        RunConditions.thisMachine(),
         disk.fileSystem(),
-        contenders.stream().map(one -> one.name() + " (" + one.durability().words() + ")").toList(),
+        contenders.stream().map(one -> one.name() + " (" + one.durability().label() + ")").toList(),
         plan.warmUp(),
         plan.round(),
         plan.rounds(),

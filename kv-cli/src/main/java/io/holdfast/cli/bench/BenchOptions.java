@@ -1,10 +1,11 @@
 package io.holdfast.cli.bench;
 
+import io.holdfast.bench.BenchPlan;
+import io.holdfast.bench.load.LoadOptions;
+import io.holdfast.bench.load.Row;
+import io.holdfast.bench.load.Workload;
 import io.holdfast.cli.DurationConverter;
 import io.holdfast.cli.Limits;
-import io.holdfast.cli.bench.load.LoadOptions;
-import io.holdfast.cli.bench.load.Row;
-import io.holdfast.cli.bench.load.Workload;
 import io.holdfast.kv.InvalidArgumentException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
           + " TOKEN'. It catches up from the leader before it can vote. A two-node cluster"
           + " tolerates no failure, so grow from one node to three."
     })
-final class AddCommand extends TokenWork {
+final class AddCommand extends JoinTokenCommand {
   @Parameters(
       index = "1",
       paramLabel = "HOST:PORT",
@@ -23,7 +23,7 @@ final class AddCommand extends TokenWork {
   private String address;
 
   @Override
-  CompletionStage<String> ask(ClusterControl cluster) {
+  CompletionStage<String> request(ClusterControl cluster) {
     return cluster.add(node(), address);
   }
 }

@@ -15,9 +15,9 @@ import picocli.CommandLine.Command;
       "%nStop the node and move its directory aside, then start it with --join TOKEN to"
           + " copy the data from the leader. The old directory can never vote again."
     })
-final class HealCommand extends TokenWork {
+final class HealCommand extends JoinTokenCommand {
   @Override
-  CompletionStage<String> ask(ClusterControl cluster) {
+  CompletionStage<String> request(ClusterControl cluster) {
     return cluster.heal(node());
   }
 }

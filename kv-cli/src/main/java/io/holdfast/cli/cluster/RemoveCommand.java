@@ -10,9 +10,9 @@ import picocli.CommandLine.Command;
     name = "remove",
     mixinStandardHelpOptions = true,
     description = "Remove a node, whether or not it is running.")
-final class RemoveCommand extends NodeWork<Void> {
+final class RemoveCommand extends NodeCommand<Void> {
   @Override
-  CompletionStage<Void> ask(ClusterControl cluster) {
+  CompletionStage<Void> request(ClusterControl cluster) {
     return cluster.remove(node());
   }
 

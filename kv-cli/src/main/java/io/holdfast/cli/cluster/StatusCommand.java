@@ -17,11 +17,11 @@ import picocli.CommandLine.Command;
     name = "status",
     mixinStandardHelpOptions = true,
     description = "Show each node's role and whether it is reachable.")
-final class StatusCommand extends ClusterWork<ClusterStatus> {
+final class StatusCommand extends AdminCommand<ClusterStatus> {
   private static final Table NODES = new Table(" ", 16, 24, 9);
 
   @Override
-  CompletionStage<ClusterStatus> ask(ClusterControl cluster) {
+  CompletionStage<ClusterStatus> request(ClusterControl cluster) {
     return cluster.status();
   }
 
@@ -39,13 +39,13 @@ final class StatusCommand extends ClusterWork<ClusterStatus> {
                 node.name(),
                 node.address(),
                 role(node),
-                node.answers() ? tells(node) : "no answer"));
+                node.answers() ? details(node) : "no answer"));
       }
     }
     out.flush();
   }
 
-  private static String tells(NodeStatus node) {
+  private static String details(NodeStatus node) {
     String clients = node.clients().isEmpty() ? "" : ", clients at " + node.clients();
     return "applied %d, release %s%s".formatted(node.applied(), node.release(), clients);
   }

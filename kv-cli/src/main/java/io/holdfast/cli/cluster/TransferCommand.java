@@ -10,9 +10,9 @@ import picocli.CommandLine.Command;
     name = "transfer",
     mixinStandardHelpOptions = true,
     description = "Transfer leadership to a node.")
-final class TransferCommand extends NodeWork<Void> {
+final class TransferCommand extends NodeCommand<Void> {
   @Override
-  CompletionStage<Void> ask(ClusterControl cluster) {
+  CompletionStage<Void> request(ClusterControl cluster) {
     return cluster.transfer(node());
   }
 

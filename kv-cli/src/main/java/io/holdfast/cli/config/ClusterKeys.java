@@ -34,17 +34,17 @@ public record ClusterKeys(
    * Parses {@code client_advertise} and the {@code cluster} section: {@code node}, {@code nodes},
    * {@code tls} and {@code election_timeout}.
    */
-  static ClusterKeys of(Fields fields) {
+  static ClusterKeys of(SectionReader fields) {
     String advertise = fields.text("client_advertise");
-    Fields cluster = fields.section("cluster");
+    SectionReader cluster = fields.section("cluster");
     if (cluster == null) {
       return new ClusterKeys(null, Map.of(), advertise, null, null);
     }
     String node = cluster.text("node");
-    Fields named = cluster.section("nodes");
+    SectionReader named = cluster.section("nodes");
     PeerTls tls = tls(cluster);
     Duration electionTimeout = cluster.duration(Duration.ofMillis(100), "election_timeout");
-    cluster.end();
+    cluster.rejectUnknownKeys();
     var nodes = new LinkedHashMap<String, InetSocketAddress>();
     if (named != null) {
       named
@@ -54,23 +54,23 @@ public record ClusterKeys(
                   nodes.put(
                       name,
                       named.at(
-                          at, name, () -> PeerAddress.parse("the address", named.text(at, name)))));
+                          at, name, () -> PeerAddress.parse("the node", named.text(at, name)))));
     }
     return new ClusterKeys(node, nodes, advertise, tls, electionTimeout);
   }
 
-  private static @Nullable PeerTls tls(Fields cluster) {
+  private static @Nullable PeerTls tls(SectionReader cluster) {
     Node node = cluster.node("tls");
     if (node == null) {
       return null;
     }
-    Fields keys = cluster.section(node, "tls");
+    SectionReader keys = cluster.section(node, "tls");
     var tls =
         new PeerTls(
             keys.requiredPath(node, "ca_file"),
             keys.requiredPath(node, "cert_file"),
             keys.requiredPath(node, "key_file"));
-    keys.end();
+    keys.rejectUnknownKeys();
     return tls;
   }
 

@@ -11,13 +11,13 @@ import java.nio.file.attribute.PosixFilePermission;
 
 /** Reads configuration files and resolves the paths in them. */
 final class ConfigFiles {
-  private static final long LARGEST = 4L << 20;
+  private static final long MAX_BYTES = 4L << 20;
 
   private ConfigFiles() {}
 
   /** Reads a UTF-8 file, without its byte order mark. */
   static String read(Path file) throws IOException {
-    if (Files.isRegularFile(file) && Files.size(file) > LARGEST) {
+    if (Files.isRegularFile(file) && Files.size(file) > MAX_BYTES) {
       throw new InvalidArgumentException(
           file + " is larger than 4 MiB, the limit for a configuration file: check the path");
     }
@@ -31,7 +31,7 @@ final class ConfigFiles {
   }
 
   /** Resolves {@code name} against the directory that contains {@code file}. */
-  static Path beside(Path file, String name) {
+  static Path resolveSibling(Path file, String name) {
     Path parent = file.getParent();
     try {
       return parent == null ? Path.of(name) : parent.resolve(name);

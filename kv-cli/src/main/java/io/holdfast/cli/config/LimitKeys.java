@@ -17,21 +17,21 @@ record LimitKeys(
     @Nullable Duration writeDeadline,
     @Nullable Duration pingInterval,
     @Nullable Integer ioThreads) {
-  private static final long LARGEST_PAYLOAD = 64L << 20;
-  private static final Duration SHORTEST = Duration.ofMillis(10);
+  private static final long MAX_PAYLOAD = 64L << 20;
+  private static final Duration MIN_DURATION = Duration.ofMillis(10);
 
-  static LimitKeys of(Fields fields) {
+  static LimitKeys of(SectionReader fields) {
     var found =
         new LimitKeys(
             fields.text("server_name"),
-            fields.size(1024, LARGEST_PAYLOAD, "max_payload"),
+            fields.size(1024, MAX_PAYLOAD, "max_payload"),
             fields.size(512, 1 << 20, "max_control_line"),
             fields.number(1, Integer.MAX_VALUE, "max_connections"),
             fields.number(1, Integer.MAX_VALUE, "max_connections_per_address"),
             fields.number(1, Integer.MAX_VALUE, "max_subscriptions"),
             fields.size(2048, 1L << 40, "max_pending"),
-            fields.duration(SHORTEST, "write_deadline"),
-            fields.duration(SHORTEST, "ping_interval"),
+            fields.duration(MIN_DURATION, "write_deadline"),
+            fields.duration(MIN_DURATION, "ping_interval"),
             fields.number(1, 1024, "io_threads"));
     Node place = fields.node("max_pending");
     Node payload = fields.node("max_payload");

@@ -4,16 +4,16 @@ import org.jspecify.annotations.Nullable;
 
 /** A listen address from the configuration file. The host, the port or both may be unset. */
 record ListenKeys(@Nullable String host, @Nullable Integer port) {
-  private static final int LARGEST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   /** Reads the client address from {@code listen}, or from {@code host} and {@code port}. */
-  static ListenKeys forClients(Fields fields) {
+  static ListenKeys forClients(SectionReader fields) {
     ListenKeys whole = whole(fields, "listen");
     String host = fields.text("host", "net");
-    Integer port = fields.number(0, LARGEST_PORT, "port");
+    Integer port = fields.number(0, MAX_PORT, "port");
     Node listen = fields.node("listen");
     if (listen != null && (host != null || port != null)) {
-      throw fields.wrong(
+      throw fields.error(
           listen, "listen", "conflicts with host and port: use one form or the other");
     }
     return listen == null ? new ListenKeys(host, port) : whole;
@@ -23,26 +23,26 @@ record ListenKeys(@Nullable String host, @Nullable Integer port) {
    * Reads the HTTP address from {@code http}, or its port from {@code http_port} or {@code
    * monitor_port}.
    */
-  static ListenKeys forPages(Fields fields) {
+  static ListenKeys forHttp(SectionReader fields) {
     Node http = fields.node("http");
-    Integer port = fields.number(0, LARGEST_PORT, "http_port", "monitor_port");
+    Integer port = fields.number(0, MAX_PORT, "http_port", "monitor_port");
     if (http != null && port != null) {
-      throw fields.wrong(http, "http", "conflicts with http_port: remove one of them");
+      throw fields.error(http, "http", "conflicts with http_port: remove one of them");
     }
     return http == null ? new ListenKeys(null, port) : whole(fields, "http");
   }
 
-  private static ListenKeys whole(Fields fields, String key) {
+  private static ListenKeys whole(SectionReader fields, String key) {
     Node node = fields.node(key);
     if (node == null) {
       return new ListenKeys(null, null);
     }
     String text = fields.text(node, key);
     int colon = text.lastIndexOf(':');
-    int port = fields.number(node, text.substring(colon + 1), 0, LARGEST_PORT, key);
+    int port = fields.number(node, text.substring(colon + 1), 0, MAX_PORT, key);
     String host = colon < 0 ? "" : text.substring(0, colon).replaceAll("^\\[|\\]$", "");
     if (colon == 0) {
-      throw fields.wrong(node, key, "has no host before ':': use HOST:PORT or PORT");
+      throw fields.error(node, key, "has no host before ':': use HOST:PORT or PORT");
     }
     return new ListenKeys(colon < 0 ? null : host, port);
   }

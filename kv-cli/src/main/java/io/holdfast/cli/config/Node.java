@@ -9,10 +9,10 @@ import java.util.Map;
  */
 sealed interface Node {
   /** Returns where the value starts. */
-  Place place();
+  SourceLocation place();
 
   /** A scalar, whose type is decided when it is read. */
-  record Text(Place place, String text) implements Node {
+  record Text(SourceLocation place, String text) implements Node {
     @Override
     public String toString() {
       return "Text[" + place + "]";
@@ -20,7 +20,7 @@ sealed interface Node {
   }
 
   /** A list in square brackets. */
-  record Items(Place place, List<Node> items) implements Node {
+  record Items(SourceLocation place, List<Node> items) implements Node {
 
     public Items {
       items = List.copyOf(items);
@@ -28,7 +28,7 @@ sealed interface Node {
   }
 
   /** A section in braces, or the whole file. Entries keep their file order. */
-  record Section(Place place, Map<String, Node> entries) implements Node {}
+  record Section(SourceLocation place, Map<String, Node> entries) implements Node {}
 
   /** Describes the kind of value, for error messages. */
   default String kind() {

@@ -20,11 +20,11 @@ final class PermissionKeys {
 
   private PermissionKeys() {}
 
-  /** Returns the user's permissions, or {@code otherwise} if none are configured. */
-  static Permissions of(Fields user, Permissions otherwise) {
+  /** Returns the user's permissions, or {@code fallback} if none are configured. */
+  static Permissions of(SectionReader user, Permissions fallback) {
     Map<String, BucketRight> rights = buckets(user);
     if (rights.isEmpty()) {
-      return bySubject(user, "permissions", otherwise, SubjectRules.ALL);
+      return bySubject(user, "permissions", fallback, SubjectRules.ALL);
     }
     // With a bucket allow-list, an omitted publish or subscribe rule grants nothing extra.
     return bySubject(user, "permissions", NOTHING, SubjectRules.NONE).and(rights);
@@ -33,46 +33,46 @@ final class PermissionKeys {
   /**
    * Reads the subject permissions under {@code key}.
    *
-   * @param otherwise the result if the key is absent
+   * @param fallback the result if the key is absent
    * @param side the rules to use if publish or subscribe is omitted
    */
   static Permissions bySubject(
-      Fields fields, String key, Permissions otherwise, SubjectRules side) {
-    Fields named = fields.section(key);
+      SectionReader fields, String key, Permissions fallback, SubjectRules side) {
+    SectionReader named = fields.section(key);
     if (named == null) {
-      return otherwise;
+      return fallback;
     }
     var permissions =
         new Permissions(rules(named, "publish", side), rules(named, "subscribe", side), false);
-    named.end();
+    named.rejectUnknownKeys();
     return permissions;
   }
 
-  private static SubjectRules rules(Fields fields, String key, SubjectRules otherwise) {
+  private static SubjectRules rules(SectionReader fields, String key, SubjectRules fallback) {
     Node node = fields.node(key);
     if (node == null) {
-      return otherwise;
+      return fallback;
     }
     if (!(node instanceof Node.Section)) {
       List<String> allow = fields.texts(node, key);
       return fields.at(node, key, () -> new SubjectRules(allow, List.of()));
     }
-    Fields both = fields.section(node, key);
+    SectionReader both = fields.section(node, key);
     Node allow = both.node("allow");
     Node deny = both.node("deny");
-    both.end();
-    List<String> allowed = allow == null ? otherwise(deny) : both.texts(allow, "allow");
+    both.rejectUnknownKeys();
+    List<String> allowed = allow == null ? fallback(deny) : both.texts(allow, "allow");
     List<String> denied = deny == null ? List.of() : both.texts(deny, "deny");
     return fields.at(node, key, () -> new SubjectRules(allowed, denied));
   }
 
   /** Returns the implied allow-list: a rule with only a deny-list allows everything else. */
-  private static List<String> otherwise(@Nullable Node deny) {
+  private static List<String> fallback(@Nullable Node deny) {
     return deny == null ? List.of() : List.of(">");
   }
 
-  private static Map<String, BucketRight> buckets(Fields user) {
-    Fields buckets = user.section("buckets");
+  private static Map<String, BucketRight> buckets(SectionReader user) {
+    SectionReader buckets = user.section("buckets");
     var rights = new LinkedHashMap<String, BucketRight>();
     if (buckets != null) {
       buckets
@@ -84,17 +84,17 @@ final class PermissionKeys {
     return rights;
   }
 
-  private static String name(Fields buckets, String bucket, Node node) {
+  private static String name(SectionReader buckets, String bucket, Node node) {
     return bucket.equals("*") ? bucket : buckets.at(node, bucket, () -> Names.checkBucket(bucket));
   }
 
-  private static BucketRight right(Fields buckets, String bucket, Node node) {
+  private static BucketRight right(SectionReader buckets, String bucket, Node node) {
     String word = buckets.text(node, bucket);
     for (BucketRight right : BucketRight.values()) {
       if (right.name().toLowerCase(Locale.ROOT).equals(word)) {
         return right;
       }
     }
-    throw buckets.wrong(node, bucket, "is '" + word + "', expected read, write or manage");
+    throw buckets.error(node, bucket, "is '" + word + "', expected read, write or manage");
   }
 }

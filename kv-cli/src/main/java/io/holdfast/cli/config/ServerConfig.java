@@ -94,18 +94,18 @@ public record ServerConfig(
   /** Parses a configuration file, resolving variables with {@code environment}. */
   static ServerConfig read(Path file, UnaryOperator<@Nullable String> environment)
       throws IOException {
-    var fields = new Fields(Syntax.read(file, environment), "");
+    var fields = new SectionReader(ConfigParser.read(file, environment), "");
     Settings settings = settings(fields);
     TlsKeys tls = TlsKeys.of(fields);
     var clear = new LinkedHashSet<Path>();
     AccessRules access = UserKeys.of(fields, tls.mapped(), clear);
-    fields.end();
+    fields.rejectUnknownKeys();
     return new ServerConfig(settings, access, tls.options(), warnings(clear));
   }
 
-  private static Settings settings(Fields fields) {
+  private static Settings settings(SectionReader fields) {
     ListenKeys clients = ListenKeys.forClients(fields);
-    ListenKeys pages = ListenKeys.forPages(fields);
+    ListenKeys pages = ListenKeys.forHttp(fields);
     return new Settings(
         clients.host(),
         clients.port(),
@@ -121,24 +121,24 @@ public record ServerConfig(
         LimitKeys.of(fields));
   }
 
-  private static @Nullable Path directory(Fields fields) {
-    Fields jetStream = fields.section("jetstream");
+  private static @Nullable Path directory(SectionReader fields) {
+    SectionReader jetStream = fields.section("jetstream");
     if (jetStream == null) {
       return null;
     }
     Path directory = jetStream.path("store_dir");
-    jetStream.end();
+    jetStream.rejectUnknownKeys();
     return directory;
   }
 
-  private static @Nullable String logLevel(Fields fields) {
+  private static @Nullable String logLevel(SectionReader fields) {
     Node node = fields.node("log_level");
     if (node == null) {
       return null;
     }
     String level = fields.text(node, "log_level");
     if (!Set.of("debug", "info", "warn", "error").contains(level)) {
-      throw fields.wrong(
+      throw fields.error(
           node, "log_level", "is '" + level + "', expected debug, info, warn or error");
     }
     return level;

@@ -17,13 +17,13 @@ record TlsKeys(@Nullable TlsOptions options, boolean mapped) {
   private static final Set<String> WORDS = Set.of("true", "yes", "on", "false", "no", "off");
 
   /** Reads the top-level keys {@code tls} and {@code allow_non_tls}. */
-  static TlsKeys of(Fields top) {
+  static TlsKeys of(SectionReader top) {
     Node node = top.node("tls");
     boolean offered = top.flag("allow_non_tls");
     if (node == null) {
       Node alone = top.node("allow_non_tls");
       if (offered && alone != null) {
-        throw top.wrong(
+        throw top.error(
             alone, "allow_non_tls", "requires a tls section: add one, or remove the key");
       }
       return new TlsKeys(null, false);
@@ -31,18 +31,18 @@ record TlsKeys(@Nullable TlsOptions options, boolean mapped) {
     return of(top.section(node, "tls"), node, offered);
   }
 
-  private static TlsKeys of(Fields fields, Node node, boolean offered) {
+  private static TlsKeys of(SectionReader fields, Node node, boolean offered) {
     Path certificate = fields.requiredPath(node, "cert_file");
     Path key = fields.requiredPath(node, "key_file");
     Path authorities = fields.path("ca_file");
     boolean mapped = fields.flag("verify_and_map");
     boolean verify = fields.flag("verify") || mapped;
     if (verify && authorities == null) {
-      throw fields.wrong(
+      throw fields.error(
           node, "ca_file", "is missing: specify the CA that signs client certificates");
     }
     if (!verify && authorities != null) {
-      throw fields.wrong(
+      throw fields.error(
           node, "verify", "must be true when ca_file is set: enable it, or remove ca_file");
     }
     TlsOptions options = TlsOptions.of(certificate, key);
@@ -54,7 +54,7 @@ record TlsKeys(@Nullable TlsOptions options, boolean mapped) {
     }
     options = beginning(fields, options, offered);
     Duration timeout = fields.duration(Duration.ofMillis(1), "timeout");
-    fields.end();
+    fields.rejectUnknownKeys();
     return new TlsKeys(timeout == null ? options : options.timeout(timeout), mapped);
   }
 
@@ -62,7 +62,7 @@ record TlsKeys(@Nullable TlsOptions options, boolean mapped) {
    * Reads {@code handshake_first}: a boolean, "auto", or the delay before falling back to a
    * plaintext greeting.
    */
-  private static TlsOptions beginning(Fields fields, TlsOptions options, boolean offered) {
+  private static TlsOptions beginning(SectionReader fields, TlsOptions options, boolean offered) {
     Node node = fields.node("handshake_first");
     if (node == null) {
       return options;
@@ -72,7 +72,7 @@ record TlsKeys(@Nullable TlsOptions options, boolean mapped) {
       return options;
     }
     if (offered) {
-      throw fields.wrong(
+      throw fields.error(
           node, "handshake_first", "conflicts with allow_non_tls: choose one of them");
     }
     TlsOptions first = options.start(TlsOptions.Start.HANDSHAKE_FIRST);

@@ -14,11 +14,11 @@ import java.util.Set;
 
 /** Parses the {@code authorization} section: a token, one user or a list of users. Single-use. */
 final class UserKeys {
-  private final Fields fields;
+  private final SectionReader fields;
   private final boolean mapped;
   private final Set<Path> clear = new LinkedHashSet<>();
 
-  private UserKeys(Fields fields, boolean mapped) {
+  private UserKeys(SectionReader fields, boolean mapped) {
     this.fields = fields;
     this.mapped = mapped;
   }
@@ -29,12 +29,12 @@ final class UserKeys {
    * @param mapped whether users authenticate by certificate instead of password
    * @param clear collects the files that contain a plaintext password or token
    */
-  static AccessRules of(Fields top, boolean mapped, Set<Path> clear) {
+  static AccessRules of(SectionReader top, boolean mapped, Set<Path> clear) {
     Node node = top.node("authorization");
     if (node == null) {
       if (mapped) {
         throw top.place()
-            .wrong("'tls.verify_and_map' needs users: add authorization { users [ … ] }");
+            .error("'tls.verify_and_map' needs users: add authorization { users [ … ] }");
       }
       return AccessRules.OPEN;
     }
@@ -44,16 +44,16 @@ final class UserKeys {
     return mapped ? rules.byCertificate() : rules;
   }
 
-  private AccessRules rules(Fields top, Node node) {
+  private AccessRules rules(SectionReader top, Node node) {
     Node token = fields.node("token");
-    List<Fields> listed = fields.sections("users");
+    List<SectionReader> listed = fields.sections("users");
     Duration timeout = fields.duration(Duration.ofMillis(1), "timeout");
-    Permissions otherwise =
+    Permissions fallback =
         PermissionKeys.bySubject(fields, "default_permissions", Permissions.ALL, SubjectRules.ALL);
     boolean single = fields.node("user", "username") != null;
     int ways = (token == null ? 0 : 1) + (listed == null ? 0 : 1) + (single ? 1 : 0);
     if (ways != 1) {
-      throw top.wrong(
+      throw top.error(
           node,
           "authorization",
           "needs exactly one of users, user with password, or token; found " + ways);
@@ -61,59 +61,59 @@ final class UserKeys {
     AccessRules rules;
     if (token != null && !mapped) {
       String text = secret(token, "token", fields);
-      rules = fields.at(token, "token", () -> AccessRules.ofToken(text, otherwise));
+      rules = fields.at(token, "token", () -> AccessRules.ofToken(text, fallback));
     } else if (token != null) {
-      throw fields.wrong(
+      throw fields.error(
           token, "token", "cannot be used with tls.verify_and_map: define users instead");
     } else {
       var users = new ArrayList<User>();
       if (listed == null) {
-        users.add(user(fields, otherwise));
+        users.add(user(fields, fallback));
       } else {
-        listed.forEach(each -> users.add(closed(each, otherwise)));
+        listed.forEach(each -> users.add(closed(each, fallback)));
       }
       rules = top.at(node, "authorization", () -> AccessRules.ofUsers(users));
     }
-    fields.end();
+    fields.rejectUnknownKeys();
     return timeout == null ? rules : rules.timeout(timeout);
   }
 
-  private User closed(Fields each, Permissions otherwise) {
-    User user = user(each, PermissionKeys.of(each, otherwise));
-    each.end();
+  private User closed(SectionReader each, Permissions fallback) {
+    User user = user(each, PermissionKeys.of(each, fallback));
+    each.rejectUnknownKeys();
     return user;
   }
 
-  private User user(Fields each, Permissions permissions) {
+  private User user(SectionReader each, Permissions permissions) {
     Node name = each.node("user", "username");
     Node password = each.node("password", "pass");
     Node nkey = each.node("nkey");
     if (nkey != null) {
       if (name != null || password != null) {
-        throw each.wrong(nkey, "nkey", "cannot be combined with user or password: remove them");
+        throw each.error(nkey, "nkey", "cannot be combined with user or password: remove them");
       }
       String key = each.text(nkey, "nkey");
       return each.at(nkey, "nkey", () -> User.withNkey(key, permissions));
     }
     if (name == null) {
-      throw each.place().wrong("a user has neither 'user' nor 'nkey': add one of them");
+      throw each.place().error("a user has neither 'user' nor 'nkey': add one of them");
     }
     String text = each.text(name, "user");
     if (mapped) {
       if (password != null) {
-        throw each.wrong(password, "password", "is not used with tls.verify_and_map: remove it");
+        throw each.error(password, "password", "is not used with tls.verify_and_map: remove it");
       }
       return new User(text, new Proof.Certificate(), permissions);
     }
     if (password == null) {
-      throw each.wrong(
+      throw each.error(
           name, "password", "is missing: add one, preferably hashed with 'holdfast hash'");
     }
     String secret = secret(password, "password", each);
     return each.at(password, "password", () -> User.withPassword(text, secret, permissions));
   }
 
-  private String secret(Node node, String key, Fields where) {
+  private String secret(Node node, String key, SectionReader where) {
     String text = where.text(node, key);
     if (!text.startsWith("$2")) {
       clear.add(node.place().file());

@@ -1,8 +1,8 @@
 package io.holdfast.cli.demo;
 
+import io.holdfast.bench.process.FreePorts;
+import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.cli.CliProcess;
-import io.holdfast.cli.FreePorts;
-import io.holdfast.cli.Workplace;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
@@ -28,26 +28,26 @@ import org.jspecify.annotations.Nullable;
 
 /** The demo's durable cluster, whose leader is killed during the run. */
 final class DemoCluster implements DemoStore {
-  private static final Duration LONGEST_ELECTION = Duration.ofSeconds(20);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
 
   /** Long enough for reports of earlier grants to arrive, but shorter than an election. */
-  private static final Duration ECHO = Duration.ofMillis(100);
+  private static final Duration REPORT_DELAY = Duration.ofMillis(100);
 
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  private final Workplace place;
+  private final ProcessWorkspace place;
   private final Map<String, Node> nodes = new TreeMap<>();
   private final String list;
 
   /** The restarted node, until it prints that it is listening. */
-  private @Nullable ComingBack comingBack;
+  private @Nullable Restarting restarting;
 
-  private record ComingBack(String name, BufferedReader output) {}
+  private record Restarting(String name, BufferedReader output) {}
 
   private record Node(Process process, String url) {}
 
   /** Starts the nodes and waits for a leader. */
-  DemoCluster(Workplace place, int count) throws IOException, InterruptedException {
+  DemoCluster(ProcessWorkspace place, int count) throws IOException, InterruptedException {
     this.place = place;
     List<Integer> ports = FreePorts.find(count);
     List<String> names = IntStream.rangeClosed(1, count).mapToObj(number -> "n" + number).toList();
@@ -101,13 +101,13 @@ final class DemoCluster implements DemoStore {
   }
 
   @Override
-  public int breaks() {
+  public int plannedCrashes() {
     return 2;
   }
 
   @Override
-  public boolean isWhole() throws IOException {
-    ComingBack node = comingBack;
+  public boolean isRecovered() throws IOException {
+    Restarting node = restarting;
     if (node == null) {
       return true;
     }
@@ -115,12 +115,12 @@ final class DemoCluster implements DemoStore {
       return false;
     }
     CliProcess.url(node.output(), log(node.name()));
-    comingBack = null;
+    restarting = null;
     return true;
   }
 
   @Override
-  public long breakOnce(DemoView view) throws IOException, InterruptedException {
+  public long crashAndRestart(DemoView view) throws IOException, InterruptedException {
     String leader = awaitLeader("");
     Node killed = Objects.requireNonNull(nodes.get(leader));
     view.line(leader + " (pid " + killed.process().pid() + "), the leader, is killed (SIGKILL)");
@@ -132,28 +132,28 @@ final class DemoCluster implements DemoStore {
     // Do not wait for the restart: the workers' reports must still be processed.
     Process back = launch(leader, port);
     nodes.put(leader, new Node(back, killed.url()));
-    comingBack = new ComingBack(leader, output(back));
+    restarting = new Restarting(leader, output(back));
     view.line(leader + " (pid " + back.pid() + ") is restarting with its data");
-    return began + ECHO.toNanos();
+    return began + REPORT_DELAY.toNanos();
   }
 
   private String awaitLeader(String other) throws InterruptedException {
-    long end = System.nanoTime() + LONGEST_ELECTION.toNanos();
+    long end = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
     try (var scheduler = ThreadScheduler.create("demo-cluster")) {
       while (System.nanoTime() < end) {
         for (var each : nodes.entrySet()) {
           if (!each.getKey().equals(other)) {
-            Optional<String> told = leader(each.getValue(), scheduler);
-            if (told.isPresent() && !told.get().equals(other)) {
-              return told.get();
+            Optional<String> reported = leader(each.getValue(), scheduler);
+            if (reported.isPresent() && !reported.get().equals(other)) {
+              return reported.get();
             }
           }
         }
-        TimeUnit.NANOSECONDS.sleep(LOOK.toNanos());
+        TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
       }
     }
     throw new DemoFailedException(
-        "the cluster elected no leader within " + DurationText.display(LONGEST_ELECTION));
+        "the cluster elected no leader within " + DurationText.display(ELECTION_TIMEOUT));
   }
 
   private static Optional<String> leader(Node node, ThreadScheduler scheduler)

@@ -1,8 +1,8 @@
 package io.holdfast.cli.demo;
 
+import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.LogLevel;
-import io.holdfast.cli.Workplace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,10 +28,10 @@ import picocli.CommandLine.Spec;
     footer = "%nExits with 0 only if every check passes.")
 public final class DemoCommand implements Callable<Integer> {
   /** Keeps the demo under one minute, including startup. */
-  private static final Duration LONGEST = Duration.ofSeconds(57);
+  private static final Duration MAX_DURATION = Duration.ofSeconds(57);
 
   /** Keeps the cluster demo under 90 seconds, including startup. */
-  private static final Duration LONGEST_OF_CLUSTER = Duration.ofSeconds(80);
+  private static final Duration MAX_CLUSTER_DURATION = Duration.ofSeconds(80);
 
   @Spec private CommandSpec spec;
 
@@ -90,10 +90,10 @@ public final class DemoCommand implements Callable<Integer> {
           spec.commandLine(), "the demo takes 1, 3 or 5 nodes, not " + nodes);
     }
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-    try (var place = Workplace.in(temporary, "holdfast-demo")) {
+    try (var place = ProcessWorkspace.in(temporary, "holdfast-demo")) {
       boolean passed = false;
       try {
-        passed = config ? playConfig(place) : play(place);
+        passed = config ? runConfig(place) : run(place);
       } finally {
         if (!passed) {
           keep(place);
@@ -103,19 +103,19 @@ public final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private boolean playConfig(Workplace place) throws IOException, InterruptedException {
+  private boolean runConfig(ProcessWorkspace place) throws IOException, InterruptedException {
     LogLevel.set("error"); // Otherwise 100 services would log the same invalid value.
     try (var view = DemoView.on(spec.commandLine().getOut())) {
       view.line("starting a durable server, data in " + place.directory());
       var server = new DemoServer(place);
       view.line(server.description());
-      Map<String, Boolean> checks = new SettingsDemo(place, server, view).play();
+      Map<String, Boolean> checks = new SettingsDemo(place, server, view).run();
       view.checks(checks);
       return !checks.containsValue(false);
     }
   }
 
-  private boolean play(Workplace place) throws IOException, InterruptedException {
+  private boolean run(ProcessWorkspace place) throws IOException, InterruptedException {
     try (var view = DemoView.on(spec.commandLine().getOut())) {
       view.line(
           (nodes == 1 ? "starting a durable server" : "starting " + nodes + " durable servers")
@@ -124,21 +124,26 @@ public final class DemoCommand implements Callable<Integer> {
       DemoStore store = nodes == 1 ? new DemoServer(place) : new DemoCluster(place, nodes);
       view.line(store.description());
       if (scheduler) {
-        var result = new SchedulerRun(place, store.url(), LONGEST, view).play();
+        var result = new SchedulerRun(place, store.url(), MAX_DURATION, view).run();
         view.checks(result.checks());
         return result.passed();
       }
       DemoResult result =
           new DemoRun(
-                  place, store, nodes == 1 ? LONGEST : LONGEST_OF_CLUSTER, workers, rounds, view)
-              .play();
+                  place,
+                  store,
+                  nodes == 1 ? MAX_DURATION : MAX_CLUSTER_DURATION,
+                  workers,
+                  rounds,
+                  view)
+              .run();
       view.result(result);
       return result.passed();
     }
   }
 
   /** Keeps the files of a failed demo for diagnosis. Ctrl-C does not count as a failure. */
-  private void keep(Workplace place) throws InterruptedException {
+  private void keep(ProcessWorkspace place) throws InterruptedException {
     if (!place.keep()) {
       new CountDownLatch(1).await(); // Blocks until the JVM finishes shutting down.
     }

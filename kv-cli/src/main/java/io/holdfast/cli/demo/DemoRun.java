@@ -1,6 +1,6 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.cli.Workplace;
+import io.holdfast.bench.process.ProcessWorkspace;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
  * Confined to one thread; worker events arrive through a queue.
  */
 final class DemoRun {
-  private final Workplace place;
+  private final ProcessWorkspace place;
   private final DemoView view;
   private final BlockingQueue<DemoEvent> events = new LinkedBlockingQueue<>();
   private final List<DemoWorker> workers = new ArrayList<>();
   private final DemoStore store;
-  private final Duration longest;
+  private final Duration timeout;
   private final int total;
   private final long started = System.nanoTime();
 
@@ -50,17 +50,17 @@ final class DemoRun {
   /**
    * Creates a run.
    *
-   * @param longest the time after which the run fails
+   * @param timeout the time after which the run fails
    */
   DemoRun(
-      Workplace place,
+      ProcessWorkspace place,
       DemoStore store,
-      Duration longest,
+      Duration timeout,
       int workerCount,
       int rounds,
       DemoView view) {
     this.store = store;
-    this.longest = longest;
+    this.timeout = timeout;
     this.place = place;
     this.view = view;
     this.total = workerCount * rounds;
@@ -70,18 +70,18 @@ final class DemoRun {
   }
 
   /** Runs the demo to completion. */
-  DemoResult play() throws IOException, InterruptedException {
+  DemoResult run() throws IOException, InterruptedException {
     view.line("starting " + workers.size() + " workers, " + victim().rounds() + " rounds each");
     for (DemoWorker one : workers) {
       one.start(place, store.url(), one == victim() ? one.rounds() / 4 : -1);
     }
     while (!workers.stream().allMatch(DemoWorker::complete)) {
-      long left = longest.toNanos() - (System.nanoTime() - started);
+      long left = timeout.toNanos() - (System.nanoTime() - started);
       DemoEvent event = events.poll(Math.max(0, left), TimeUnit.NANOSECONDS);
       if (event == null) {
         throw new DemoFailedException(
             "the demo timed out after "
-                + longest.toSeconds()
+                + timeout.toSeconds()
                 + " s: "
                 + counted()
                 + " of "
@@ -89,8 +89,8 @@ final class DemoRun {
                 + " rounds");
       }
       handle(event);
-      if (!outage.open() && isToBreak()) {
-        breakStore();
+      if (!outage.open() && isCrashDue()) {
+        crashStore();
       }
     }
     return result();
@@ -178,16 +178,16 @@ final class DemoRun {
    * Returns whether the next crash is due. Crashes are evenly spaced. One is postponed while the
    * store recovers, but not beyond 80% of the rounds.
    */
-  private boolean isToBreak() throws IOException {
+  private boolean isCrashDue() throws IOException {
     int done = outages.size();
-    return done < store.breaks()
-        && counted() >= (long) total * (done + 1) / (store.breaks() + 1)
-        && (store.isWhole() || counted() >= (long) total * 4 / 5);
+    return done < store.plannedCrashes()
+        && counted() >= (long) total * (done + 1) / (store.plannedCrashes() + 1)
+        && (store.isRecovered() || counted() >= (long) total * 4 / 5);
   }
 
-  private void breakStore() throws IOException, InterruptedException {
+  private void crashStore() throws IOException, InterruptedException {
     long killedNanos = System.nanoTime();
-    serverBackNanos = store.breakOnce(view);
+    serverBackNanos = store.crashAndRestart(view);
     outage = new Outage(killedNanos, Duration.ZERO);
   }
 
@@ -206,7 +206,7 @@ final class DemoRun {
         lost,
         writes,
         worker.length(),
-        store.breaks(),
+        store.plannedCrashes(),
         List.copyOf(outages),
         granted / activeSeconds,
         Duration.ofNanos(System.nanoTime() - started));

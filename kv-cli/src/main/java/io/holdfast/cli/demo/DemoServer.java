@@ -1,7 +1,7 @@
 package io.holdfast.cli.demo;
 
+import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.cli.CliProcess;
-import io.holdfast.cli.Workplace;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,13 +10,13 @@ import java.util.List;
 
 /** The demo's single durable server process. Confined to the demo's main thread. */
 final class DemoServer implements DemoStore {
-  private final Workplace place;
+  private final ProcessWorkspace place;
   private String port = "0";
   private String url = "";
   private Process process;
 
   /** Starts a server on a free port, with its data in {@code place}. */
-  DemoServer(Workplace place) throws IOException {
+  DemoServer(ProcessWorkspace place) throws IOException {
     this.place = place;
     this.process = start();
   }
@@ -32,18 +32,18 @@ final class DemoServer implements DemoStore {
   }
 
   @Override
-  public int breaks() {
+  public int plannedCrashes() {
     return 1;
   }
 
   @Override
-  public boolean isWhole() {
+  public boolean isRecovered() {
     return true;
   }
 
   /** Kills it with SIGKILL and starts it again on the same data and port. */
   @Override
-  public long breakOnce(DemoView view) throws IOException, InterruptedException {
+  public long crashAndRestart(DemoView view) throws IOException, InterruptedException {
     kill(view);
     startAgain(view);
     return System.nanoTime();

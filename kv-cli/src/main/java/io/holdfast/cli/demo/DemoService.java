@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * whose condition signals updates.
  */
 final class DemoService implements AutoCloseable {
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   private final KeyValueStore store;
   private final ConfigView view;
   private final ConfigValue<Integer> number;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition news = lock.newCondition();
+  private final Condition updated = lock.newCondition();
   private int seen;
   private long seenNanos;
   private boolean inOrder = true;
@@ -42,27 +42,27 @@ final class DemoService implements AutoCloseable {
         ConfigView.on(
             store.bucket("settings"), localCopy == null ? options : options.localCopy(localCopy));
     this.number = view.value(key, 0);
-    number.use(this::heard);
-    number.onRejection(rejection -> tell());
-    view.ready(LONGEST_WAIT);
+    number.use(this::onValue);
+    number.onRejection(rejection -> signal());
+    view.ready(MAX_WAIT);
   }
 
-  private void heard(int value) {
+  private void onValue(int value) {
     lock.lock();
     try {
       inOrder &= value >= seen;
       seen = value;
       seenNanos = System.nanoTime();
-      news.signalAll();
+      updated.signalAll();
     } finally {
       lock.unlock();
     }
   }
 
-  private void tell() {
+  private void signal() {
     lock.lock();
     try {
-      news.signalAll();
+      updated.signalAll();
     } finally {
       lock.unlock();
     }
@@ -79,11 +79,11 @@ final class DemoService implements AutoCloseable {
   }
 
   private boolean await(BooleanSupplier wanted) throws InterruptedException {
-    long left = LONGEST_WAIT.toNanos();
+    long left = MAX_WAIT.toNanos();
     lock.lock();
     try {
       while (!wanted.getAsBoolean() && left > 0) {
-        left = news.awaitNanos(left);
+        left = updated.awaitNanos(left);
       }
       return wanted.getAsBoolean();
     } finally {

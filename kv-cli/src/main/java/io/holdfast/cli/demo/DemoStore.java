@@ -11,11 +11,11 @@ interface DemoStore {
   String description();
 
   /** Returns the number of crashes per run. */
-  int breaks();
+  int plannedCrashes();
 
   /** Returns whether the store has recovered from the last crash. */
-  boolean isWhole() throws IOException;
+  boolean isRecovered() throws IOException;
 
   /** Kills and restarts a server. Returns the time after which a grant proves recovery. */
-  long breakOnce(DemoView view) throws IOException, InterruptedException;
+  long crashAndRestart(DemoView view) throws IOException, InterruptedException;
 }

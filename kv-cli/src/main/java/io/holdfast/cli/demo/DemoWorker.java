@@ -1,7 +1,7 @@
 package io.holdfast.cli.demo;
 
+import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.cli.CliProcess;
-import io.holdfast.cli.Workplace;
 import io.holdfast.kv.internal.DaemonThreads;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -65,7 +65,7 @@ final class DemoWorker {
    * Starts a process for the remaining rounds. It hangs in round {@code hangInRound} (zero-based,
    * or -1 for never).
    */
-  void start(Workplace place, String url, int hangInRound) throws IOException {
+  void start(ProcessWorkspace place, String url, int hangInRound) throws IOException {
     Path directory = place.directory();
     var arguments =
         new ArrayList<>(
@@ -82,7 +82,7 @@ final class DemoWorker {
     if (hangInRound >= 0) {
       arguments.addAll(List.of("--hang-in-round", Integer.toString(hangInRound)));
     }
-    Process started = place.launch(CliProcess.like(directory.resolve(name + ".log"), arguments));
+    Process started = place.launch(CliProcess.client(directory.resolve(name + ".log"), arguments));
     process = started;
     silent = true;
     DaemonThreads.create(name + "-reader", () -> listen(started)).start();

@@ -1,6 +1,6 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.cli.demo.SchedulerRun.Heard;
+import io.holdfast.cli.demo.SchedulerRun.ReportedRun;
 import io.holdfast.schedule.Run;
 import java.time.Duration;
 import java.util.HashSet;
@@ -11,22 +11,22 @@ import java.util.Map;
 /**
  * The result of the scheduler demo.
  *
- * @param heard the runs that the processes reported, in order
+ * @param reported the runs that the processes reported, in order
  * @param recorded the runs recorded in the store, in order
  * @param killed the name of the killed process
  * @param before the number of runs before the failover
  */
-record SchedulerResult(List<Heard> heard, List<Run> recorded, String killed, int before) {
+record SchedulerResult(List<ReportedRun> reported, List<Run> recorded, String killed, int before) {
 
   SchedulerResult {
-    heard = List.copyOf(heard);
+    reported = List.copyOf(reported);
     recorded = List.copyOf(recorded);
   }
 
   /** Returns each check's description and whether it passed. */
   Map<String, Boolean> checks() {
     var checks = new LinkedHashMap<String, Boolean>();
-    checks.put(heard.size() + " runs, no tick ran twice", eachOnce());
+    checks.put(reported.size() + " runs, no tick ran twice", eachOnce());
     checks.put("runs were in order, and tokens never decreased", inOrder());
     checks.put("another process took over when " + killed + " was killed", wasReplaced());
     checks.put(
@@ -41,13 +41,13 @@ record SchedulerResult(List<Heard> heard, List<Run> recorded, String killed, int
 
   private boolean eachOnce() {
     var seconds = new HashSet<>();
-    return heard.stream().allMatch(one -> seconds.add(one.tick().scheduled()));
+    return reported.stream().allMatch(one -> seconds.add(one.tick().scheduled()));
   }
 
   private boolean inOrder() {
-    for (int i = 1; i < heard.size(); i++) {
-      var last = heard.get(i - 1).tick();
-      var next = heard.get(i).tick();
+    for (int i = 1; i < reported.size(); i++) {
+      var last = reported.get(i - 1).tick();
+      var next = reported.get(i).tick();
       if (!next.scheduled().isAfter(last.scheduled()) || last.token().isAfter(next.token())) {
         return false;
       }
@@ -56,15 +56,15 @@ record SchedulerResult(List<Heard> heard, List<Run> recorded, String killed, int
   }
 
   private boolean wasReplaced() {
-    return heard.size() > before
-        && heard.stream().skip(before).noneMatch(one -> one.by().equals(killed));
+    return reported.size() > before
+        && reported.stream().skip(before).noneMatch(one -> one.by().equals(killed));
   }
 
   private boolean isAccountedFor() {
     var numbers = new HashSet<Long>();
     recorded.forEach(run -> numbers.add(run.number()));
     if (recorded.isEmpty()
-        || !heard.stream().allMatch(one -> numbers.contains(one.tick().number()))) {
+        || !reported.stream().allMatch(one -> numbers.contains(one.tick().number()))) {
       return false;
     }
     var first = recorded.get(0);

@@ -1,7 +1,7 @@
 package io.holdfast.cli.demo;
 
+import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.cli.CliProcess;
-import io.holdfast.cli.Workplace;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LocksOptions;
@@ -32,75 +32,75 @@ final class SchedulerRun {
   private static final int BEFORE_THE_KILL = 5;
   private static final int AFTER_THE_KILL = 6;
 
-  private final Workplace place;
+  private final ProcessWorkspace place;
   private final String url;
-  private final Duration longest;
+  private final Duration timeout;
   private final DemoView view;
-  private final BlockingQueue<Heard> events = new LinkedBlockingQueue<>();
+  private final BlockingQueue<ReportedRun> events = new LinkedBlockingQueue<>();
   private final Map<String, Process> fleet = new LinkedHashMap<>();
   private final long began = System.nanoTime();
 
   /** A run and the process that reported it. */
-  record Heard(String by, Tick tick) {}
+  record ReportedRun(String by, Tick tick) {}
 
-  /** Creates a run that fails if it takes longer than {@code longest}. */
-  SchedulerRun(Workplace place, String url, Duration longest, DemoView view) {
+  /** Creates a run that fails if it takes longer than {@code timeout}. */
+  SchedulerRun(ProcessWorkspace place, String url, Duration timeout, DemoView view) {
     this.place = place;
     this.url = url;
-    this.longest = longest;
+    this.timeout = timeout;
     this.view = view;
   }
 
   /** Runs the demo to completion. */
-  SchedulerResult play() throws IOException, InterruptedException {
+  SchedulerResult run() throws IOException, InterruptedException {
     view.line("starting " + FLEET + " processes with one job, due each second");
     for (int number = 1; number <= FLEET; number++) {
       start("process-" + number);
     }
-    var heard = new ArrayList<Heard>();
-    listen(heard, BEFORE_THE_KILL);
-    String killed = heard.get(heard.size() - 1).by();
+    var reported = new ArrayList<ReportedRun>();
+    listen(reported, BEFORE_THE_KILL);
+    String killed = reported.get(reported.size() - 1).by();
     var process = Objects.requireNonNull(fleet.get(killed));
     place.kill(process);
     long since = System.nanoTime();
     view.line(killed + " (pid " + process.pid() + "), which runs the job, was killed (SIGKILL)");
     do {
-      listen(heard, 1); // Reports from the killed process may still be queued.
-    } while (heard.get(heard.size() - 1).by().equals(killed));
+      listen(reported, 1); // Reports from the killed process may still be queued.
+    } while (reported.get(reported.size() - 1).by().equals(killed));
     var takeover = Duration.ofNanos(System.nanoTime() - since);
     view.line("the job resumed after " + takeover.toMillis() + " ms");
-    int replaced = heard.size() - 1;
-    listen(heard, AFTER_THE_KILL - 1);
-    return new SchedulerResult(heard, recorded(), killed, replaced);
+    int replaced = reported.size() - 1;
+    listen(reported, AFTER_THE_KILL - 1);
+    return new SchedulerResult(reported, recorded(), killed, replaced);
   }
 
   private void start(String name) throws IOException {
     var arguments = List.of("demo-scheduler", "--url", url, "--name", name);
     var process =
-        place.launch(CliProcess.like(place.directory().resolve(name + ".log"), arguments));
+        place.launch(CliProcess.client(place.directory().resolve(name + ".log"), arguments));
     fleet.put(name, process);
-    DaemonThreads.create(name + "-reader", () -> hear(name, process)).start();
+    DaemonThreads.create(name + "-reader", () -> readReports(name, process)).start();
   }
 
-  private void hear(String name, Process process) {
+  private void readReports(String name, Process process) {
     try (var lines = new BufferedReader(process.inputReader(StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        events.add(new Heard(name, Tick.parse(line)));
+        events.add(new ReportedRun(name, Tick.parse(line)));
       }
     } catch (IOException killed) {
       // Killing a process can close its stream; there is nothing more to read.
     }
   }
 
-  private void listen(List<Heard> heard, int count) throws InterruptedException {
+  private void listen(List<ReportedRun> reported, int count) throws InterruptedException {
     for (int i = 0; i < count; i++) {
-      long left = longest.toNanos() - (System.nanoTime() - began);
+      long left = timeout.toNanos() - (System.nanoTime() - began);
       var next = events.poll(Math.max(0, left), TimeUnit.NANOSECONDS);
       if (next == null) {
         throw new DemoFailedException(
-            "the demo timed out after " + longest.toSeconds() + " s: " + heard.size() + " runs");
+            "the demo timed out after " + timeout.toSeconds() + " s: " + reported.size() + " runs");
       }
-      heard.add(next);
+      reported.add(next);
       view.line(next.tick().scheduled() + " was run by " + next.by());
     }
   }

@@ -1,6 +1,6 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.cli.Workplace;
+import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.kv.Bucket;
@@ -39,25 +39,25 @@ final class SettingsDemo {
   private static final int AFTERWARDS = 7;
 
   /** Twice a view's maximum retry backoff. */
-  private static final Duration LONGEST_RETURN = Duration.ofSeconds(20);
+  private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(20);
 
   private final DemoServer server;
   private final DemoView view;
   private final Path copy;
   private final Map<String, Boolean> checks = new LinkedHashMap<>();
 
-  SettingsDemo(Workplace place, DemoServer server, DemoView view) {
+  SettingsDemo(ProcessWorkspace place, DemoServer server, DemoView view) {
     this.server = server;
     this.view = view;
     this.copy = place.directory().resolve("settings.copy");
   }
 
   /** Runs the demo. Returns each check's description and whether it passed. */
-  Map<String, Boolean> play() throws IOException, InterruptedException {
+  Map<String, Boolean> run() throws IOException, InterruptedException {
     try (var threads = ThreadScheduler.create("demo-services")) {
       try (var store = connect(threads)) {
         var settings = BucketConfig.builder("settings").history(64).build();
-        playTogether(store.createBucket(settings), threads);
+        runServices(store.createBucket(settings), threads);
       }
       startWithoutServer(threads);
     }
@@ -68,7 +68,7 @@ final class SettingsDemo {
     return RemoteStore.connect(RemoteOptions.to(server.url()).scheduler(threads).build());
   }
 
-  private void playTogether(Bucket settings, ThreadScheduler threads) throws InterruptedException {
+  private void runServices(Bucket settings, ThreadScheduler threads) throws InterruptedException {
     settings.put(KEY, "0");
     var services = new ArrayList<DemoService>();
     try {
@@ -78,7 +78,7 @@ final class SettingsDemo {
       }
       view.line(SERVICES + " services watch " + KEY + ", each over its own connection");
       long good = change(settings, services);
-      spoil(settings, services, good);
+      writeInvalidValue(settings, services, good);
     } finally {
       services.forEach(DemoService::close);
     }
@@ -119,7 +119,7 @@ final class SettingsDemo {
     return good;
   }
 
-  private void spoil(Bucket settings, List<DemoService> services, long good)
+  private void writeInvalidValue(Bucket settings, List<DemoService> services, long good)
       throws InterruptedException {
     settings.put(KEY, "many");
     boolean kept = true;
@@ -167,8 +167,8 @@ final class SettingsDemo {
       try (var store = connect(threads)) {
         store.bucket("settings").put(KEY, Integer.toString(AFTERWARDS));
       }
-      boolean heard = caughtUp.await(LONGEST_RETURN.toSeconds(), TimeUnit.SECONDS);
-      checks.put("that service caught up when the server returned", heard);
+      boolean reported = caughtUp.await(RECONNECT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      checks.put("that service caught up when the server returned", reported);
     }
   }
 }

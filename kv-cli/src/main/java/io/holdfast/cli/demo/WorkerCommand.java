@@ -27,7 +27,7 @@ public final class WorkerCommand implements Callable<Integer> {
   static final String LOCK = "demo";
   static final Duration LEASE_TTL = Duration.ofSeconds(3);
 
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
   @Mixin private ClientOptions client;
 
@@ -63,7 +63,7 @@ public final class WorkerCommand implements Callable<Integer> {
   private static boolean round(Mutex mutex, FencedCounter counter, boolean hang)
       throws IOException, InterruptedException {
     PrintStream out = System.out;
-    try (MutexHandle held = mutex.acquire(LONGEST_WAIT)) {
+    try (MutexHandle held = mutex.acquire(MAX_WAIT)) {
       out.println(WorkerReport.granted(held.token()));
       long read = counter.read();
       if (hang) {

@@ -86,7 +86,7 @@ public final class ElectCommand implements Callable<Integer> {
   private int run(Elections elections, String name, ThreadScheduler scheduler)
       throws InterruptedException {
     var gate = new StartGate<ChildProcess>();
-    var command = new LedCommand(words.subList(1, words.size()), lease.grace(), gate);
+    var command = new LeaderProcess(words.subList(1, words.size()), lease.grace(), gate);
     var hook = ShutdownHook.register(gate, elections::close);
     try {
       var once = RunPolicy.DEFAULT.whenReturned(RunPolicy.Then.CLOSE);

@@ -23,9 +23,9 @@ final class LsCommand extends InspectCommand {
   }
 
   @Override
-  protected int with(Locks offices) throws InterruptedException {
-    for (String name : offices.names()) {
-      LockStatus status = offices.status(name);
+  protected int with(Locks locks) throws InterruptedException {
+    for (String name : locks.names()) {
+      LockStatus status = locks.status(name);
       out().println(json() ? json(status) : text(status));
     }
     out().flush();
@@ -35,7 +35,7 @@ final class LsCommand extends InspectCommand {
   private static String json(LockStatus status) {
     var fields = new LinkedHashMap<String, Object>();
     fields.put("election", status.name());
-    status.holder().ifPresent(leader -> Leaders.put(fields, leader));
+    status.holder().ifPresent(leader -> LeaderFormat.put(fields, leader));
     fields.put("candidates", status.waiters().stream().map(LockStatus.Waiter::owner).toList());
     return Json.line(fields);
   }
@@ -43,7 +43,7 @@ final class LsCommand extends InspectCommand {
   private static String text(LockStatus status) {
     return Table.NAMED.row(
         TerminalText.shown(status.name()),
-        status.holder().map(Leaders::text).orElse("no leader")
+        status.holder().map(LeaderFormat::text).orElse("no leader")
             + ", "
             + status.waiters().size()
             + " waiting");

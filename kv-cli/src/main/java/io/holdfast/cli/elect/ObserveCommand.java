@@ -31,10 +31,10 @@ final class ObserveCommand extends InspectCommand {
   }
 
   @Override
-  protected int with(Locks offices) throws InterruptedException {
+  protected int with(Locks locks) throws InterruptedException {
     Limits.check("--count", count, 1);
     var done = new CountDownLatch(1);
-    var observation = offices.observe(name, new Printing(done));
+    var observation = locks.observe(name, new Printing(done));
     done.await();
     observation.close();
     return ExitCode.DONE;
@@ -53,8 +53,8 @@ final class ObserveCommand extends InspectCommand {
     public void onHolder(LockStatus.Holder leader) {
       var fields = new LinkedHashMap<String, Object>();
       fields.put("election", name);
-      Leaders.put(fields, leader);
-      print(json() ? Json.line(fields) : Leaders.text(leader));
+      LeaderFormat.put(fields, leader);
+      print(json() ? Json.line(fields) : LeaderFormat.text(leader));
     }
 
     @Override

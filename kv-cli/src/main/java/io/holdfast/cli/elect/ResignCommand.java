@@ -28,8 +28,8 @@ final class ResignCommand extends InspectCommand {
   }
 
   @Override
-  protected int with(Locks offices) throws InterruptedException {
-    var leader = evict(offices, "leads election", name);
+  protected int with(Locks locks) throws InterruptedException {
+    var leader = evict(locks, "leads election", name);
     if (json()) {
       var fields = new LinkedHashMap<String, Object>();
       fields.put("election", name);

@@ -21,16 +21,17 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class ChildProcess {
   private static final Path PROCESSES = Path.of("/proc");
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** Bounds the wait after SIGKILL, which a process in uninterruptible I/O can outlast. */
-  private static final int MOST_LOOKS = 100;
+  private static final int MAX_POLLS = 100;
 
   private final Process process;
   private final String mark;
 
   /**
-   * Shared by all callers of {@link #end}: a later one cannot find what an earlier one orphaned.
+   * Shared by all callers of {@link #terminate}: a later one cannot find what an earlier one
+   * orphaned.
    */
   private final Set<ProcessHandle> tracked = new LinkedHashSet<>();
 
@@ -70,11 +71,11 @@ public final class ChildProcess {
    * Sends SIGTERM to the process tree, then SIGKILL after {@code grace}, and waits for it to exit.
    * Idempotent.
    */
-  public void end(Duration grace) {
+  public void terminate(Duration grace) {
     long deadline = System.nanoTime() + grace.toNanos();
-    Set<ProcessHandle> asked = new LinkedHashSet<>();
-    for (Set<ProcessHandle> left = family(); !left.isEmpty(); left = family()) {
-      left.stream().filter(asked::add).forEach(ProcessHandle::destroy);
+    Set<ProcessHandle> signalled = new LinkedHashSet<>();
+    for (Set<ProcessHandle> left = processTree(); !left.isEmpty(); left = processTree()) {
+      left.stream().filter(signalled::add).forEach(ProcessHandle::destroy);
       if (System.nanoTime() - deadline >= 0 || !pause()) {
         kill();
         return;
@@ -84,15 +85,15 @@ public final class ChildProcess {
 
   private void kill() {
     boolean interrupted = false;
-    for (int look = 0; look < MOST_LOOKS; look++) {
-      Set<ProcessHandle> left = family();
+    for (int poll = 0; poll < MAX_POLLS; poll++) {
+      Set<ProcessHandle> left = processTree();
       if (left.isEmpty()) {
         break;
       }
       left.forEach(ProcessHandle::destroyForcibly);
       // SIGKILL is asynchronous, so even an interrupted caller has to wait.
       interrupted |= Thread.interrupted();
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
     if (interrupted) {
       Thread.currentThread().interrupt();
@@ -102,7 +103,7 @@ public final class ChildProcess {
   /** Sleeps briefly. Returns false if interrupted, which ends the grace period. */
   private boolean pause() {
     try {
-      TimeUnit.NANOSECONDS.sleep(LOOK_NANOS);
+      TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -110,7 +111,7 @@ public final class ChildProcess {
     }
   }
 
-  private synchronized Set<ProcessHandle> family() {
+  private synchronized Set<ProcessHandle> processTree() {
     tracked.add(process.toHandle());
     marked(tracked);
     Set<ProcessHandle> alive = new LinkedHashSet<>();

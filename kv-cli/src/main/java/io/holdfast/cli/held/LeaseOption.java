@@ -14,8 +14,8 @@ public final class LeaseOption {
    */
   private static final double SAFETY_MARGIN = 0.25;
 
-  private static final Duration SHORTEST = Duration.ofMillis(100);
-  private static final Duration LONGEST = Duration.ofDays(1);
+  private static final Duration MIN_DURATION = Duration.ofMillis(100);
+  private static final Duration MAX_DURATION = Duration.ofDays(1);
 
   @Option(
       names = "--ttl",
@@ -33,7 +33,7 @@ public final class LeaseOption {
    *     day
    */
   public void check() {
-    Limits.check("--ttl", ttl, SHORTEST, LONGEST);
+    Limits.check("--ttl", ttl, MIN_DURATION, MAX_DURATION);
   }
 
   /** Returns lock options with this TTL. The caller must close {@code scheduler}. */

@@ -19,10 +19,10 @@ public final class ShutdownHook implements AutoCloseable {
    * Registers the hook.
    *
    * @param gate the gate through which the command is started
-   * @param giveBack releases the lock or leadership; runs on the hook's thread
+   * @param release releases the lock or leadership; runs on the hook's thread
    */
-  public static ShutdownHook register(StartGate<ChildProcess> gate, Runnable giveBack) {
-    var thread = new Thread(() -> end(gate, giveBack), "holdfast-shutdown");
+  public static ShutdownHook register(StartGate<ChildProcess> gate, Runnable release) {
+    var thread = new Thread(() -> end(gate, release), "holdfast-shutdown");
     Runtime.getRuntime().addShutdownHook(thread);
     return new ShutdownHook(thread);
   }
@@ -35,14 +35,14 @@ public final class ShutdownHook implements AutoCloseable {
       throws InterruptedException {
     int status = child.waitFor();
     if (gate.isClosed()) {
-      child.end(GRACE);
+      child.terminate(GRACE);
     }
     return status;
   }
 
-  static void end(StartGate<ChildProcess> gate, Runnable giveBack) {
-    gate.close().ifPresent(child -> child.end(GRACE));
-    giveBack.run();
+  static void end(StartGate<ChildProcess> gate, Runnable release) {
+    gate.close().ifPresent(child -> child.terminate(GRACE));
+    release.run();
   }
 
   @Override

@@ -14,7 +14,7 @@ final class LsCommand extends FleetCommand {
   @Override
   void with(Jobs jobs) throws InterruptedException {
     for (JobStatus job : jobs.statuses()) {
-      print(Runs.line(job), Runs.fields(job));
+      print(RunFormat.line(job), RunFormat.fields(job));
     }
   }
 }

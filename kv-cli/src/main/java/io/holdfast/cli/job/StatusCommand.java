@@ -12,6 +12,6 @@ final class StatusCommand extends NamedJobCommand {
   @Override
   void with(Jobs jobs) throws InterruptedException {
     var job = jobs.status(name());
-    print(Runs.lines(job), Runs.fields(job));
+    print(RunFormat.lines(job), RunFormat.fields(job));
   }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** The base class of commands on one bucket, with the connection and output options. */
 public abstract class BucketCommand implements Callable<Integer> {
   /** Above any server's value limit; keeps endless input from exhausting memory. */
-  private static final int LARGEST_INPUT = 64 * 1024 * 1024;
+  private static final int MAX_INPUT = 64 * 1024 * 1024;
 
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
@@ -68,14 +68,14 @@ public abstract class BucketCommand implements Callable<Integer> {
   private static Bytes standardInput() {
     byte[] read;
     try {
-      read = System.in.readNBytes(LARGEST_INPUT + 1);
+      read = System.in.readNBytes(MAX_INPUT + 1);
     } catch (IOException e) {
       throw new InvalidArgumentException(
           "cannot read the value from standard input: " + e.getMessage(), e);
     }
-    if (read.length > LARGEST_INPUT) {
+    if (read.length > MAX_INPUT) {
       throw new InvalidArgumentException(
-          "the value on standard input is longer than " + LARGEST_INPUT + " bytes");
+          "the value on standard input is longer than " + MAX_INPUT + " bytes");
     }
     return Bytes.wrap(read);
   }

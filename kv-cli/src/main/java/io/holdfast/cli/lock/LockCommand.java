@@ -60,8 +60,8 @@ import picocli.CommandLine.Spec;
       "%nExample: holdfast lock deploy -- ./deploy.sh production"
     })
 public final class LockCommand implements Callable<Integer> {
-  private static final Duration LONGEST_WAIT = Duration.ofDays(365);
-  private static final int LARGEST_STATUS = 255;
+  private static final Duration MAX_WAIT = Duration.ofDays(365);
+  private static final int MAX_STATUS = 255;
 
   /** Longer than an uncontended acquire, so the waiting message appears only under contention. */
   private static final Duration SILENT_WAIT = Duration.ofSeconds(1);
@@ -133,10 +133,10 @@ public final class LockCommand implements Callable<Integer> {
     if (noWait && spec.commandLine().getParseResult().hasMatchedOption("--wait")) {
       throw new InvalidArgumentException("--try and --wait cannot be used together: choose one");
     }
-    Limits.check("--wait", wait, Duration.ofMillis(1), LONGEST_WAIT);
+    Limits.check("--wait", wait, Duration.ofMillis(1), MAX_WAIT);
     lease.check();
-    Limits.check("--conflict-exit-code", conflictExitCode, 0, LARGEST_STATUS);
-    Limits.check("--lost-exit-code", lostExitCode, 1, LARGEST_STATUS);
+    Limits.check("--conflict-exit-code", conflictExitCode, 0, MAX_STATUS);
+    Limits.check("--lost-exit-code", lostExitCode, 1, MAX_STATUS);
     Limits.checkNamed("NAME", name(), "the lock, such as deploy");
   }
 
@@ -189,7 +189,7 @@ public final class LockCommand implements Callable<Integer> {
     try {
       return locks
           .holder(name())
-          .map(now -> ": " + TerminalText.line(Holders.text(now)))
+          .map(now -> ": " + TerminalText.line(HolderFormat.text(now)))
           .orElse("");
     } catch (HoldfastException unanswered) {
       return "";
@@ -208,14 +208,14 @@ public final class LockCommand implements Callable<Integer> {
       return ExitCode.REFUSED; // A signal arrived first and is terminating this process.
     }
     ChildProcess child = started.get();
-    held.onLost(reason -> child.end(grace));
+    held.onLost(reason -> child.terminate(grace));
     int status = ShutdownHook.waitFor(child, gate);
     // The release also reveals a loss that happened while this process was paused.
     ReleaseOutcome outcome = held.release();
     if (outcome != ReleaseOutcome.LOST) {
       return status;
     }
-    child.end(grace);
+    child.terminate(grace);
     err().println("holdfast: lock '" + name() + "' was lost while the command ran: " + why(held));
     return lostExitCode;
   }

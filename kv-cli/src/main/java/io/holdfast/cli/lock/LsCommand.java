@@ -26,8 +26,8 @@ final class LsCommand extends InspectCommand {
       out()
           .println(
               json()
-                  ? Json.line(Holders.fields(lock))
-                  : Table.NAMED.row(TerminalText.shown(name), Holders.text(lock)));
+                  ? Json.line(HolderFormat.fields(lock))
+                  : Table.NAMED.row(TerminalText.shown(name), HolderFormat.text(lock)));
     }
     out().flush();
     return ExitCode.DONE;

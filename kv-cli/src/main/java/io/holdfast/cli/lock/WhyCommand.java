@@ -35,7 +35,7 @@ final class WhyCommand extends InspectCommand {
     if (json()) {
       var fields = new LinkedHashMap<String, Object>();
       fields.put("lock", name);
-      fields.put("chain", chain.links().stream().map(Holders::fields).toList());
+      fields.put("chain", chain.links().stream().map(HolderFormat::fields).toList());
       chain.deadlock().ifPresent(lock -> fields.put("deadlock", lock));
       out().println(Json.line(fields));
     } else {
@@ -48,7 +48,7 @@ final class WhyCommand extends InspectCommand {
   private void print(WaitChain chain) {
     String before = "";
     for (LockStatus lock : chain.links()) {
-      out().println(before + TerminalText.shown(lock.name()) + ": " + Holders.text(lock));
+      out().println(before + TerminalText.shown(lock.name()) + ": " + HolderFormat.text(lock));
       before = "and waits for ";
     }
     var last = chain.links().get(chain.links().size() - 1);

@@ -27,7 +27,7 @@ final class ClusterFlags {
   @Option(
       names = "--new-cluster",
       description = "Bootstrap a new cluster from an empty directory. Use only on the first start.")
-  private boolean begins;
+  private boolean bootstrap;
 
   @Option(
       names = "--join",
@@ -92,15 +92,15 @@ final class ClusterFlags {
     if (own != null) {
       builder.node(own);
     }
-    if (begins) {
+    if (bootstrap) {
       builder.newCluster();
     }
     if (token != null) {
       builder.join(token);
     }
-    String told = advertise == null ? file.advertise() : advertise;
-    if (told != null) {
-      builder.clientAdvertise(told);
+    String advertised = advertise == null ? file.advertise() : advertise;
+    if (advertised != null) {
+      builder.clientAdvertise(advertised);
     }
     PeerTls tls = tls(file.tls());
     if (tls != null) {

@@ -46,11 +46,11 @@ import picocli.CommandLine.Spec;
       "Exits with 7 if the server cannot start or its storage fails."
     })
 public final class ServerCommand implements Callable<Integer> {
-  private static final int LARGEST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
   private static final String LOOPBACK = "127.0.0.1";
 
   /** Fits one bucket (2,400 bytes plus its name) and one entry (150 bytes plus its contents). */
-  private static final long LEAST_QUOTA = 4096;
+  private static final long MIN_QUOTA = 4096;
 
   @Spec private CommandSpec spec;
 
@@ -148,8 +148,8 @@ public final class ServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     check();
-    var setup = new Setup(configFile, tls);
-    HangUp hangUp = setup.reloadable() ? HangUp.heard() : null;
+    var setup = new ConfigSource(configFile, tls);
+    SighupHandler hangUp = setup.reloadable() ? SighupHandler.install() : null;
     ServerConfig config = setup.read();
     Settings settings = config.settings();
     String level = settings.logLevel();
@@ -167,7 +167,7 @@ public final class ServerCommand implements Callable<Integer> {
     // Warn only after a successful start, so that a failed start prints just its error.
     warn(config);
     if (hangUp != null) {
-      hangUp.onSignal(new Reload(node, setup, config));
+      hangUp.onSignal(new ConfigReloader(node, setup, config));
     }
     var closed = new CountDownLatch(1);
     Runtime.getRuntime()
@@ -178,7 +178,7 @@ public final class ServerCommand implements Callable<Integer> {
     return ExitCode.DONE;
   }
 
-  private HoldfastNode.Builder builder(Setup setup, ServerConfig config, Path directory) {
+  private HoldfastNode.Builder builder(ConfigSource setup, ServerConfig config, Path directory) {
     Settings settings = config.settings();
     var builder =
         HoldfastNode.builder()
@@ -214,8 +214,8 @@ public final class ServerCommand implements Callable<Integer> {
     return builder;
   }
 
-  private static <T> T firstOf(@Nullable T flag, @Nullable T file, T otherwise) {
-    return flag != null ? flag : file != null ? file : otherwise;
+  private static <T> T firstOf(@Nullable T flag, @Nullable T file, T fallback) {
+    return flag != null ? flag : file != null ? file : fallback;
   }
 
   private static void warn(ServerConfig config) {
@@ -231,13 +231,13 @@ public final class ServerCommand implements Callable<Integer> {
       Limits.checkNamed("--host", host, "an address of this machine");
     }
     if (port != null) {
-      Limits.check("--port", port, 0, LARGEST_PORT);
+      Limits.check("--port", port, 0, MAX_PORT);
     }
     if (httpHost != null && httpPort != null) {
       Limits.checkNamed("--http-host", httpHost, "an address of this machine");
     }
     if (httpPort != null) {
-      Limits.check("--http", httpPort, 0, LARGEST_PORT);
+      Limits.check("--http", httpPort, 0, MAX_PORT);
     }
     if (scrubEvery != null) {
       Limits.check("--scrub-every", scrubEvery, Duration.ofMillis(1));
@@ -245,12 +245,12 @@ public final class ServerCommand implements Callable<Integer> {
     if (hungDiskAfter != null) {
       Limits.check("--hung-disk-after", hungDiskAfter, Duration.ofMillis(10));
     }
-    if (quota.bytes != null && quota.bytes < LEAST_QUOTA) {
+    if (quota.bytes != null && quota.bytes < MIN_QUOTA) {
       throw new InvalidArgumentException(
           "--quota "
               + quota.bytes
               + " is too small for one bucket with one key: use at least "
-              + LEAST_QUOTA / 1024
+              + MIN_QUOTA / 1024
               + "k, usually 64m or more");
     }
   }

@@ -26,10 +26,10 @@ final class TlsFlags {
       description = "Require client certificates signed by a CA in this PEM file.")
   private @Nullable Path authorities;
 
-  /** Returns the settings from the flags, or {@code otherwise} if no flag was given. */
-  @Nullable TlsOptions or(@Nullable TlsOptions otherwise) {
+  /** Returns the settings from the flags, or {@code fallback} if no flag was given. */
+  @Nullable TlsOptions or(@Nullable TlsOptions fallback) {
     if (certificate == null && key == null && authorities == null) {
-      return otherwise;
+      return fallback;
     }
     if (certificate == null || key == null) {
       throw new InvalidArgumentException(

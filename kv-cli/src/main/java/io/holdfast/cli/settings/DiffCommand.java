@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = "Show the differences between two revisions.")
 final class DiffCommand extends BucketCommand {
-  @Mixin private Difference difference;
+  @Mixin private DiffPrinter difference;
 
   @Parameters(index = "1", paramLabel = "FROM", description = "Old revision.")
   private long from;

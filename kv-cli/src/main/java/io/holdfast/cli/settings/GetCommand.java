@@ -40,9 +40,9 @@ final class GetCommand extends BucketCommand {
   @Option(
       names = "--format",
       paramLabel = "FORM",
-      converter = Form.Converter.class,
+      converter = SettingsFormat.Converter.class,
       description = "Output format: properties (default), yaml or json.")
-  private Form form = Form.PROPERTIES;
+  private SettingsFormat form = SettingsFormat.PROPERTIES;
 
   @Option(
       names = "--at",

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "Fails if the bucket is modified concurrently, so the printed diff is exact."
     })
 final class ImportCommand extends BucketCommand {
-  @Mixin private Difference difference;
+  @Mixin private DiffPrinter difference;
 
   @Parameters(
       index = "1",
@@ -43,9 +43,9 @@ final class ImportCommand extends BucketCommand {
   @Option(
       names = "--format",
       paramLabel = "FORM",
-      converter = Form.Converter.class,
+      converter = SettingsFormat.Converter.class,
       description = "Input format: properties, yaml or json (default: from the file extension).")
-  private @Nullable Form form;
+  private @Nullable SettingsFormat form;
 
   @Option(
       names = "--under",
@@ -65,7 +65,7 @@ final class ImportCommand extends BucketCommand {
 
   @Override
   protected void check() {
-    Form written = form == null ? Form.of(file) : form;
+    SettingsFormat written = form == null ? SettingsFormat.of(file) : form;
     if (!under.isEmpty()) {
       Names.checkKey(under);
     }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 final class PromoteCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
-  @Mixin private Difference difference;
+  @Mixin private DiffPrinter difference;
 
   @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
   private String bucket;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
       "'holdfast config diff BUCKET REVISION' shows what it would undo."
     })
 final class RollBackCommand extends BucketCommand {
-  @Mixin private Difference difference;
+  @Mixin private DiffPrinter difference;
 
   @Parameters(index = "1", paramLabel = "REVISION", description = "Revision to restore.")
   private long revision;

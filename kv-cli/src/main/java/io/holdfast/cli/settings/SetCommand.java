@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     description = "Change settings in one transaction.")
 final class SetCommand extends ChangeCommand {
-  @Mixin private Difference difference;
+  @Mixin private DiffPrinter difference;
 
   @Override
   protected void check() {

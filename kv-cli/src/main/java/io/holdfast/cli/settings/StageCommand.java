@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 final class StageCommand extends ChangeCommand {
   private static final Audience EVERYONE = Audience.percent(100);
 
-  @Mixin private Difference difference;
+  @Mixin private DiffPrinter difference;
 
   @Option(
       names = "--percent",

@@ -79,7 +79,7 @@ final class StatusCommand implements Callable<Integer> {
           "revision "
               + each.revision()
               + ", "
-              + standing(fleet, each)
+              + stateLabel(fleet, each)
               + (each.staged() > 0 ? ", sees the staged change" : "");
       out.println(TerminalText.line(Table.NAMED.row(each.instance().name(), status)));
       each.refusals()
@@ -98,7 +98,7 @@ final class StatusCommand implements Callable<Integer> {
         + (change.withdrawn().isEmpty() ? "" : "; withdrawn because " + change.withdrawn());
   }
 
-  private static String standing(Fleet fleet, InstanceReport each) {
+  private static String stateLabel(Fleet fleet, InstanceReport each) {
     return switch (each.state()) {
       case LOADING -> "loading";
       case RESTORED -> "using its local copy";

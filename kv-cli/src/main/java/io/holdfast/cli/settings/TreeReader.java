@@ -24,7 +24,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  */
 final class TreeReader {
   /** Exceeds the depth of any valid key, and stops recursion through YAML aliases. */
-  private static final int DEEPEST = 32;
+  private static final int MAX_DEPTH = 32;
 
   private final String source;
   private final SortedMap<String, String> settings = new TreeMap<>();
@@ -40,7 +40,7 @@ final class TreeReader {
           .composeString(text)
           .ifPresent(root -> reader.root(root));
     } catch (MarkedYamlEngineException e) {
-      throw reader.wrong(e.getProblemMark().orElse(null), String.valueOf(e.getProblem()));
+      throw reader.error(e.getProblemMark().orElse(null), String.valueOf(e.getProblem()));
     } catch (YamlEngineException e) {
       throw new InvalidArgumentException(source + ": " + e.getMessage(), e);
     }
@@ -49,25 +49,25 @@ final class TreeReader {
 
   private void root(Node root) {
     if (!(root instanceof MappingNode sections)) {
-      throw wrong(root, "the top level must be a mapping, as in 'limits:' or {\"limits\": …}");
+      throw error(root, "the top level must be a mapping, as in 'limits:' or {\"limits\": …}");
     }
     section("", sections, 0);
   }
 
   private void section(String prefix, MappingNode section, int depth) {
-    if (depth > DEEPEST) {
-      throw wrong(
-          section, "sections are nested more than " + DEEPEST + " deep, or contain themselves");
+    if (depth > MAX_DEPTH) {
+      throw error(
+          section, "sections are nested more than " + MAX_DEPTH + " deep, or contain themselves");
     }
     for (NodeTuple each : section.getValue()) {
       if (!(each.getKeyNode() instanceof ScalarNode name)) {
-        throw wrong(each.getKeyNode(), "a key must be a scalar");
+        throw error(each.getKeyNode(), "a key must be a scalar");
       }
       String key = prefix + name.getValue();
       if (each.getValueNode() instanceof MappingNode inner) {
         section(key + ".", inner, depth + 1);
       } else if (settings.put(key, value(key, each.getValueNode())) != null) {
-        throw wrong(name, "'" + key + "' is defined twice: remove one of them");
+        throw error(name, "'" + key + "' is defined twice: remove one of them");
       }
     }
   }
@@ -84,7 +84,7 @@ final class TreeReader {
   private String element(String key, Node value) {
     String text = scalar(key, value);
     if (text.contains(",") || !text.equals(text.strip())) {
-      throw wrong(
+      throw error(
           value,
           "an element of '"
               + key
@@ -95,20 +95,20 @@ final class TreeReader {
 
   private String scalar(String key, Node value) {
     if (!(value instanceof ScalarNode text)) {
-      throw wrong(value, "list '" + key + "' may contain only scalar values");
+      throw error(value, "list '" + key + "' may contain only scalar values");
     }
     if (text.getTag().equals(Tag.NULL)) {
-      throw wrong(
+      throw error(
           value, "'" + key + "' has no value: use \"\" for an empty string, or remove the key");
     }
     return text.getValue();
   }
 
-  private InvalidArgumentException wrong(Node where, String what) {
-    return wrong(where.getStartMark().orElse(null), what);
+  private InvalidArgumentException error(Node where, String what) {
+    return error(where.getStartMark().orElse(null), what);
   }
 
-  private InvalidArgumentException wrong(@Nullable Mark where, String what) {
+  private InvalidArgumentException error(@Nullable Mark where, String what) {
     return new InvalidArgumentException(
         source + (where == null ? "" : ":" + (where.getLine() + 1)) + ": " + what);
   }

@@ -23,9 +23,9 @@ import picocli.CommandLine.Parameters;
       "Rapid changes may be merged; 'holdfast kv watch' shows every entry."
     })
 final class WatchCommand extends BucketCommand {
-  private static final Duration LONGEST_START = Duration.ofSeconds(10);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
-  @Mixin private Difference difference;
+  @Mixin private DiffPrinter difference;
 
   @Parameters(
       index = "1",
@@ -54,7 +54,7 @@ final class WatchCommand extends BucketCommand {
     bucket.status(); // Fail fast if the bucket does not exist.
     var left = new CountDownLatch(count);
     try (var view = ConfigView.on(bucket)) {
-      view.ready(LONGEST_START);
+      view.ready(START_TIMEOUT);
       view.onChange(
           filter,
           change -> {

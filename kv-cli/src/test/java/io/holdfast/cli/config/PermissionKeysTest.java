@@ -19,9 +19,9 @@ class PermissionKeysTest {
 
   private Permissions of(String user) throws IOException {
     Path file = Files.writeString(folder.resolve("u.conf"), user);
-    var fields = new Fields(Syntax.read(file, name -> null), "");
+    var fields = new SectionReader(ConfigParser.read(file, name -> null), "");
     Permissions found = PermissionKeys.of(fields, Permissions.ALL);
-    fields.end();
+    fields.rejectUnknownKeys();
     return found;
   }
 

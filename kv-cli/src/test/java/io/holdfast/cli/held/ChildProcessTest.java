@@ -36,13 +36,13 @@ class ChildProcessTest {
             new FencingToken(ProcessHandle.current().pid(), 1));
     Eventually.until(Duration.ofSeconds(30), "the worker starts", () -> Files.size(pid) > 0);
     var worker = ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
-    var hook = new Thread(() -> child.end(Duration.ofHours(1)));
+    var hook = new Thread(() -> child.terminate(Duration.ofHours(1)));
     try {
       if (secondCaller) {
         hook.start();
         child.waitFor();
       }
-      child.end(Duration.ofMillis(200));
+      child.terminate(Duration.ofMillis(200));
 
       // Unlike isAlive(), this also holds for a process that has not been reaped yet.
       assertEquals(Optional.empty(), worker.info().command());

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The file that lists a local cluster's nodes. Immutable.
  *
- * @param begun whether the cluster has been bootstrapped; after that no node may start with an
- *     empty directory, since it would have forgotten its Raft vote (guarantee G13)
+ * @param bootstrapped whether the cluster has been bootstrapped; after that no node may start with
+ *     an empty directory, since it would have forgotten its Raft vote (guarantee G13)
  */
-record ClusterFile(List<NodePorts> nodes, boolean begun) {
+record ClusterFile(List<NodePorts> nodes, boolean bootstrapped) {
   static final String NAME = "cluster.json";
 
   ClusterFile {
@@ -63,19 +63,19 @@ record ClusterFile(List<NodePorts> nodes, boolean begun) {
   }
 
   private static InvalidArgumentException unreadable(Path file, @Nullable Throwable cause) {
-    var wrong =
+    var error =
         new InvalidArgumentException(
             file + " is not a valid file from 'holdfast cluster start': use another directory");
     if (cause != null) {
-      wrong.initCause(cause);
+      error.initCause(cause);
     }
-    return wrong;
+    return error;
   }
 
   /** Replaces the file atomically. */
   void write(Path directory) throws IOException {
     var fields = new LinkedHashMap<String, Object>();
-    fields.put("begun", begun);
+    fields.put("begun", bootstrapped);
     fields.put("nodes", nodes.stream().map(ClusterFile::fields).toList());
     Path draft = directory.resolve(NAME + ".new");
     Files.writeString(draft, JSON.std.asString(fields) + "\n");
@@ -87,7 +87,7 @@ record ClusterFile(List<NodePorts> nodes, boolean begun) {
     fields.put("name", node.name());
     fields.put("clients", node.clients());
     fields.put("peers", node.peers());
-    fields.put("pages", node.pages());
+    fields.put("pages", node.http());
     return fields;
   }
 }

@@ -27,7 +27,7 @@ public final class KillCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    var view = new NodeView(spec.commandLine().getOut(), where.json());
+    var view = new NodePrinter(spec.commandLine().getOut(), where.json());
     try (var cluster = LocalCluster.open(where.directory())) {
       for (LocalNode node : cluster.named(names)) {
         cluster.kill(node);

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalCluster implements AutoCloseable {
   private static final String LOCK = "cluster.lock";
-  private static final Duration LONGEST_END = Duration.ofSeconds(30);
-  private static final long BETWEEN_LOOKS_MILLIS = 50;
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+  private static final long POLL_MILLIS = 50;
 
   private final Path directory;
   private final FileChannel lock;
   private final ClusterFile file;
   private final List<LocalNode> nodes;
-  private final Pages pages = new Pages();
+  private final ReadinessProbe probe = new ReadinessProbe();
 
   private LocalCluster(Path directory, FileChannel lock, ClusterFile file) {
     this.directory = directory;
@@ -160,10 +160,10 @@ final class LocalCluster implements AutoCloseable {
    * Starts the stopped nodes and waits until all are ready. If one exits, the newly started ones
    * are stopped.
    *
-   * @param bound the timeout, after which nodes that are not ready are left running
+   * @param timeout the timeout, after which nodes that are not ready are left running
    * @throws AlreadyExistsException if all nodes are already running
    */
-  void start(Duration bound) throws IOException, InterruptedException {
+  void start(Duration timeout) throws IOException, InterruptedException {
     List<LocalNode> stopped = stopped(nodes);
     if (stopped.isEmpty()) {
       throw new AlreadyExistsException(
@@ -171,7 +171,7 @@ final class LocalCluster implements AutoCloseable {
                   + " 'holdfast cluster stop'")
               .formatted(directory, joined(nodes)));
     }
-    start(stopped, nodes, bound);
+    start(stopped, nodes, timeout);
   }
 
   /**
@@ -181,11 +181,11 @@ final class LocalCluster implements AutoCloseable {
    *
    * @return the nodes that were started
    */
-  List<LocalNode> startStopped(List<LocalNode> some, Duration bound)
+  List<LocalNode> startStopped(List<LocalNode> some, Duration timeout)
       throws IOException, InterruptedException {
-    List<LocalNode> stopped = stopped(file.begun() ? some : nodes);
+    List<LocalNode> stopped = stopped(file.bootstrapped() ? some : nodes);
     if (!stopped.isEmpty()) {
-      start(stopped, stopped, bound);
+      start(stopped, stopped, timeout);
     }
     return stopped;
   }
@@ -200,31 +200,31 @@ final class LocalCluster implements AutoCloseable {
     return stopped;
   }
 
-  private void start(List<LocalNode> stopped, List<LocalNode> awaited, Duration bound)
+  private void start(List<LocalNode> stopped, List<LocalNode> awaited, Duration timeout)
       throws IOException, InterruptedException {
     for (LocalNode node : stopped) {
-      node.ports().check(file.begun() ? "" : "; use --port 0 to pick free ports");
+      node.ports().check(file.bootstrapped() ? "" : "; use --port 0 to pick free ports");
     }
     try {
       for (LocalNode node : stopped) {
-        node.launch(peers(), file.begun() ? List.of() : List.of("--new-cluster"));
+        node.launch(peers(), file.bootstrapped() ? List.of() : List.of("--new-cluster"));
       }
-      awaitServing(awaited, bound);
+      awaitServing(awaited, timeout);
     } catch (LocalFaultException e) {
       for (LocalNode node : stopped) {
-        node.stop(LONGEST_END);
+        node.stop(STOP_TIMEOUT);
       }
       throw e;
     } catch (UnavailableException late) {
       // The nodes keep running and may vote, so they must never be bootstrapped again.
-      remember();
+      markBootstrapped();
       throw late;
     }
-    remember();
+    markBootstrapped();
   }
 
-  private void remember() throws IOException {
-    if (!file.begun()) {
+  private void markBootstrapped() throws IOException {
+    if (!file.bootstrapped()) {
       new ClusterFile(file.nodes(), true).write(directory);
     }
   }
@@ -233,21 +233,21 @@ final class LocalCluster implements AutoCloseable {
    * Restarts a node and waits until it is ready.
    *
    * @param token the join token of a replacement node, or null to reuse the node's data
-   * @param bound the timeout, after which a node that is not ready is left running
+   * @param timeout the timeout, after which a node that is not ready is left running
    */
-  void restart(LocalNode node, @Nullable String token, Duration bound)
+  void restart(LocalNode node, @Nullable String token, Duration timeout)
       throws IOException, InterruptedException {
-    node.stop(LONGEST_END);
+    node.stop(STOP_TIMEOUT);
     node.ports().check("");
     node.launch(peers(), token == null ? List.of() : List.of("--join", token));
-    awaitServing(List.of(node), bound);
+    awaitServing(List.of(node), timeout);
   }
 
   /** Stops the given nodes and returns those that were running. */
   List<LocalNode> stop(List<LocalNode> some) throws IOException, InterruptedException {
     var ran = new ArrayList<LocalNode>();
     for (LocalNode node : some) {
-      if (node.stop(LONGEST_END)) {
+      if (node.stop(STOP_TIMEOUT)) {
         ran.add(node);
       }
     }
@@ -260,7 +260,7 @@ final class LocalCluster implements AutoCloseable {
    * @throws UnavailableException if it is not running
    */
   void kill(LocalNode node) throws IOException, InterruptedException {
-    if (!node.kill(LONGEST_END)) {
+    if (!node.kill(STOP_TIMEOUT)) {
       throw new UnavailableException(
           "%s is not running; start it with 'holdfast cluster restart %s'"
               .formatted(node.name(), node.name()));
@@ -271,13 +271,13 @@ final class LocalCluster implements AutoCloseable {
     return nodes.stream().map(node -> node.ports().peer()).toList();
   }
 
-  private void awaitServing(List<LocalNode> some, Duration bound)
+  private void awaitServing(List<LocalNode> some, Duration timeout)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + bound.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     var waiting = new ArrayList<>(some);
     while (true) {
       for (LocalNode node : List.copyOf(waiting)) {
-        if (node.serves(pages)) {
+        if (node.isReady(probe)) {
           waiting.remove(node);
         }
       }
@@ -288,9 +288,9 @@ final class LocalCluster implements AutoCloseable {
         throw new UnavailableException(
             ("%s: started but not ready after %d s; a majority of the nodes must be"
                     + " running. Check %s, or increase --wait")
-                .formatted(joined(waiting), bound.toSeconds(), waiting.get(0).log()));
+                .formatted(joined(waiting), timeout.toSeconds(), waiting.get(0).log()));
       }
-      TimeUnit.MILLISECONDS.sleep(BETWEEN_LOOKS_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 

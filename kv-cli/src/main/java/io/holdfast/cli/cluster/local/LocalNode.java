@@ -21,8 +21,8 @@ import java.util.concurrent.TimeoutException;
  * thread-safe.
  */
 final class LocalNode {
-  private static final String OURS = "holdfast: ";
-  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
+  private static final String ERROR_PREFIX = "holdfast: ";
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final Path directory;
   private final NodePorts ports;
@@ -65,7 +65,7 @@ final class LocalNode {
     options.addAll(List.of("--host", NodePorts.HOST));
     options.addAll(List.of("--port", Integer.toString(ports.clients())));
     options.addAll(List.of("--http-host", NodePorts.HOST));
-    options.addAll(List.of("--http", Integer.toString(ports.pages())));
+    options.addAll(List.of("--http", Integer.toString(ports.http())));
     options.addAll(List.of("--node", name(), "--cluster", String.join(",", peers)));
     options.addAll(more);
     logStart = Files.exists(log()) ? Files.size(log()) : 0;
@@ -83,60 +83,60 @@ final class LocalNode {
    *
    * @throws LocalFaultException if it has exited
    */
-  boolean serves(Pages pages) throws IOException, InterruptedException {
+  boolean isReady(ReadinessProbe probe) throws IOException, InterruptedException {
     if (running().isEmpty()) {
       throw new LocalFaultException(
-          "%s exited during startup: %s; see %s".formatted(name(), lastWords(), log()));
+          "%s exited during startup: %s; see %s".formatted(name(), logTail(), log()));
     }
-    return pages.ready(ports);
+    return probe.ready(ports);
   }
 
   /** Returns the last log line since launch, which explains a failed start. */
-  private String lastWords() throws IOException {
-    String said;
+  private String logTail() throws IOException {
+    String output;
     try (var channel = FileChannel.open(log(), StandardOpenOption.READ)) {
       channel.position(logStart);
-      said =
+      output =
           new String(Channels.newInputStream(channel).readAllBytes(), StandardCharsets.UTF_8)
               .strip();
     }
-    String last = said.substring(said.lastIndexOf('\n') + 1);
+    String last = output.substring(output.lastIndexOf('\n') + 1);
     return last.isEmpty()
         ? "no output"
-        : last.startsWith(OURS) ? last.substring(OURS.length()) : last;
+        : last.startsWith(ERROR_PREFIX) ? last.substring(ERROR_PREFIX.length()) : last;
   }
 
   /**
    * Stops the node gracefully.
    *
    * @return whether it was running
-   * @throws LocalFaultException if it does not exit within {@code bound}
+   * @throws LocalFaultException if it does not exit within {@code timeout}
    */
-  boolean stop(Duration bound) throws IOException, InterruptedException {
+  boolean stop(Duration timeout) throws IOException, InterruptedException {
     Optional<ProcessHandle> process = running();
     if (process.isEmpty()) {
       pid.remove();
       return false;
     }
     process.get().destroy();
-    if (!ends(process.get(), bound)) {
+    if (!awaitExit(process.get(), timeout)) {
       throw new LocalFaultException(
           ("%s (process %d) did not stop within %d s; force it with 'holdfast cluster kill"
                   + " %s', or check %s")
-              .formatted(name(), process.get().pid(), bound.toSeconds(), name(), log()));
+              .formatted(name(), process.get().pid(), timeout.toSeconds(), name(), log()));
     }
     pid.remove();
     return true;
   }
 
   /** Sends SIGKILL and waits for the exit. Returns whether the node was running. */
-  boolean kill(Duration bound) throws IOException, InterruptedException {
+  boolean kill(Duration timeout) throws IOException, InterruptedException {
     Optional<ProcessHandle> process = running();
     if (process.isEmpty()) {
       return false;
     }
     process.get().destroyForcibly();
-    if (!ends(process.get(), bound)) {
+    if (!awaitExit(process.get(), timeout)) {
       throw new LocalFaultException(
           "%s (process %d) is still running after SIGKILL; it may be blocked on disk I/O"
               .formatted(name(), process.get().pid()));
@@ -145,14 +145,15 @@ final class LocalNode {
     return true;
   }
 
-  private static boolean ends(ProcessHandle process, Duration bound) throws InterruptedException {
-    long deadline = System.nanoTime() + bound.toNanos();
+  private static boolean awaitExit(ProcessHandle process, Duration timeout)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (PidFile.isAlive(process)) {
       if (System.nanoTime() - deadline > 0) {
         return false;
       }
       try {
-        process.onExit().get(BETWEEN_LOOKS.toMillis(), TimeUnit.MILLISECONDS);
+        process.onExit().get(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
       } catch (TimeoutException | ExecutionException lookAgain) {
         // onExit never completes for an unreaped zombie, so poll isAlive instead.
       }

@@ -1,6 +1,6 @@
 package io.holdfast.cli.cluster.local;
 
-import io.holdfast.cli.FreePorts;
+import io.holdfast.bench.process.FreePorts;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.net.ListenAddress;
 import java.io.IOException;
@@ -15,20 +15,20 @@ import java.util.List;
  * @param name the node's name
  * @param clients the client port
  * @param peers the port for other nodes
- * @param pages the HTTP port
+ * @param http the HTTP port
  */
-record NodePorts(String name, int clients, int peers, int pages) {
+record NodePorts(String name, int clients, int peers, int http) {
   /** The loopback address, matching the server's default. */
   static final String HOST = "127.0.0.1";
 
   /** The offsets match the default NATS ports: 4222, 6222 and 8222. */
-  static final int PEERS_AFTER_CLIENTS = 2000;
+  static final int PEER_PORT_OFFSET = 2000;
 
-  private static final int PAGES_AFTER_CLIENTS = 4000;
+  private static final int HTTP_PORT_OFFSET = 4000;
 
   /** Returns the highest first client port that leaves room for {@code count} nodes. */
   static int largestFirst(int count) {
-    return 65_535 - PAGES_AFTER_CLIENTS - (count - 1);
+    return 65_535 - HTTP_PORT_OFFSET - (count - 1);
   }
 
   /** Assigns consecutive client ports from {@code first} to nodes n1, n2 and so on. */
@@ -37,8 +37,7 @@ record NodePorts(String name, int clients, int peers, int pages) {
     for (int i = 0; i < count; i++) {
       int clients = first + i;
       all.add(
-          new NodePorts(
-              name(i), clients, clients + PEERS_AFTER_CLIENTS, clients + PAGES_AFTER_CLIENTS));
+          new NodePorts(name(i), clients, clients + PEER_PORT_OFFSET, clients + HTTP_PORT_OFFSET));
     }
     return all;
   }
@@ -67,8 +66,8 @@ record NodePorts(String name, int clients, int peers, int pages) {
   }
 
   /** Returns the base URL of the HTTP endpoints. */
-  String pagesUrl() {
-    return "http://" + HOST + ":" + pages;
+  String httpUrl() {
+    return "http://" + HOST + ":" + http;
   }
 
   /** Returns this node's entry for the {@code --cluster} option. */
@@ -84,7 +83,7 @@ record NodePorts(String name, int clients, int peers, int pages) {
   void check(String remedy) throws IOException {
     checkOne(" for clients of " + name, clients, remedy);
     checkOne(" for peers of " + name, peers, remedy);
-    checkOne(" for HTTP endpoints of " + name, pages, remedy);
+    checkOne(" for HTTP endpoints of " + name, http, remedy);
   }
 
   private static void checkOne(String purpose, int port, String remedy) throws IOException {

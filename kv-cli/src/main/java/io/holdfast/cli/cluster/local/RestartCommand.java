@@ -53,7 +53,7 @@ public final class RestartCommand implements Callable<Integer> {
     if (token != null && names.size() != 1) {
       throw new InvalidArgumentException("--join requires exactly one node name");
     }
-    var view = new NodeView(spec.commandLine().getOut(), where.json());
+    var view = new NodePrinter(spec.commandLine().getOut(), where.json());
     try (var cluster = LocalCluster.open(where.directory())) {
       List<LocalNode> some = cluster.named(names);
       List<LocalNode> started = token == null ? cluster.startStopped(some, wait) : List.of();

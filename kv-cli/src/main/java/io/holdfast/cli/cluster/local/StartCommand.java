@@ -29,9 +29,9 @@ import picocli.CommandLine.Spec;
           + " if they are not ready in time, or 7 if a port is in use or a node exits."
     })
 public final class StartCommand implements Callable<Integer> {
-  private static final int MOST_NODES = 9;
-  private static final int USUAL_NODES = 3;
-  private static final int USUAL_PORT = 4222;
+  private static final int MAX_NODES = 9;
+  private static final int DEFAULT_NODES = 3;
+  private static final int DEFAULT_PORT = 4222;
 
   @Spec private CommandSpec spec;
   @Mixin private DirectoryOption where = new DirectoryOption();
@@ -62,15 +62,15 @@ public final class StartCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    int nodes = count == null ? USUAL_NODES : count;
-    Limits.check("--local", nodes, 1, MOST_NODES);
+    int nodes = count == null ? DEFAULT_NODES : count;
+    Limits.check("--local", nodes, 1, MAX_NODES);
     if (port != null && port != 0) {
       Limits.check("--port", port, 1, NodePorts.largestFirst(nodes));
     }
     try (var cluster = LocalCluster.openOrCreate(where.directory(), () -> layout(nodes))) {
       checkSame(cluster.nodes());
       cluster.start(wait);
-      var view = new NodeView(spec.commandLine().getOut(), where.json());
+      var view = new NodePrinter(spec.commandLine().getOut(), where.json());
       for (LocalNode node : cluster.nodes()) {
         view.serving(node);
       }
@@ -90,7 +90,7 @@ public final class StartCommand implements Callable<Integer> {
     if (port != null && port == 0) {
       return NodePorts.free(nodes);
     }
-    return NodePorts.from(port == null ? USUAL_PORT : port, nodes);
+    return NodePorts.from(port == null ? DEFAULT_PORT : port, nodes);
   }
 
   /** Rejects options that contradict the existing cluster. */

@@ -1,0 +1,24 @@
+package io.holdfast.bench;
+
+import io.holdfast.bench.load.LoadOptions;
+import io.holdfast.bench.load.Row;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The rows and settings of a benchmark run.
+ *
+ * @param warmUp the unmeasured time per server and row
+ * @param round the length of one round
+ * @param rounds the number of rounds per server and row
+ * @param startKeys the number of keys loaded before measuring crash recovery
+ * @param queueTimeout the time limit for filling and serving one queue
+ */
+public record BenchPlan(
+    List<Row> rows,
+    Duration warmUp,
+    Duration round,
+    int rounds,
+    LoadOptions load,
+    int startKeys,
+    Duration queueTimeout) {}

@@ -1,0 +1,202 @@
+package io.holdfast.bench;
+
+import io.holdfast.bench.load.Load;
+import io.holdfast.bench.load.Loads;
+import io.holdfast.bench.load.Metric;
+import io.holdfast.bench.load.QueueLoad;
+import io.holdfast.bench.load.RoundResult;
+import io.holdfast.bench.load.Row;
+import io.holdfast.bench.load.Workload;
+import io.holdfast.bench.machine.DiskBaseline;
+import io.holdfast.bench.process.ProcessWorkspace;
+import io.holdfast.bench.report.Report;
+import io.holdfast.bench.report.RowReport;
+import io.holdfast.bench.report.ServerResult;
+import io.holdfast.bench.target.BenchTarget;
+import io.holdfast.bench.target.Durability;
+import io.holdfast.kv.InvalidArgumentException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs every row of a plan against every server. Rounds are interleaved in rotating order, so that
+ * machine noise affects all servers alike. Not thread-safe.
+ */
+public final class BenchRun {
+  private static final Logger logger = LoggerFactory.getLogger(BenchRun.class);
+  private static final Duration DISK_SAMPLE = Duration.ofMillis(300);
+  private static final Duration IDLE = Duration.ofSeconds(2);
+
+  private final BenchPlan plan;
+  private final ProcessWorkspace place;
+  private final List<Contender> contenders;
+  private final DiskBaseline disk;
+  private final Progress progress;
+
+  /** Creates a run. The first contender is the one that the others are compared with. */
+  public BenchRun(
+      BenchPlan plan,
+      ProcessWorkspace place,
+      List<Contender> contenders,
+      DiskBaseline disk,
+      Progress progress) {
+    this.plan = plan;
+    this.place = place;
+    this.contenders = contenders;
+    this.disk = disk;
+    this.progress = progress;
+  }
+
+  /**
+   * Measures and reports all rows.
+   *
+   * @return the number of failed operations
+   */
+  public long report(Report report) throws Exception {
+    long errors = 0;
+    for (Row row : plan.rows()) {
+      RowReport done = measure(row);
+      progress.clear();
+      report.row(done);
+      errors += done.servers().stream().mapToLong(ServerResult::errors).sum();
+    }
+    return errors;
+  }
+
+  private RowReport measure(Row row) throws Exception {
+    DiskBaseline.Sample floor = disk.measure(DISK_SAMPLE);
+    Map<Contender, List<RoundResult>> results =
+        row.workload() == Workload.START ? starts() : loads(row);
+    List<ServerResult> measured = new ArrayList<>();
+    results.forEach(
+        (contender, rounds) ->
+            measured.add(ServerResult.of(contender.name(), contender.durability(), rounds)));
+    return new RowReport(row, floor, measured);
+  }
+
+  private Map<Contender, List<RoundResult>> loads(Row row) throws Exception {
+    Map<Contender, Load> loads = new LinkedHashMap<>();
+    Map<Contender, List<RoundResult>> results = none();
+    try {
+      for (Contender contender : contenders) {
+        attempt(results, contender, own -> prepare(row, contender, loads));
+      }
+      interleave(
+          results,
+          List.copyOf(loads.keySet()),
+          row.label(),
+          contender -> round(row, contender, Objects.requireNonNull(loads.get(contender))));
+      return results;
+    } finally {
+      loads.values().forEach(Load::close);
+    }
+  }
+
+  /** Prepares and warms up a load, unless the server does not support the workload. */
+  private void prepare(Row row, Contender contender, Map<Contender, Load> loads) throws Exception {
+    progress.show(row.label(), contender.name(), "warm-up");
+    BenchTarget target = contender.start();
+    if (row.workload().watches() && !target.watches()) {
+      return;
+    }
+    var queue = row.workload().queue();
+    if (queue.isPresent() && !target.queues(queue.get())) {
+      return;
+    }
+    Load load =
+        queue.isPresent()
+            ? new QueueLoad(row, target, plan.queueTimeout(), progress::detail)
+            : Loads.prepare(row, target, plan.load());
+    loads.put(contender, load);
+    if (!plan.warmUp().isZero()) {
+      load.warmUp(plan.warmUp());
+    }
+  }
+
+  private RoundResult round(Row row, Contender contender, Load load) throws Exception {
+    boolean againstDisk =
+        row.workload() == Workload.PUT
+            && row.callers() == 1
+            && contender.durability() == Durability.FSYNC;
+    double diskRate = againstDisk ? disk.measure(DISK_SAMPLE).perSecond() : 0;
+    var usage = RoundUsage.begin(contender.target());
+    RoundResult result = usage.addTo(load.round(plan.round()));
+    return againstDisk
+        ? result.with(Metric.OF_DISK, result.figure(Metric.RATE) / diskRate)
+        : result;
+  }
+
+  private Map<Contender, List<RoundResult>> starts() throws Exception {
+    if (!plan.warmUp().isZero()) {
+      // Warms up only the clients; this workload always starts fresh servers.
+      var unmeasured = new StartProbe(place, 1, plan.load().valueBytes(), Duration.ZERO);
+      for (Contender contender : contenders) {
+        progress.show("start", contender.name(), "warm-up");
+        warmUp(unmeasured, contender);
+      }
+    }
+    var probe = new StartProbe(place, plan.startKeys(), plan.load().valueBytes(), IDLE);
+    Map<Contender, List<RoundResult>> results = none();
+    interleave(results, contenders, "start", contender -> probe.measure(contender.kind()));
+    return results;
+  }
+
+  /** Runs an unmeasured probe. Failures are ignored here, since the measured rounds report them. */
+  private static void warmUp(StartProbe probe, Contender contender) throws InterruptedException {
+    try {
+      probe.measure(contender.kind());
+    } catch (InterruptedException | InvalidArgumentException e) {
+      throw e;
+    } catch (Exception e) {
+      logger.debug("{} failed while warming up", contender.name(), e);
+    }
+  }
+
+  private Map<Contender, List<RoundResult>> none() {
+    Map<Contender, List<RoundResult>> results = new LinkedHashMap<>();
+    contenders.forEach(contender -> results.put(contender, new ArrayList<>()));
+    return results;
+  }
+
+  private interface OneRound {
+    RoundResult of(Contender contender) throws Exception;
+  }
+
+  private void interleave(
+      Map<Contender, List<RoundResult>> results, List<Contender> all, String label, OneRound one)
+      throws Exception {
+    for (int round = 0; round < plan.rounds(); round++) {
+      for (int turn = 0; turn < all.size(); turn++) {
+        Contender contender = all.get((round + turn) % all.size());
+        progress.show(label, contender.name(), "round " + (round + 1) + " of " + plan.rounds());
+        attempt(results, contender, own -> own.add(one.of(contender)));
+      }
+    }
+  }
+
+  private interface Step {
+    void addTo(List<RoundResult> own) throws Exception;
+  }
+
+  /** Runs a step. A failure is recorded for that server only, so the others are still measured. */
+  private void attempt(Map<Contender, List<RoundResult>> results, Contender contender, Step step)
+      throws Exception {
+    List<RoundResult> own = Objects.requireNonNull(results.get(contender));
+    try {
+      step.addTo(own);
+    } catch (InterruptedException | InvalidArgumentException e) {
+      throw e;
+    } catch (Exception e) {
+      if (contenders.size() == 1) {
+        throw e;
+      }
+      own.add(RoundResult.failed(Objects.requireNonNullElse(e.getMessage(), e.toString())));
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.holdfast.bench;
+
+import io.holdfast.bench.load.Metric;
+import io.holdfast.bench.load.RoundResult;
+import io.holdfast.bench.machine.ProcessUsage;
+import io.holdfast.bench.target.BenchTarget;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Measures the CPU and memory use of the server and clients during a round. Immutable.
+ *
+ * @param server the server's processes, or empty if unknown
+ */
+record RoundUsage(
+    Optional<ProcessUsage> server, Duration serverBefore, Duration clientBefore, long beganNanos) {
+
+  static RoundUsage begin(BenchTarget target) {
+    Optional<ProcessUsage> server =
+        target.pids().isEmpty() ? Optional.empty() : Optional.of(new ProcessUsage(target.pids()));
+    return new RoundUsage(
+        server,
+        server.map(ProcessUsage::cpu).orElse(Duration.ZERO),
+        ProcessUsage.ofThisProcess().cpu(),
+        System.nanoTime());
+  }
+
+  RoundResult addTo(RoundResult round) {
+    double nanos = System.nanoTime() - beganNanos;
+    ProcessUsage client = ProcessUsage.ofThisProcess();
+    RoundResult result =
+        round.with(Metric.CLIENT_CPU, client.cpu().minus(clientBefore).toNanos() / nanos);
+    if (client.residentMiB().isPresent()) {
+      result = result.with(Metric.CLIENT_MEMORY, client.residentMiB().getAsDouble());
+    }
+    if (server.isEmpty()) {
+      return result;
+    }
+    ProcessUsage used = server.get();
+    result = result.with(Metric.SERVER_CPU, used.cpu().minus(serverBefore).toNanos() / nanos);
+    return used.residentMiB().isPresent()
+        ? result.with(Metric.SERVER_MEMORY, used.residentMiB().getAsDouble())
+        : result;
+  }
+}

@@ -1,0 +1,117 @@
+package io.holdfast.bench;
+
+import io.holdfast.bench.load.KeyFill;
+import io.holdfast.bench.load.Loads;
+import io.holdfast.bench.load.Metric;
+import io.holdfast.bench.load.RoundResult;
+import io.holdfast.bench.machine.ProcessUsage;
+import io.holdfast.bench.process.ProcessWorkspace;
+import io.holdfast.bench.target.BenchClient;
+import io.holdfast.bench.target.BenchTarget;
+import io.holdfast.bench.target.ServerKind;
+import io.holdfast.kv.UnavailableException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Measures a fresh server's time to first write, its idle and loaded memory, and its recovery time
+ * after SIGKILL.
+ *
+ * @param keys the number of keys to load before the kill
+ * @param valueBytes the size of each value
+ * @param idle the delay between the first write and sampling idle memory
+ */
+record StartProbe(ProcessWorkspace place, int keys, int valueBytes, Duration idle) {
+  private static final int CONNECTIONS = 8;
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+
+  RoundResult measure(ServerKind kind) throws Exception {
+    byte[] value = Loads.value(valueBytes);
+    Path data = place.folder(kind.name());
+    long started = System.nanoTime();
+    BenchTarget first = kind.start(place, data, 1);
+    try {
+      double start = untilDone(first, client -> client.put(KeyFill.lastKey(keys), value), started);
+      Thread.sleep(idle.toMillis());
+      double idleMemory = memory(first);
+      load(first, value);
+      double loadedMemory = memory(first);
+      first.kill();
+      return new RoundResult(
+          Map.of(
+              Metric.START, start,
+              Metric.IDLE_MEMORY, idleMemory,
+              Metric.LOADED_MEMORY, loadedMemory,
+              Metric.RECOVERY, recovery(kind, data),
+              Metric.ERRORS, 0.0),
+          Optional.empty());
+    } finally {
+      first.close();
+    }
+  }
+
+  private double recovery(ServerKind kind, Path data) throws Exception {
+    long started = System.nanoTime();
+    try (BenchTarget again = kind.start(place, data, 1)) {
+      return untilDone(again, client -> client.get(KeyFill.lastKey(keys)), started);
+    }
+  }
+
+  private void load(BenchTarget target, byte[] value) throws Exception {
+    List<BenchClient> clients = new ArrayList<>();
+    try {
+      for (int i = 0; i < CONNECTIONS; i++) {
+        clients.add(target.connect());
+      }
+      KeyFill.write(clients, keys, value);
+    } finally {
+      for (BenchClient client : clients) {
+        client.close();
+      }
+    }
+  }
+
+  private static double memory(BenchTarget target) {
+    return new ProcessUsage(target.pids()).residentMiB().orElse(Double.NaN);
+  }
+
+  private static boolean alive(long pid) {
+    return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isPresent();
+  }
+
+  private interface FirstCall {
+    void on(BenchClient client) throws Exception;
+  }
+
+  /** Returns the milliseconds from {@code started} to the first successful call. */
+  private static double untilDone(BenchTarget target, FirstCall call, long started)
+      throws Exception {
+    while (true) {
+      try (BenchClient client = target.connect()) {
+        call.on(client);
+        return (System.nanoTime() - started) / 1e6;
+      } catch (InterruptedException e) {
+        throw e;
+      } catch (Exception notYet) {
+        if (!target.pids().stream().allMatch(StartProbe::alive)) {
+          throw new UnavailableException(
+              target.name() + " exited during startup: " + target.logTail(), notYet);
+        }
+        if (System.nanoTime() - started > START_TIMEOUT.toNanos()) {
+          throw new UnavailableException(
+              target.name()
+                  + " did not respond within 30 s of starting: "
+                  + notYet.getMessage()
+                  + "; last log output: "
+                  + target.logTail(),
+              notYet);
+        }
+        Thread.sleep(2);
+      }
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package io.holdfast.bench.peers;
+
+import io.holdfast.bench.process.FreePorts;
+import io.holdfast.bench.process.ProcessWorkspace;
+import io.holdfast.bench.target.BenchTarget;
+import io.holdfast.bench.target.Durability;
+import io.holdfast.bench.target.QueueClient;
+import io.holdfast.bench.target.ServerKind;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Starts etcd with its default durability: it syncs its log before acknowledging. */
+public final class EtcdServer implements ServerKind {
+  private static final Executable PROGRAM = new Executable("etcd");
+
+  @Override
+  public String name() {
+    return "etcd";
+  }
+
+  @Override
+  public Durability durability() {
+    return Durability.FSYNC;
+  }
+
+  @Override
+  public Optional<String> missing() {
+    return PROGRAM.missing();
+  }
+
+  @Override
+  public boolean clusters() {
+    return true;
+  }
+
+  @Override
+  public BenchTarget start(ProcessWorkspace place, Path data, int nodes) throws Exception {
+    List<Integer> ports = FreePorts.find(2 * nodes);
+    String cluster =
+        IntStream.range(0, nodes)
+            .mapToObj(i -> "n" + i + "=" + url(ports.get(nodes + i)))
+            .collect(Collectors.joining(","));
+    var processes = new ArrayList<Process>();
+    for (int i = 0; i < nodes; i++) {
+      Path own = Files.createDirectories(data.resolve("n" + i));
+      processes.add(
+          Executable.launch(
+              place,
+              own,
+              PROGRAM.command(
+                  arguments("n" + i, own, url(ports.get(i)), url(ports.get(nodes + i)), cluster))));
+    }
+    for (int i = 0; i < nodes; i++) {
+      Executable.await(place, data.resolve("n" + i), ports.get(i), processes.get(i));
+    }
+    String[] clients = ports.subList(0, nodes).stream().map(EtcdServer::url).toArray(String[]::new);
+    return new StartedPeer(
+        this,
+        place,
+        Executable.log(data.resolve("n0")),
+        processes,
+        true,
+        () -> new EtcdClient(clients),
+        Set.of(QueueClient.Kind.MUTEX),
+        queue -> new EtcdQueueClient(clients));
+  }
+
+  private static String url(int port) {
+    return "http://127.0.0.1:" + port;
+  }
+
+  private static List<String> arguments(
+      String name, Path data, String clients, String peers, String cluster) {
+    return List.of(
+        "--name",
+        name,
+        "--data-dir",
+        data.resolve("etcd").toString(),
+        "--listen-client-urls",
+        clients,
+        "--advertise-client-urls",
+        clients,
+        "--listen-peer-urls",
+        peers,
+        "--initial-advertise-peer-urls",
+        peers,
+        "--initial-cluster",
+        cluster,
+        // etcd keeps every revision until compacted, and its default quota is 2 GiB.
+        "--quota-backend-bytes",
+        Long.toString(8L << 30),
+        "--log-level",
+        "error");
+  }
+}

@@ -1,0 +1,82 @@
+package io.holdfast.bench.peers;
+
+import io.holdfast.bench.jnats.NatsTarget;
+import io.holdfast.bench.process.FreePorts;
+import io.holdfast.bench.process.ProcessWorkspace;
+import io.holdfast.bench.target.BenchTarget;
+import io.holdfast.bench.target.Durability;
+import io.holdfast.bench.target.ServerKind;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Starts nats-server with JetStream's default durability: it acknowledges from the page cache. */
+public final class NatsServer implements ServerKind {
+  private static final Executable PROGRAM = new Executable("nats-server");
+
+  @Override
+  public String name() {
+    return "nats";
+  }
+
+  @Override
+  public Durability durability() {
+    return Durability.NO_FSYNC;
+  }
+
+  @Override
+  public Optional<String> missing() {
+    return PROGRAM.missing();
+  }
+
+  @Override
+  public boolean clusters() {
+    return true;
+  }
+
+  @Override
+  public BenchTarget start(ProcessWorkspace place, Path data, int nodes) throws Exception {
+    List<Integer> ports = FreePorts.find(2 * nodes);
+    String routes =
+        ports.subList(nodes, 2 * nodes).stream()
+            .map(NatsServer::url)
+            .collect(Collectors.joining(","));
+    var processes = new ArrayList<Process>();
+    for (int i = 0; i < nodes; i++) {
+      Path own = Files.createDirectories(data.resolve("n" + i));
+      var arguments =
+          new ArrayList<>(
+              List.of(
+                  "--jetstream",
+                  "--store_dir",
+                  own.toString(),
+                  "--addr",
+                  "127.0.0.1",
+                  "--port",
+                  Integer.toString(ports.get(i))));
+      if (nodes > 1) {
+        arguments.addAll(
+            List.of(
+                "--name",
+                "n" + i,
+                "--cluster_name",
+                "bench",
+                "--cluster",
+                url(ports.get(nodes + i)),
+                "--routes",
+                routes));
+      }
+      processes.add(PROGRAM.start(place, own, ports.get(i), arguments));
+    }
+    String clients =
+        ports.subList(0, nodes).stream().map(NatsServer::url).collect(Collectors.joining(","));
+    return NatsTarget.started(name(), durability(), clients, place, processes);
+  }
+
+  private static String url(int port) {
+    return "nats://127.0.0.1:" + port;
+  }
+}

@@ -1,0 +1,31 @@
+package io.holdfast.cli;
+
+import java.util.function.Function;
+import picocli.CommandLine;
+import picocli.CommandLine.TypeConversionException;
+
+/** Parses integers, with clear errors for malformed and out-of-range input. */
+final class IntegerConverters {
+  private IntegerConverters() {}
+
+  /** Registers the converters with {@code line} and its subcommands. */
+  static void registerAt(CommandLine line) {
+    line.registerConverter(int.class, text -> read(text, Integer::valueOf, Integer.MAX_VALUE));
+    line.registerConverter(Integer.class, text -> read(text, Integer::valueOf, Integer.MAX_VALUE));
+    line.registerConverter(long.class, text -> read(text, Long::valueOf, Long.MAX_VALUE));
+    line.registerConverter(Long.class, text -> read(text, Long::valueOf, Long.MAX_VALUE));
+  }
+
+  private static <N> N read(String text, Function<String, N> parser, long largest) {
+    try {
+      return parser.apply(text);
+    } catch (NumberFormatException e) {
+      boolean number = text.matches("[+-]?\\d+");
+      throw new TypeConversionException(
+          "'"
+              + text
+              + "' is "
+              + (number ? "out of range: the maximum is " + largest : "not a whole number"));
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.holdfast.cli.cluster;
+
+import io.holdfast.cli.ClientOptions;
+import io.holdfast.cli.ExitCode;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.time.ThreadScheduler;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The base class of cluster administration commands: connects, sends a request and prints the
+ * result.
+ */
+abstract class AdminCommand<T> implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private ClientOptions client;
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
+
+  @Override
+  public final Integer call() throws Exception {
+    try (var scheduler = ThreadScheduler.create("holdfast-client");
+        var cluster = client.cluster(scheduler)) {
+      print(Waiting.on(request(cluster)), spec.commandLine().getOut());
+      return ExitCode.DONE;
+    }
+  }
+
+  /** Sends the request. */
+  abstract CompletionStage<T> request(ClusterControl cluster);
+
+  /** Prints the result. */
+  abstract void print(T outcome, PrintWriter out);
+
+  final boolean json() {
+    return json;
+  }
+}

@@ -1,0 +1,25 @@
+package io.holdfast.cli.cluster;
+
+import io.holdfast.cli.Json;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import picocli.CommandLine.Parameters;
+
+/** A command on one node of a cluster. */
+abstract class NodeCommand<T> extends AdminCommand<T> {
+  @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
+  private String node;
+
+  final String node() {
+    return node;
+  }
+
+  /** Prints the node's name and one result field as JSON. */
+  final void printJson(String field, Object outcome, PrintWriter out) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("node", node);
+    fields.put(field, outcome);
+    out.println(Json.line(fields));
+    out.flush();
+  }
+}

@@ -1,0 +1,50 @@
+package io.holdfast.cli.cluster.local;
+
+import io.holdfast.cli.Json;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+
+/** Prints the state of local nodes as text or JSON. */
+record NodePrinter(PrintWriter out, boolean json) {
+  /** Prints the addresses of a ready node. */
+  void serving(LocalNode node) throws IOException {
+    long process = node.running().map(ProcessHandle::pid).orElse(0L);
+    if (json) {
+      var fields = new LinkedHashMap<String, Object>();
+      fields.put("node", node.name());
+      fields.put("url", node.ports().url());
+      fields.put("pages", node.ports().httpUrl());
+      fields.put("process", process);
+      fields.put("log_file", node.log().toString());
+      out.println(Json.line(fields));
+    } else {
+      out.printf(
+          "%s is ready at %s (process %d, HTTP %s, log %s)%n",
+          node.name(), node.ports().url(), process, node.ports().httpUrl(), node.log());
+    }
+    out.flush();
+  }
+
+  /** Prints that a node was "stopped" or "killed". */
+  void ended(LocalNode node, String what) {
+    if (json) {
+      var fields = new LinkedHashMap<String, Object>();
+      fields.put("node", node.name());
+      fields.put(what, true);
+      out.println(Json.line(fields));
+    } else {
+      out.println(node.name() + " " + what);
+    }
+    out.flush();
+  }
+
+  /** Prints the combined client URLs. JSON output omits them, since it has each node's URL. */
+  void urls(List<LocalNode> nodes) {
+    if (!json) {
+      out.println("urls: " + String.join(",", nodes.stream().map(n -> n.ports().url()).toList()));
+      out.flush();
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package io.holdfast.cli.config;
+
+import io.holdfast.kv.InvalidArgumentException;
+import java.nio.file.Path;
+
+/** A location in a configuration file. Line numbers start at 1. */
+record SourceLocation(Path file, int line) {
+  /** Creates an error at this location; {@code what} must not contain a secret. */
+  InvalidArgumentException error(String what) {
+    return new InvalidArgumentException(this + ": " + what);
+  }
+
+  @Override
+  public String toString() {
+    return file + ":" + line;
+  }
+}

@@ -1,0 +1,66 @@
+package io.holdfast.cli.server;
+
+import io.holdfast.cli.config.ServerConfig;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.net.tls.TlsOptions;
+import io.holdfast.raft.storage.PlainReason;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sources of a server's settings, retained for reloading. Immutable.
+ *
+ * @param file the configuration file, or null
+ * @param tls the flags that override the file's TLS section
+ */
+record ConfigSource(@Nullable Path file, TlsFlags tls) {
+  /**
+   * Parses the file.
+   *
+   * @throws UnreadableException if it cannot be read
+   * @throws InvalidArgumentException if it is invalid
+   */
+  ServerConfig read() {
+    if (file == null) {
+      return ServerConfig.NONE;
+    }
+    try {
+      return ServerConfig.read(file);
+    } catch (IOException e) {
+      throw new UnreadableException(file, e);
+    }
+  }
+
+  /** Returns the effective TLS settings from the flags and {@code config}. */
+  @Nullable TlsOptions tls(ServerConfig config) {
+    return tls.or(config.tls());
+  }
+
+  /** Returns whether there is a configuration file or certificate to reload. */
+  boolean reloadable() {
+    return file != null || tls.given();
+  }
+
+  /** Thrown when the configuration file or an include cannot be read. Counts as a local fault. */
+  static final class UnreadableException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    UnreadableException(Path file, IOException cause) {
+      super(
+          "configuration file "
+              + named(file, cause)
+              + ": "
+              + PlainReason.of(cause)
+              + "; set --config to a readable file",
+          cause);
+    }
+
+    private static String named(Path file, IOException cause) {
+      return cause instanceof FileSystemException known && known.getFile() != null
+          ? known.getFile()
+          : file.toString();
+    }
+  }
+}

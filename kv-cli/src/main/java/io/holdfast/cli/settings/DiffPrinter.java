@@ -1,0 +1,64 @@
+package io.holdfast.cli.settings;
+
+import io.holdfast.cli.Json;
+import io.holdfast.cli.TerminalText;
+import io.holdfast.config.ConfigChange;
+import io.holdfast.config.ConfigDiff;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** Prints a configuration diff as text or JSON. Secrets are masked unless requested. */
+final class DiffPrinter {
+  private static final String HIDDEN = "(hidden)";
+
+  @Option(names = "--show-secrets", description = "Show the values of keys that look like secrets.")
+  private boolean showSecrets;
+
+  /** Prints {@code diff} and the revision at which it applies. */
+  void print(PrintWriter out, boolean json, ConfigDiff diff, long revision) {
+    String end = diff.isEmpty() ? "no changes" : "at revision " + revision;
+    print(out, json, diff, revision, end);
+  }
+
+  /** Prints {@code diff}, with {@code end} as the last line of text output. */
+  void print(PrintWriter out, boolean json, ConfigDiff diff, long revision, String end) {
+    if (json) {
+      var fields = new LinkedHashMap<String, Object>();
+      fields.put("revision", revision);
+      fields.put("changes", diff.changes().stream().map(this::fields).toList());
+      out.println(Json.line(fields));
+    } else {
+      diff.changes().forEach(change -> out.println(text(change)));
+      out.println(TerminalText.line(end));
+    }
+    out.flush();
+  }
+
+  private String text(ConfigChange change) {
+    String key = change.key();
+    Optional<String> before = change.before().map(value -> shown(change, value));
+    Optional<String> after = change.after().map(value -> shown(change, value));
+    String text =
+        before.isEmpty()
+            ? "+ " + key + " = " + after.orElseThrow()
+            : after.isEmpty()
+                ? "- " + key + " = " + before.get()
+                : "~ " + key + " = " + before.get() + " -> " + after.get();
+    return TerminalText.line(text);
+  }
+
+  private Map<String, Object> fields(ConfigChange change) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("key", change.key());
+    change.before().ifPresent(value -> fields.put("before", shown(change, value)));
+    change.after().ifPresent(value -> fields.put("after", shown(change, value)));
+    return fields;
+  }
+
+  private String shown(ConfigChange change, String value) {
+    return showSecrets || !change.isSecret() ? value : HIDDEN;
+  }
+}

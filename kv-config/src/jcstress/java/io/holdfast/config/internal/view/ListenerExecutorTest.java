@@ -1,0 +1,49 @@
+package io.holdfast.config.internal.view;
+
+import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
+import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
+
+import io.holdfast.kv.time.Mailbox;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.openjdk.jcstress.annotations.Actor;
+import org.openjdk.jcstress.annotations.Arbiter;
+import org.openjdk.jcstress.annotations.JCStressTest;
+import org.openjdk.jcstress.annotations.Outcome;
+import org.openjdk.jcstress.annotations.State;
+import org.openjdk.jcstress.infra.results.I_Result;
+
+/**
+ * Claim: what a view hands out to a listener's mailbox, and what another thread puts there, is all
+ * run, whichever of them empties which mailbox.
+ */
+@JCStressTest
+@Outcome(id = "4", expect = ACCEPTABLE, desc = "all of it was run")
+@Outcome(expect = FORBIDDEN, desc = "some was lost, or run twice")
+@State
+public class ListenerExecutorTest {
+  private final ListenerExecutor threads = new ListenerExecutor(Runnable::run);
+  private final Mailbox view = new Mailbox(threads.forView());
+  private final Mailbox listener = new Mailbox(threads);
+  private final AtomicInteger told = new AtomicInteger();
+
+  private void change() {
+    view.execute(() -> listener.execute(told::incrementAndGet));
+  }
+
+  @Actor
+  public void one() {
+    change();
+    listener.execute(told::incrementAndGet);
+  }
+
+  @Actor
+  public void other() {
+    change();
+    listener.execute(told::incrementAndGet);
+  }
+
+  @Arbiter
+  public void end(I_Result result) {
+    result.r1 = told.get();
+  }
+}

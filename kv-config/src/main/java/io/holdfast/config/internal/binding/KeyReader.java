@@ -1,0 +1,54 @@
+package io.holdfast.config.internal.binding;
+
+import io.holdfast.config.Codec;
+import io.holdfast.config.ConfigSnapshot;
+import io.holdfast.config.internal.snapshot.Snapshots;
+import io.holdfast.config.internal.snapshot.StoredValue;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes the value of one key.
+ *
+ * @param fallback the value to use if the key is missing, or null if the key is required
+ */
+public record KeyReader<T>(String name, Codec<T> codec, @Nullable T fallback)
+    implements ValueReader<T> {
+  /** Treats the value as secret if the key's name suggests it. */
+  public KeyReader {
+    codec = SecretKeys.isSecret(name) ? codec.secret() : codec;
+  }
+
+  @Override
+  public List<String> keys() {
+    return List.of(name);
+  }
+
+  @Override
+  public @Nullable T read(ConfigSnapshot from, ValidationErrors errors) {
+    StoredValue item = Snapshots.items(from).get(name);
+    if (item == null) {
+      if (fallback == null) {
+        errors.missing(name, codec);
+      } else if (codec.isSecret()) {
+        errors.hide(fallback);
+      }
+      return fallback;
+    }
+    if (codec.isSecret()) {
+      errors.hide(item.value().utf8());
+    }
+    try {
+      // A lookup codec such as Map::get can return null despite its signature.
+      T value = Objects.requireNonNull(codec.decode(item.value()), "the codec returned null");
+      if (codec.isSecret()) {
+        errors.hide(value);
+      }
+      return value;
+    } catch (Throwable e) { // Includes Errors: one bad setting must not block the others.
+      errors.invalidValue(name, item.value(), codec, e);
+      return null;
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.holdfast.config.internal.binding;
+
+import io.holdfast.config.Codec;
+import io.holdfast.kv.Bytes;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+
+/**
+ * Collects the errors found while decoding a value. Each names the key, its value (unless secret)
+ * and the expected format. Not thread-safe.
+ */
+public final class ValidationErrors {
+  private static final int MAX_VALUE_LENGTH = 80;
+  private static final String HIDDEN = "(secret)";
+
+  private final List<String> messages = new ArrayList<>();
+  private final List<String> secrets = new ArrayList<>();
+
+  /** Registers a secret to mask in exception messages from user code. */
+  void hide(Object secret) {
+    if (secret instanceof Iterable<?> several) {
+      several.forEach(this::hide);
+    } else if (secret instanceof Optional<?> maybe) {
+      maybe.ifPresent(this::hide);
+    }
+    String text = secret.toString();
+    if (!text.isBlank()) {
+      secrets.add(text);
+    }
+  }
+
+  void missing(String key, Codec<?> codec) {
+    messages.add("'" + key + "' is missing and must be " + codec.form());
+  }
+
+  void invalidValue(String key, Bytes value, Codec<?> codec, Throwable why) {
+    String shown = codec.isSecret() ? HIDDEN : "'" + shortened(value.utf8()) + "'";
+    // Only a user's codec has anything to add to the expected format.
+    boolean more = !codec.isSecret() && !(why instanceof InvalidFormatException);
+    messages.add(
+        "'" + key + "' is " + shown + " and must be " + codec.form() + (more ? because(why) : ""));
+  }
+
+  /** Records that a record's constructor rejected the values. */
+  void invalidRecord(Class<?> type, String name, Throwable why) {
+    messages.add("'" + name + "' is not a valid " + type.getSimpleName() + masked(because(why)));
+  }
+
+  /** Masks every secret completely, including nested and overlapping occurrences. */
+  private String masked(String text) {
+    var hidden = new BitSet();
+    for (String secret : secrets) {
+      for (int at = text.indexOf(secret); at >= 0; at = text.indexOf(secret, at + 1)) {
+        hidden.set(at, at + secret.length());
+      }
+    }
+    var shown = new StringBuilder();
+    int end = 0;
+    for (int at = hidden.nextSetBit(0); at >= 0; at = hidden.nextSetBit(end)) {
+      shown.append(text, end, at).append(HIDDEN);
+      end = hidden.nextClearBit(at);
+    }
+    return shown.append(text, end, text.length()).toString();
+  }
+
+  private static String because(Throwable why) {
+    return ": " + (why.getMessage() == null ? why.getClass().getName() : why.getMessage());
+  }
+
+  private static String shortened(String value) {
+    String shown =
+        value.length() <= MAX_VALUE_LENGTH ? value : value.substring(0, MAX_VALUE_LENGTH) + "…";
+    return shown.replaceAll("\\p{Cntrl}", " ");
+  }
+
+  int count() {
+    return messages.size();
+  }
+
+  @Override
+  public String toString() {
+    var all = new StringJoiner("; ");
+    messages.forEach(all::add);
+    return all.toString();
+  }
+}

@@ -1,0 +1,110 @@
+package io.holdfast.config.internal.rollout;
+
+import io.holdfast.config.ConfigValue;
+import io.holdfast.config.ConfigValue.Rejection;
+import io.holdfast.config.ConfigView;
+import io.holdfast.config.Instance;
+import io.holdfast.config.InstanceReport;
+import io.holdfast.config.PropertiesText;
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.Waiting;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Encodes an {@link InstanceReport} and opens the bucket that stores the reports. */
+public final class InstanceReports {
+  /** How long a report lives without being refreshed. */
+  public static final Duration TTL = Duration.ofSeconds(90);
+
+  private static final String REVISION = "revision";
+  private static final String STATE = "state";
+  private static final String STAGED = "staged";
+  private static final String LABEL = "label.";
+  private static final String REFUSED = "refused.";
+
+  private InstanceReports() {}
+
+  public static String bucketName(String bucket) {
+    return bucket + "-instances";
+  }
+
+  /** Opens the bucket of instance reports, creating it if necessary. */
+  public static CompletionStage<Bucket> openBucket(KeyValueStore store, String bucket) {
+    String name = bucketName(bucket);
+    return store
+        .bucketAsync(name)
+        .exceptionallyCompose(
+            missing ->
+                Waiting.causeOf(missing) instanceof NotFoundException
+                    ? store.createBucketAsync(
+                        BucketConfig.builder(name)
+                            .description("what the instances say that follow " + bucket)
+                            .ttl(TTL)
+                            .build())
+                    : CompletableFuture.failedFuture(missing));
+  }
+
+  /** Builds the report for a view and its bound values. */
+  public static InstanceReport of(
+      Instance instance, ConfigView view, Collection<? extends ConfigValue<?>> values) {
+    var refusals = new TreeMap<String, Rejection>();
+    for (ConfigValue<?> value : values) {
+      value.rejection().ifPresent(why -> refusals.put(value.key(), why));
+    }
+    var shown = view.snapshot();
+    return new InstanceReport(instance, shown.revision(), view.state(), shown.staged(), refusals);
+  }
+
+  /**
+   * Parses a report whose key is the instance's name.
+   *
+   * @throws InvalidArgumentException if the entry is malformed
+   */
+  public static InstanceReport read(Entry entry) {
+    String source = "the report of instance '" + entry.key() + "'";
+    var fields = PropertiesText.read(source, entry.value().utf8());
+    try {
+      var refusals = new TreeMap<String, Rejection>();
+      PropertyGroups.under(REFUSED, fields)
+          .forEach((name, text) -> refusals.put(name, rejection(text)));
+      return new InstanceReport(
+          new Instance(entry.key(), PropertyGroups.under(LABEL, fields)),
+          Long.parseLong(fields.getOrDefault(REVISION, "none")),
+          ConfigView.State.valueOf(fields.getOrDefault(STATE, "none")),
+          Long.parseLong(fields.getOrDefault(STAGED, "0")),
+          refusals);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new InvalidArgumentException(
+          source
+              + " cannot be parsed; another version or program may have written it: "
+              + e.getMessage(),
+          e);
+    }
+  }
+
+  private static Rejection rejection(String text) {
+    int blank = text.indexOf(' ');
+    return new Rejection(Long.parseLong(text.substring(0, blank)), text.substring(blank + 1));
+  }
+
+  /** Serializes a report for {@link #read}. */
+  static String encode(InstanceReport report) {
+    var fields = new TreeMap<String, String>();
+    fields.put(REVISION, Long.toString(report.revision()));
+    fields.put(STATE, report.state().name());
+    fields.put(STAGED, Long.toString(report.staged()));
+    report.instance().labels().forEach((name, text) -> fields.put(LABEL + name, text));
+    report
+        .refusals()
+        .forEach((name, why) -> fields.put(REFUSED + name, why.revision() + " " + why.reason()));
+    return PropertiesText.write(fields);
+  }
+}

@@ -1,0 +1,38 @@
+package io.holdfast.config.internal.snapshot;
+
+import io.holdfast.config.ConfigSnapshot;
+import java.lang.invoke.MethodHandles;
+import java.util.Objects;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the internal packages access to the private parts of {@link ConfigSnapshot}. It has no
+ * static initializer, so the two classes cannot deadlock during initialization.
+ */
+public abstract class SnapshotAccess {
+  private static volatile @Nullable SnapshotAccess instance;
+
+  protected SnapshotAccess() {}
+
+  /** Called once, when {@link ConfigSnapshot} is initialized. */
+  public static void register(SnapshotAccess access) {
+    instance = access;
+  }
+
+  static SnapshotAccess get() {
+    if (instance == null) {
+      try {
+        MethodHandles.lookup().ensureInitialized(ConfigSnapshot.class);
+      } catch (IllegalAccessException e) {
+        throw new LinkageError("cannot initialize ConfigSnapshot", e);
+      }
+    }
+    return Objects.requireNonNull(instance);
+  }
+
+  protected abstract ConfigSnapshot create(
+      long revision, SortedMap<String, StoredValue> items, long staged);
+
+  protected abstract SortedMap<String, StoredValue> items(ConfigSnapshot snapshot);
+}

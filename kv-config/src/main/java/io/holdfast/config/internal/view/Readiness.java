@@ -1,0 +1,76 @@
+package io.holdfast.config.internal.view;
+
+import io.holdfast.config.ConfigView;
+import io.holdfast.config.ConfigView.State;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.time.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Notifies callers waiting for a view's first load, or falls back to the local copy on timeout.
+ * Thread-safe: the only state is one future.
+ */
+final class Readiness {
+  private final ConfigView view;
+  private final String bucket;
+  private final Scheduler scheduler;
+  private final CompletableFuture<State> loaded = new CompletableFuture<>();
+
+  Readiness(ConfigView view, String bucket, Scheduler scheduler) {
+    this.view = view;
+    this.bucket = bucket;
+    this.scheduler = scheduler;
+  }
+
+  boolean isLoaded() {
+    return loaded.isDone();
+  }
+
+  void loaded() {
+    loaded.complete(State.CURRENT);
+  }
+
+  void closed() {
+    loaded.completeExceptionally(
+        new UnavailableException(
+            "the view of bucket '" + bucket + "' was closed before it had loaded"));
+  }
+
+  /** Implements {@link ConfigView#readyAsync}. */
+  CompletableFuture<State> within(Duration timeout) {
+    var ready = new CompletableFuture<State>();
+    var timer = scheduler.schedule(timeout, () -> onTimeout(ready, timeout));
+    // Uses a separate mailbox because the caller's dependent stages may block.
+    var unused =
+        loaded.whenCompleteAsync(
+            (state, closed) -> {
+              timer.cancel();
+              if (closed == null) {
+                ready.complete(state);
+              } else {
+                ready.completeExceptionally(closed);
+              }
+            },
+            new Mailbox(scheduler));
+    return ready;
+  }
+
+  private void onTimeout(CompletableFuture<State> ready, Duration timeout) {
+    State now = view.state();
+    if (now != State.LOADING) {
+      ready.complete(now);
+      return;
+    }
+    ready.completeExceptionally(
+        new UnavailableException(
+            "bucket '"
+                + bucket
+                + "' could not be read within "
+                + DurationText.display(timeout)
+                + ", and there is no local copy"
+                + view.problem().map(problem -> ": " + problem).orElse("")));
+  }
+}

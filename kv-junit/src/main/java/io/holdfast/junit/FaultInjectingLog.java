@@ -1,0 +1,151 @@
+package io.holdfast.junit;
+
+import io.holdfast.kv.Capabilities.Durability;
+import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.Names;
+import io.holdfast.kv.StoreClosedException;
+import io.holdfast.kv.command.Command;
+import io.holdfast.kv.command.LeaseTime;
+import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.log.CommandLog;
+import io.holdfast.kv.time.Scheduler;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * One simulated process's connection to the test store's log, with fault injection for writes.
+ * Thread-safe.
+ */
+final class FaultInjectingLog implements CommandLog {
+  private final CommandLog log;
+  private final Scheduler network;
+  private final Map<String, Queue<Fault>> faults = new ConcurrentHashMap<>();
+  private final String client = UUID.randomUUID().toString();
+  private final AtomicLong duplicates = new AtomicLong();
+  private volatile boolean closed;
+
+  /** A fault applied to one write; returns the outcome that the caller sees. */
+  @FunctionalInterface
+  private interface Fault {
+    CompletableFuture<Outcome> apply(Command.Write write);
+  }
+
+  /** Creates a connection to {@code log}; {@code network} schedules delayed writes. */
+  FaultInjectingLog(CommandLog log, Scheduler network) {
+    this.log = log;
+    this.network = network;
+  }
+
+  void dropNextWrite(String bucket) {
+    next(bucket).add(write -> indeterminate());
+  }
+
+  void dropNextAnswer(String bucket) {
+    next(bucket).add(write -> log.submit(write).thenCompose(outcome -> indeterminate()));
+  }
+
+  void delayNextWrite(String bucket, Duration time) {
+    next(bucket)
+        .add(
+            write -> {
+              submitLater(time, write);
+              return indeterminate();
+            });
+  }
+
+  void duplicateNextWrite(String bucket, Duration later) {
+    next(bucket)
+        .add(
+            write -> {
+              Command.Write numbered = numbered(write);
+              submitLater(later, numbered);
+              return log.submit(numbered);
+            });
+  }
+
+  /** Submits a write after a delay and discards the reply. */
+  private void submitLater(Duration time, Command.Write write) {
+    network.schedule(
+        time,
+        () -> {
+          var unused = log.submit(write);
+        });
+  }
+
+  private Queue<Fault> next(String bucket) {
+    return faults.computeIfAbsent(
+        Names.checkBucket(bucket), unused -> new ConcurrentLinkedQueue<>());
+  }
+
+  /** Adds a request ID for deduplication, as Holdfast's clients do. */
+  private Command.Write numbered(Command.Write write) {
+    var id = new MessageId.Request(client, duplicates.incrementAndGet(), 0);
+    return new Command.Write(
+        write.bucket(), write.conditions(), write.operations(), id, write.notAfter());
+  }
+
+  private static CompletableFuture<Outcome> indeterminate() {
+    return CompletableFuture.failedFuture(
+        new IndeterminateException(
+            "the connection failed before the write was acknowledged; it may have been"
+                + " applied or may still be: read the key before retrying"));
+  }
+
+  @Override
+  public CompletableFuture<Outcome> submit(Command command) {
+    if (closed) {
+      return refused();
+    }
+    if (command instanceof Command.Write write) {
+      Fault fault = next(write.bucket()).poll();
+      if (fault != null) {
+        return fault.apply(write);
+      }
+    }
+    return log.submit(command);
+  }
+
+  @Override
+  public CompletableFuture<Void> readBarrier() {
+    return closed ? refused() : log.readBarrier();
+  }
+
+  @Override
+  public boolean isFresh() {
+    return !closed && log.isFresh();
+  }
+
+  @Override
+  public <T> CompletableFuture<T> atOneRevision(Supplier<T> look) {
+    return closed ? refused() : log.atOneRevision(look);
+  }
+
+  @Override
+  public LeaseTime leaseNow() {
+    return log.leaseNow();
+  }
+
+  @Override
+  public Durability durability() {
+    return log.durability();
+  }
+
+  /** Closes this connection only, since other processes share the log. */
+  @Override
+  public void close() {
+    closed = true;
+  }
+
+  private static <T> CompletableFuture<T> refused() {
+    return CompletableFuture.failedFuture(
+        new StoreClosedException("the store is closed: open a new one"));
+  }
+}

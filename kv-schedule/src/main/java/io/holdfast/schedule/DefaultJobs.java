@@ -1,0 +1,209 @@
+package io.holdfast.schedule;
+
+import io.holdfast.election.Candidacy;
+import io.holdfast.election.Election;
+import io.holdfast.election.Elections;
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.LocksOptions;
+import io.holdfast.schedule.internal.model.JobState;
+import io.holdfast.schedule.internal.runner.JobControl;
+import io.holdfast.schedule.internal.runner.JobDispatcher;
+import io.holdfast.schedule.internal.runner.JobListener;
+import io.holdfast.schedule.internal.runner.JobMeters;
+import io.holdfast.schedule.internal.runner.JobRunner;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements {@link Jobs} with a leader election. Thread-safe: its fields are set once, on start
+ * and shutdown, and job state is confined to a mailbox.
+ */
+final class DefaultJobs implements Jobs {
+  private static final Logger log = LoggerFactory.getLogger(DefaultJobs.class);
+
+  /** The longest delay that fits in a long of nanoseconds: 292 years. */
+  private static final Duration MAX_DELAY = Duration.ofNanos(Long.MAX_VALUE);
+
+  private final KeyValueStore store;
+  private final LocksOptions options;
+  private final Scheduler scheduler;
+  private final Runnable whenClosed;
+  private final Elections elections;
+  private final Election election;
+  private final Mailbox mailbox;
+  private final JobDispatcher dispatcher;
+  private final JobControl control = new JobControl(this::openBucket);
+  private final AtomicBoolean started = new AtomicBoolean();
+  private volatile @Nullable Candidacy candidacy;
+
+  /** Completes when leadership has been released; null until shutdown starts. */
+  private final AtomicReference<@Nullable CompletableFuture<Void>> leaving =
+      new AtomicReference<>();
+
+  DefaultJobs(KeyValueStore store, LocksOptions options, Runnable whenClosed) {
+    this.store = store;
+    this.options = options;
+    this.scheduler = options.scheduler();
+    this.whenClosed = whenClosed;
+    store.capabilities().requireOwnedKeysAndTransactions("jobs");
+    this.elections = Elections.on(store, options);
+    this.election = elections.election("jobs");
+    this.mailbox = new Mailbox(scheduler);
+    this.dispatcher = new JobDispatcher(this::openBucket, options, mailbox);
+  }
+
+  /** Opens the bucket. Querying the leader first creates it with the settings an election needs. */
+  private CompletionStage<Bucket> openBucket() {
+    return election.leaderAsync().thenCompose(leader -> store.bucketAsync(options.bucket()));
+  }
+
+  @Override
+  public void start(Job... jobs) {
+    var names = new HashSet<String>();
+    for (Job job : jobs) {
+      if (!names.add(job.name())) {
+        throw new InvalidArgumentException("duplicate job name '" + job.name() + "'");
+      }
+    }
+    if (names.isEmpty()) {
+      throw new InvalidArgumentException("start() requires at least one job");
+    }
+    if (!started.compareAndSet(false, true)) {
+      throw new IllegalStateException(
+          "jobs are already started: pass all jobs in one call to start()");
+    }
+    for (Job job : jobs) {
+      dispatcher.add(job.name(), new JobRunner(job.spec(), options, mailbox, listener(job)));
+    }
+    candidacy = election.stand(Bytes.EMPTY, dispatcher);
+  }
+
+  private JobListener listener(Job job) {
+    return options.meters().isEmpty() ? JobListener.NONE : JobMeters.of(options, job.name());
+  }
+
+  @Override
+  public CompletableFuture<Void> triggerAsync(String job) {
+    return control.change(
+        job, state -> state.isTriggered() ? Optional.empty() : Optional.of(state.trigger()));
+  }
+
+  @Override
+  public CompletableFuture<Void> pauseAsync(String job) {
+    return control.change(
+        job, state -> state.isPaused() ? Optional.empty() : Optional.of(state.pause()));
+  }
+
+  @Override
+  public CompletableFuture<Void> resumeAsync(String job) {
+    return control.change(
+        job,
+        state ->
+            state.isPaused()
+                ? Optional.of(state.enableTicks(scheduler.clock().wallTime()))
+                : Optional.empty());
+  }
+
+  @Override
+  public CompletableFuture<JobStatus> statusAsync(String job) {
+    return control.state(job).thenApply(JobState::status);
+  }
+
+  @Override
+  public CompletableFuture<List<JobStatus>> statusesAsync() {
+    return control.states().thenApply(jobs -> jobs.stream().map(JobState::status).toList());
+  }
+
+  @Override
+  public CompletableFuture<Boolean> drainAsync(Duration timeout) {
+    var idle = dispatcher.drain();
+    var leavingAlready = leaving.get();
+    if (leavingAlready != null) {
+      return leavingAlready.thenApply(left -> idle.isDone());
+    }
+    return within(timeout, idle)
+        .thenCompose(finished -> shutDown(idle).thenApply(left -> finished));
+  }
+
+  /** Completes with true when {@code idle} does, or with false when the timeout expires. */
+  private CompletableFuture<Boolean> within(Duration timeout, CompletableFuture<Void> idle) {
+    var inTime = new CompletableFuture<Boolean>();
+    Duration delay = timeout.compareTo(MAX_DELAY) < 0 ? timeout : MAX_DELAY;
+    var end = scheduler.schedule(delay, () -> inTime.complete(false));
+    var unused =
+        idle.thenRun(
+            () -> {
+              end.cancel();
+              inTime.complete(true);
+            });
+    return inTime;
+  }
+
+  /**
+   * Interrupts runs and resigns. Runs get half the close timeout to stop. The other half is for
+   * resigning, which must finish before {@link #close} returns and the caller closes the store.
+   */
+  private CompletableFuture<Void> shutDown(CompletableFuture<Void> idle) {
+    var left = new CompletableFuture<Void>();
+    var earlier = leaving.compareAndExchange(null, left);
+    if (earlier != null) {
+      return earlier;
+    }
+    dispatcher.interrupt();
+    var unused =
+        within(options.closeTimeout().dividedBy(2), idle)
+            .thenCompose(ended -> resign())
+            .thenCompose(resigned -> elections.drainAsync(Duration.ZERO))
+            .thenAccept(
+                drained -> {
+                  elections.close();
+                  whenClosed.run();
+                })
+            .whenComplete(
+                (closed, failure) -> {
+                  if (failure == null) {
+                    left.complete(null);
+                  } else {
+                    left.completeExceptionally(failure);
+                  }
+                });
+    return left;
+  }
+
+  private CompletableFuture<Void> resign() {
+    var current = candidacy;
+    return current == null ? CompletableFuture.completedFuture(null) : current.closeAsync();
+  }
+
+  @Override
+  public void close() {
+    try {
+      drainAsync(Duration.ZERO).get(options.closeTimeout().toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (TimeoutException e) {
+      log.warn(
+          "Timed out releasing job leadership; another process can take over once the"
+              + " lease expires");
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("unexpected failure while closing the job scheduler", e);
+    }
+  }
+}

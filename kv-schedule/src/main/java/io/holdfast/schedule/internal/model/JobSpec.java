@@ -1,0 +1,33 @@
+package io.holdfast.schedule.internal.model;
+
+import io.holdfast.kv.InvalidArgumentException;
+import java.time.Duration;
+
+/**
+ * The definition of a job, as the scheduler sees it. Immutable.
+ *
+ * @param reruns whether an unfinished run is repeated
+ * @param kept the number of past runs to store
+ */
+public record JobSpec(
+    String name,
+    Ticks ticks,
+    RunningWork.Starter starter,
+    boolean reruns,
+    Duration startingDeadline,
+    int kept) {
+  private static final int MAX_NAME_LENGTH = 100;
+
+  /** Validates and returns a job name. */
+  public static String checkName(String name) {
+    if (!name.matches("[A-Za-z0-9_-]{1," + MAX_NAME_LENGTH + "}")) {
+      throw new InvalidArgumentException(
+          "job name '"
+              + name
+              + "' must be 1 to "
+              + MAX_NAME_LENGTH
+              + " letters, digits, '-' or '_'");
+    }
+    return name;
+  }
+}

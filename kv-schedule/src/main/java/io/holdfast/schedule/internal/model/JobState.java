@@ -1,0 +1,179 @@
+package io.holdfast.schedule.internal.model;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Condition;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.Operation;
+import io.holdfast.kv.Transaction;
+import io.holdfast.kv.WatchOptions;
+import io.holdfast.schedule.JobStatus;
+import io.holdfast.schedule.Run;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored state of one job at one revision, and compare-and-set transactions based on it.
+ * Immutable.
+ *
+ * <p>{@code job.<name>.run.<slot>} is a ring buffer of runs. {@code job.<name>.trigger} exists
+ * while a manual run is pending. {@code job.<name>.ticks} holds the time from which ticks count, or
+ * {@code paused}.
+ */
+public final class JobState {
+  /** Matches the keys of all jobs. */
+  public static final String ALL = "job.*.>";
+
+  private static final Bytes PAUSED = Bytes.utf8("paused");
+
+  private final String job;
+  private final List<Entry> entries;
+  private final List<Run> runs;
+
+  /** Creates the state from the live entries that match {@link #filter}. */
+  public JobState(String job, List<Entry> entries) {
+    this.job = job;
+    this.entries = entries;
+    this.runs =
+        entries.stream()
+            .filter(entry -> entry.key().startsWith(slot("")))
+            .map(entry -> RunRecords.read(entry.value()))
+            .filter(Objects::nonNull)
+            .sorted(Comparator.comparingLong(Run::number).reversed())
+            .toList();
+  }
+
+  /** Returns a filter that matches all keys of a job. */
+  public static String filter(String job) {
+    return "job." + job + ".>";
+  }
+
+  /** Groups the live entries that match {@link #ALL} into registered jobs, sorted by name. */
+  public static List<JobState> groupByJob(List<Entry> entries) {
+    var byJob = new TreeMap<String, List<Entry>>();
+    entries.forEach(
+        entry -> byJob.computeIfAbsent(jobOf(entry.key()), job -> new ArrayList<>()).add(entry));
+    return byJob.entrySet().stream()
+        .map(job -> new JobState(job.getKey(), job.getValue()))
+        .filter(JobState::isKnown)
+        .toList();
+  }
+
+  public JobStatus status() {
+    return new JobStatus(job, isPaused(), runs);
+  }
+
+  /** Returns options to watch the trigger and pause keys of all jobs. */
+  public static WatchOptions controlWatch() {
+    return WatchOptions.matching("job.*.trigger", "job.*.ticks").withoutMarkers().withoutValues();
+  }
+
+  /** Extracts the job name from a key. */
+  public static String jobOf(String key) {
+    return key.split("\\.", 3)[1];
+  }
+
+  /** Returns the stored runs, newest first. */
+  List<Run> runs() {
+    return runs;
+  }
+
+  /** Returns the newest run, or null if there is none. */
+  public @Nullable Run newest() {
+    return runs.isEmpty() ? null : runs.get(0);
+  }
+
+  /** Returns whether {@code run} is the newest run and has no recorded end. */
+  public boolean awaitsEndOf(Run run) {
+    Run newest = newest();
+    return newest != null
+        && newest.outcome() == Run.Outcome.BEGUN
+        && newest.number() == run.number()
+        && newest.token().equals(run.token());
+  }
+
+  /** Returns whether a leader has registered the job. */
+  public boolean isKnown() {
+    return entry(ticksKey()).isPresent();
+  }
+
+  public boolean isPaused() {
+    return entry(ticksKey()).filter(ticks -> ticks.value().equals(PAUSED)).isPresent();
+  }
+
+  /** Returns the time from which ticks count, or null if the job is paused or unregistered. */
+  @Nullable Instant since() {
+    try {
+      return entry(ticksKey()).map(ticks -> Instant.parse(ticks.value().utf8())).orElse(null);
+    } catch (DateTimeException foreign) {
+      return null;
+    }
+  }
+
+  public boolean isTriggered() {
+    return entry(triggerKey()).isPresent();
+  }
+
+  /** Returns a transaction that enables the ticks after {@code since}. */
+  public Transaction enableTicks(Instant since) {
+    return put(ticksKey(), Bytes.utf8(since.toString()));
+  }
+
+  /** Returns a transaction that pauses the job. */
+  public Transaction pause() {
+    return put(ticksKey(), PAUSED);
+  }
+
+  /** Returns a transaction that requests a manual run. */
+  public Transaction trigger() {
+    return put(triggerKey(), Bytes.EMPTY);
+  }
+
+  private Transaction put(String key, Bytes value) {
+    return Transaction.when(unchanged(key)).then(Operation.Put.of(key, value)).build();
+  }
+
+  /** Returns a transaction that stores {@code run}, overwriting its ring buffer slot. */
+  public Transaction record(Run run, int kept) {
+    return recording(run, kept).build();
+  }
+
+  /** Returns a transaction that stores {@code run} and consumes the trigger. */
+  Transaction consumeTrigger(Run run, int kept) {
+    String trigger = triggerKey();
+    return recording(run, kept).and(unchanged(trigger)).then(Operation.Purge.of(trigger)).build();
+  }
+
+  private Transaction.Builder recording(Run run, int kept) {
+    String key = slot(Long.toString(run.number() % kept));
+    return Transaction.when(unchanged(key)).then(Operation.Put.of(key, RunRecords.write(run)));
+  }
+
+  private Condition unchanged(String key) {
+    return entry(key)
+        .<Condition>map(entry -> new Condition.KeyAt(key, entry.revision()))
+        .orElseGet(() -> new Condition.KeyAbsent(key));
+  }
+
+  private Optional<Entry> entry(String key) {
+    return entries.stream().filter(entry -> entry.key().equals(key)).findFirst();
+  }
+
+  private String triggerKey() {
+    return "job." + job + ".trigger";
+  }
+
+  private String ticksKey() {
+    return "job." + job + ".ticks";
+  }
+
+  private String slot(String number) {
+    return "job." + job + ".run." + number;
+  }
+}

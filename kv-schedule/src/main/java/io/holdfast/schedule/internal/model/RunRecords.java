@@ -1,0 +1,93 @@
+package io.holdfast.schedule.internal.model;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.schedule.Run;
+import io.holdfast.schedule.Run.Cause;
+import io.holdfast.schedule.Run.Outcome;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the stored records of runs: readable text with one field per line. */
+public final class RunRecords {
+  private static final int MAX_FIELD_LENGTH = 500;
+
+  private RunRecords() {}
+
+  static Bytes write(Run run) {
+    var text = new StringBuilder();
+    line(text, "number", Long.toString(run.number()));
+    line(text, "cause", run.cause().name().toLowerCase(Locale.ROOT));
+    line(text, "scheduled", run.scheduled().toString());
+    line(text, "started", run.started().toString());
+    if (run.ended() != null) {
+      line(text, "ended", run.ended().toString());
+    }
+    line(text, "outcome", run.outcome().name().toLowerCase(Locale.ROOT));
+    line(text, "skipped", Integer.toString(run.skipped()));
+    line(text, "token", run.token().toString());
+    line(text, "by", run.by());
+    if (!run.error().isEmpty()) {
+      line(text, "error", run.error());
+    }
+    return Bytes.utf8(text.toString());
+  }
+
+  private static void line(StringBuilder text, String name, String value) {
+    String whole = value.replaceAll("\\s+", " ");
+    text.append(name)
+        .append(": ")
+        .append(whole, 0, Math.min(whole.length(), MAX_FIELD_LENGTH))
+        .append('\n');
+  }
+
+  /** Parses a run, or returns null if it is malformed. Ignores fields added by later versions. */
+  public static @Nullable Run read(Bytes value) {
+    Map<String, String> lines = new HashMap<>();
+    for (String line : value.utf8().lines().toList()) {
+      int colon = line.indexOf(": ");
+      if (colon > 0) {
+        lines.put(line.substring(0, colon), line.substring(colon + 2));
+      }
+    }
+    try {
+      return new Run(
+          Long.parseLong(part(lines, "number")),
+          Cause.valueOf(part(lines, "cause").toUpperCase(Locale.ROOT)),
+          Instant.parse(part(lines, "scheduled")),
+          Instant.parse(part(lines, "started")),
+          lines.containsKey("ended") ? Instant.parse(part(lines, "ended")) : null,
+          Outcome.valueOf(part(lines, "outcome").toUpperCase(Locale.ROOT)),
+          Integer.parseInt(part(lines, "skipped")),
+          FencingToken.parse(part(lines, "token")),
+          part(lines, "by"),
+          part(lines, "error"));
+    } catch (IllegalArgumentException | DateTimeException | InvalidArgumentException foreign) {
+      return null;
+    }
+  }
+
+  private static String part(Map<String, String> lines, String name) {
+    return lines.getOrDefault(name, "");
+  }
+
+  /** Returns the run with its end time and outcome set. */
+  public static Run ended(Run run, Instant now, @Nullable Throwable failure) {
+    return new Run(
+        run.number(),
+        run.cause(),
+        run.scheduled(),
+        run.started(),
+        now,
+        failure == null ? Outcome.SUCCEEDED : Outcome.FAILED,
+        run.skipped(),
+        run.token(),
+        run.by(),
+        failure == null ? "" : failure.toString());
+  }
+}

@@ -1,0 +1,28 @@
+package io.holdfast.schedule.internal.runner;
+
+import java.time.Duration;
+
+/**
+ * Receives one job's events for metrics. Methods must be thread-safe, return quickly and not throw.
+ */
+public interface JobListener {
+  /** Ignores all events. */
+  JobListener NONE = new JobListener() {};
+
+  /** How a run ended. */
+  enum Result {
+    SUCCEEDED,
+    FAILED,
+    /** The run stopped after an interrupt. */
+    INTERRUPTED
+  }
+
+  /** Called when a run starts, with the delay since its scheduled time. */
+  default void started(Duration late) {}
+
+  /** Called when a run ends. */
+  default void ended(Result how, Duration took) {}
+
+  /** Called when ticks are skipped. */
+  default void skipped(int ticks) {}
+}

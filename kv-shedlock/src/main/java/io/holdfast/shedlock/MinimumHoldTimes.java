@@ -1,0 +1,81 @@
+package io.holdfast.shedlock;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Headers;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.Operation;
+import io.holdfast.kv.Transaction;
+import io.holdfast.kv.Ttl;
+import io.holdfast.locks.GuardedBucket;
+import io.holdfast.locks.MutexHandle;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+
+/**
+ * Enforces {@code lockAtLeastFor} with a key that has that TTL. The key is written before the task
+ * starts and is not tied to a lease, so it outlives a crashed process. Only the lock's holder reads
+ * or writes it. Immutable.
+ */
+final class MinimumHoldTimes {
+  /** The same marker TTL that the locks use. */
+  private static final Ttl MARKER = Ttl.of(Duration.ofSeconds(5));
+
+  private final KeyValueStore store;
+  private final String bucket;
+
+  MinimumHoldTimes(KeyValueStore store, String bucket) {
+    this.store = store;
+    this.bucket = bucket;
+  }
+
+  /** Starts the minimum hold time. Returns false if an earlier task's has not elapsed. */
+  boolean begin(MutexHandle held, Duration minimum) throws InterruptedException {
+    if (store.bucket(bucket).get(key(held.name())).isPresent()) {
+      return false;
+    }
+    if (isPositive(minimum)) {
+      write(held, put(held, minimum));
+    }
+    return true;
+  }
+
+  /**
+   * Restarts the minimum hold time from now.
+   *
+   * @throws io.holdfast.locks.LockLostException if the lock has been lost
+   */
+  void replace(MutexHandle held, Duration minimum) throws InterruptedException {
+    write(
+        held,
+        isPositive(minimum)
+            ? put(held, minimum)
+            : new Operation.Purge(key(held.name()), Headers.NONE, MARKER));
+  }
+
+  private void write(MutexHandle held, Operation operation) throws InterruptedException {
+    new GuardedBucket(store.bucket(bucket), held)
+        .commit(Transaction.always().then(operation).build());
+  }
+
+  private static Operation put(MutexHandle held, Duration minimum) {
+    return Operation.Put.of(key(held.name()), Bytes.utf8(held.token().toString()))
+        .withTtl(Ttl.of(minimum));
+  }
+
+  /** Tests for at least one millisecond, the resolution of the store's TTLs. */
+  private static boolean isPositive(Duration minimum) {
+    return minimum.toMillis() > 0;
+  }
+
+  /** Escapes the name as in the lock's own key; see {@code docs/lock-protocol.md}. */
+  private static String key(String lock) {
+    return "shedlock."
+        + URLEncoder.encode(lock, StandardCharsets.UTF_8)
+            .replace("+", "%20")
+            .replace("*", "%2A")
+            .replace(".", "%2E")
+            .replace("%2F", "/")
+            .replace('%', '=');
+  }
+}

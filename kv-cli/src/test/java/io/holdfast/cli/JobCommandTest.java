@@ -39,7 +39,7 @@ class JobCommandTest {
     Eventually.until(LONG, "a run", () -> job.done("status", "report").contains("succeeded"));
     assertTrue(job.done("ls").contains(" paused, run "), job.printed());
     assertTrue(job.printed().contains(", triggered at ") && job.printed().contains("by shop-1"));
-    assertTrue(job.printed().matches("(?s).* took [\\d.]+ m?s(ms|s|m)\\b.*"), job.printed());
+    assertTrue(job.printed().matches("(?s).* took [\\d.]+ (ms|s|min)\\b.*"), job.printed());
 
     assertEquals("job 'report' resumes at its next tick\n", job.done("resume", "report"));
     assertTrue(job.done("status", "report").startsWith("report: not paused\n"), job.printed());

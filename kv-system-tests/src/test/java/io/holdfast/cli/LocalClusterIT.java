@@ -151,7 +151,7 @@ class LocalClusterIT {
     refused(ExitCode.UNREACHABLE, "n2 is not running", "kill", "n2");
     put(url(urls, "n3"), "two");
     done("restart", "n2");
-    assertTrue(shown().startsWith("n2 serves at " + url(urls, "n2")), shown());
+    assertTrue(shown().startsWith("n2 is ready at " + url(urls, "n2")), shown());
     check(url(urls, "n2"), "three", "two");
 
     var old = List.of(pid("n1"), pid("n2"), pid("n3"));

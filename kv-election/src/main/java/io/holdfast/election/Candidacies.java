@@ -8,8 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The candidacies of one process that go on. Thread-safe: whoever stands looks for the end after it
- * is in the set, and whoever ends looks into the set after the end is set, so one sees the other.
+ * The open candidacies of one client. Thread-safe: a candidacy is added before the closed flag is read, and closing sets the flag before it reads the set.
  */
 final class Candidacies {
   private final LocksOptions options;
@@ -40,7 +39,9 @@ final class Candidacies {
     return candidacy;
   }
 
-  /** Ends all for good; completes when each office was given back. Idempotent. */
+  /**
+ * Closes all candidacies, and completes when each has released its leadership. Idempotent.
+ */
   CompletableFuture<Void> closeAsync() {
     closed = true;
     return CompletableFuture.allOf(

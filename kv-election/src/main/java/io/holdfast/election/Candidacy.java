@@ -4,65 +4,69 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A standing wish to lead: stands for election, and again after each term, until it is closed.
- * Thread-safe.
- *
- * <p>What gives a term up does it in this order: {@link Leadership#isLeader} turns false, {@link
- * TermListener#onRevoked} is called, and when that has returned the office is given back and the
- * next candidate leads.
- *
- * <p>{@link #resign} and {@link #pause} wait for the listener's return, so they refuse with an
- * {@link IllegalStateException} to be called by that listener: call their {@code Async} twins
- * there.
+ * A candidate that campaigns again after each term until it is closed. Thread-safe. <p>When it gives up a term, {@link Leadership#isLeader} becomes false first, then {@link TermListener#onRevoked} is called, and only after that returns can the next candidate be elected. <p>{@link #resign} and {@link #pause} wait for the listener, so they throw {@link IllegalStateException} if the listener calls them. Use the asynchronous variants there.
  */
 public interface Candidacy extends AutoCloseable {
-  /** The election's name. */
+  /**
+ * {@return the name of the election}
+ */
   String election();
 
-  /** Where it stands now. */
+  /**
+ * {@return the current state}
+ */
   CandidacyState state();
 
-  /** The present term; empty from the moment that it is over. */
+  /**
+ * {@return the current term, or empty if this candidate is not leading}
+ */
   Optional<Leadership> term();
 
   /**
-   * Gives the present term up, if there is one, and campaigns anew, behind those who wait already.
-   * Completes when the office was given back, or there was none.
-   */
+ * Gives up the current term, if any, and rejoins the end of the queue.
+ * @return a future that completes when leadership is released
+ */
   CompletableFuture<Void> resignAsync();
 
-  /** See {@link #resignAsync}. */
+  /**
+ * Calls {@link #resignAsync} and waits for the result.
+ * @throws InterruptedException if interrupted while waiting
+ */
   void resign() throws InterruptedException;
 
   /**
-   * Like {@link #resignAsync}, but hands over to {@code candidate}, who passes those that wait
-   * longer. Where no such candidate waits, the term goes on.
-   *
-   * @param candidate its {@link io.holdfast.locks.LocksOptions#owner label}
-   * @return whether it leads now; fails with {@link io.holdfast.kv.UnavailableException} where the
-   *     store cannot be asked, and then the term goes on, too
-   */
+ * Transfers leadership to a chosen candidate, ahead of earlier ones. The term continues if that candidate is not waiting.
+ * @param candidate the candidate's {@linkplain io.holdfast.locks.LocksOptions#owner owner label}
+ * @return a future with whether that candidate was elected; if the store is unreachable, it fails with {@link io.holdfast.kv.UnavailableException} and the term continues
+ */
   CompletableFuture<Boolean> resignToAsync(String candidate);
 
   /**
-   * Stands back until {@link #resume}, and gives the present term up, if there is one. Completes
-   * when the office was given back, or there was none. Without effect after {@link #close}.
-   */
+ * Gives up the current term, if any, and stops campaigning until {@link #resume}. Has no effect after {@link #close}.
+ * @return a future that completes when leadership is released
+ */
   CompletableFuture<Void> pauseAsync();
 
-  /** See {@link #pauseAsync}. */
+  /**
+ * Calls {@link #pauseAsync} and waits for the result.
+ * @throws InterruptedException if interrupted while waiting
+ */
   void pause() throws InterruptedException;
 
-  /** Ends a pause: stands for election again. Without effect when not paused. */
+  /**
+ * Resumes campaigning. Has no effect unless the candidacy is paused.
+ */
   void resume();
 
-  /** Ends the candidacy for good, otherwise like {@link #pauseAsync}. */
+  /**
+ * Gives up the current term, if any, and stops campaigning permanently.
+ * @return a future that completes when leadership is released
+ */
   CompletableFuture<Void> closeAsync();
 
   /**
-   * {@link #closeAsync}, waited for no longer than {@link
-   * io.holdfast.locks.LocksOptions#closeTimeout}, and not at all by its own listener. Idempotent.
-   */
+ * Closes the candidacy, waiting at most {@link io.holdfast.locks.LocksOptions#closeTimeout}. Does not wait if called by its own listener. Idempotent.
+ */
   @Override
   void close();
 }

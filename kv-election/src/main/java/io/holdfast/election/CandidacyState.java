@@ -2,38 +2,47 @@ package io.holdfast.election;
 
 import io.holdfast.kv.FencingToken;
 
-/** Where a candidacy stands. Immutable. */
+/**
+ * The state of a {@link Candidacy}.
+ */
 public sealed interface CandidacyState {
-  /** In the race: waits to be elected. */
+  /**
+ * The candidate is waiting to be elected.
+ */
   record Campaigning() implements CandidacyState {}
 
   /**
-   * Cannot be elected for now: the store refused the campaign, which is tried again in growing
-   * pauses until it succeeds, or it does not answer, and the campaign waits for it.
-   *
-   * @param error what the store said last, or why it could not be asked
-   * @param failures refused campaigns and short terms since the last of either that lasted; 0 where
-   *     the store does not answer
-   */
+ * The store is unreachable or rejected the campaign. The candidate retries with backoff.
+ * @param error the most recent error
+ * @param failures the number of consecutive rejected campaigns and short terms, or 0 if the store is unreachable
+ */
   record Hindered(Throwable error, int failures) implements CandidacyState {}
 
   /**
-   * Not in the race for a moment, so that others have their turn: its last terms ended within three
-   * times the lease's time to live. The pause grows with each, up to that time to live.
-   *
-   * @param shortTerms how many, refused campaigns included, since the last that lasted
-   */
+ * The candidate is backing off because its last term was shorter than three lease TTLs. The delay grows with each short term, up to one TTL.
+ * @param shortTerms the number of consecutive short terms and rejected campaigns
+ */
   record CoolingDown(int shortTerms) implements CandidacyState {}
 
-  /** Elected. Whether that is still true at this moment, only {@link Leadership#isLeader} tells. */
+  /**
+ * The candidate was elected. Use {@link Leadership#isLeader} to check that it still leads.
+ * @param epoch the fencing token of the term
+ */
   record Leading(FencingToken epoch) implements CandidacyState {}
 
-  /** A term is over, and its listener or the store has not finished with it yet. */
+  /**
+ * The term is over, but its listener or its release has not finished.
+ * @param reason why the term ended
+ */
   record Ending(Revocation reason) implements CandidacyState {}
 
-  /** Stands back until {@link Candidacy#resume}. */
+  /**
+ * The candidate is paused until {@link Candidacy#resume}.
+ */
   record Paused() implements CandidacyState {}
 
-  /** Over for good. */
+  /**
+ * The candidacy is permanently closed.
+ */
   record Closed() implements CandidacyState {}
 }

@@ -8,87 +8,88 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One election. Thread-safe.
- *
- * <p>At any revision the replicated state names at most one leader; epochs only grow (guarantee
- * G31). A leader that stalls, or is cut off longer than its time to live, may still believe that it
- * leads: only the epoch, checked by the resource, protects it.
+ * A named leader election. Thread-safe. <p>The store records at most one leader at any revision, and epochs only grow (guarantee G31). A leader that is paused or disconnected for longer than its lease TTL may still be working after it has been replaced. Resources must check the epoch to reject such a leader.
  */
 public interface Election {
-  /** The election's name. */
+  /**
+ * {@return the name of the election}
+ */
   String name();
 
   /**
-   * Stands for election until elected, however long the store cannot be reached. Candidates are
-   * served in the order of their requests. Cancelling the future withdraws, and should it have been
-   * elected at that moment, it resigns in the background.
-   *
-   * <p>The future completes on the scheduler's threads, where blocking is allowed. It fails with
-   * {@link io.holdfast.kv.UnavailableException} when the {@link Elections} is closed, and at once
-   * with any error that trying again cannot mend: {@link io.holdfast.kv.InvalidArgumentException}
-   * when the bucket is not fit for elections, {@link io.holdfast.kv.UnauthorisedException} when it
-   * may not be written.
-   *
-   * @param value what observers see of the leader, an address for instance
-   */
+ * Campaigns until elected, retrying while the store is unreachable. Candidates are elected in FIFO order. Cancelling the future withdraws the candidate, and resigns if it was elected concurrently. <p>The future fails with {@link io.holdfast.kv.UnavailableException} if the client is closed, with {@link io.holdfast.kv.InvalidArgumentException} if the bucket is unsuitable, or with {@link io.holdfast.kv.UnauthorisedException} if it is not writable. Dependent stages run on the scheduler's threads and may block.
+ * @param value the value to publish while leading, such as an address
+ * @return a future with the term
+ */
   CompletableFuture<Leadership> campaignAsync(Bytes value);
 
   /**
-   * The twin of {@link #campaignAsync}, which throws what that fails with.
-   *
-   * @throws InterruptedException when interrupted; it withdraws in the background
-   */
+ * Calls {@link #campaignAsync} and waits for the result.
+ * @param value the value to publish while leading
+ * @return the term, which the caller must close
+ * @throws InterruptedException if interrupted while waiting; the candidate withdraws in the background
+ */
   Leadership campaign(Bytes value) throws InterruptedException;
 
   /**
-   * Stands for election like {@link #campaign(Bytes)}, but not for ever; empty when others led or
-   * were before it all that time.
-   *
-   * @param longest the longest wait, positive
-   * @throws io.holdfast.kv.InvalidArgumentException also when {@code longest} is not positive
-   * @throws io.holdfast.kv.UnavailableException also when the time ran out and the store could not
-   *     be asked, so that it is not known whether others lead
-   */
+ * Campaigns for a limited time.
+ * @param value the value to publish while leading
+ * @param longest the maximum time to wait, positive
+ * @return the term, or empty if not elected in time
+ * @throws io.holdfast.kv.InvalidArgumentException if {@code longest} is not positive
+ * @throws io.holdfast.kv.UnavailableException if the time expires while the store is unreachable
+ * @throws InterruptedException if interrupted while waiting
+ */
   Optional<Leadership> campaign(Bytes value, Duration longest) throws InterruptedException;
 
   /**
-   * Stands for election, and again after each term that was lost or resigned, until the candidacy
-   * is closed. A store that refuses or cannot be asked never ends it; see {@link
-   * CandidacyState.Hindered}.
-   *
-   * @param value what observers see of the leader, an address for instance
-   * @param listener hears of each term, on other threads than the caller's
-   * @throws io.holdfast.kv.UnavailableException when the {@link Elections} is closed
-   */
+ * Campaigns, and campaigns again after each term, until the candidacy is closed. Store errors are retried; see {@link CandidacyState.Hindered}.
+ * @param value the value to publish while leading, such as an address
+ * @param listener notified on the scheduler's threads when each term starts and ends
+ * @return the candidacy, which the caller must close
+ * @throws io.holdfast.kv.UnavailableException if the client is closed
+ */
   Candidacy stand(Bytes value, TermListener listener);
 
   /**
-   * Stands for election like {@link #stand}, and has {@code task} run in each term. When the term
-   * is over, the task's thread is interrupted; unless it was lost, the office is given back only
-   * when the task has ended, so that no other leads beside it.
-   *
-   * @param value what observers see of the leader, an address for instance
-   * @param policy on whose threads, and what follows when the task ends by itself
-   * @throws io.holdfast.kv.UnavailableException when the {@link Elections} is closed
-   */
+ * Campaigns like {@link #stand} and runs a task in each term. The task is interrupted when the term ends. Unless leadership was lost, no successor is elected until the task returns.
+ * @param value the value to publish while leading, such as an address
+ * @param task the leader's work
+ * @param policy where the task runs, and what happens when it returns or fails
+ * @return the candidacy, which the caller must close
+ * @throws io.holdfast.kv.UnavailableException if the client is closed
+ */
   Candidacy runWhileLeader(Bytes value, LeaderTask task, RunPolicy policy);
 
-  /** See {@link #runWhileLeader(Bytes, LeaderTask, RunPolicy)}, with {@link RunPolicy#DEFAULT}. */
+  /**
+ * Runs a task in each term, with {@link RunPolicy#DEFAULT}.
+ * @param value the value to publish while leading
+ * @param task the leader's work
+ * @return the candidacy, which the caller must close
+ */
   default Candidacy runWhileLeader(Bytes value, LeaderTask task) {
     return runWhileLeader(value, task, RunPolicy.DEFAULT);
   }
 
-  /** The leader that the store names now, if any. */
+  /**
+ * Reads the current leader from the store.
+ * @return a future with the leader, or empty if there is none
+ */
   CompletableFuture<Optional<Leader>> leaderAsync();
 
-  /** See {@link #leaderAsync}. */
+  /**
+ * Calls {@link #leaderAsync} and waits for the result.
+ * @return the leader, or empty if there is none
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Optional<Leader> leader() throws InterruptedException {
     return Waiting.on(leaderAsync());
   }
 
   /**
-   * Reports who leads, now and at each change, in the order of the epochs. An observer that falls
-   * behind sees the newest leader and may miss some before; one that keeps up sees all.
-   */
+ * Reports the current leader and each change, in epoch order. A slow observer may skip leaders, but always sees the latest.
+ * @param observer receives the changes
+ * @return a handle that stops the observation
+ */
   Observation observe(ElectionObserver observer);
 }

@@ -17,8 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elections on locks: the office is the lock, the epoch its token. Thread-safe: its own state is a
- * concurrent map of who hears of which election.
+ * Implements each election as a mutex whose holder is the leader and whose token is the epoch. Thread-safe.
  */
 final class ElectionClient implements Elections {
   private static final Logger log = LoggerFactory.getLogger(ElectionClient.class);
@@ -29,7 +28,7 @@ final class ElectionClient implements Elections {
   private final Function<String, ElectionListener> listening;
   private final Map<String, ElectionListener> listeners = new ConcurrentHashMap<>();
 
-  /** Elections on {@code locks}, whose options are {@code options}. */
+  
   ElectionClient(Locks locks, LocksOptions options) {
     this.locks = locks;
     this.closeTimeout = options.closeTimeout();

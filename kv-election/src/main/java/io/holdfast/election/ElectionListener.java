@@ -4,38 +4,50 @@ import io.holdfast.locks.MutexHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears of this process's part in one election, for meters. Thread-safe; a method must be quick and
- * must not throw.
+ * Receives the events of one election for metrics. Must be thread-safe and must not block or throw.
  */
 interface ElectionListener {
-  /** Hears nothing, and costs nothing. */
+  /**
+ * Ignores all events.
+ */
   ElectionListener NONE = new ElectionListener() {};
 
-  /** A campaign that goes on. */
+  /**
+ * A campaign in progress.
+ */
   interface Campaign {
-    /** One that nobody follows. */
+    /**
+ * A campaign that records nothing.
+ */
     Campaign NONE = (office, error) -> {};
 
     /**
-     * It ended; said once, before its caller knows.
-     *
-     * @param office what it won, which tells how the term goes on; null: it was not elected
-     * @param error why not; null with no office: the time was up
-     */
+ * Called once, before the campaign's caller is notified. Both arguments are null on timeout.
+ * @param office the leader's hold, or null if not elected
+ * @param error the failure, or null
+ */
     void ended(@Nullable MutexHandle office, @Nullable Throwable error);
   }
 
-  /** A campaign begins. */
+  /**
+ * Called when a campaign starts.
+ */
   default Campaign campaigning() {
     return Campaign.NONE;
   }
 
-  /** A candidacy begins. */
+  /**
+ * Called when a candidacy starts.
+ */
   default void stands(TermLoop candidacy) {}
 
-  /** It was closed; may be said again. */
+  /**
+ * Called, possibly more than once, when a candidacy closes.
+ */
   default void standsNoMore(TermLoop candidacy) {}
 
-  /** The elections are closed. */
+  /**
+ * Called when the client closes.
+ */
   default void closed() {}
 }

@@ -25,14 +25,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of one election, all there from the start. Its name is a tag: unlike locks, a program
- * has few elections, and an epoch without its election says nothing. Thread-safe, as meters are.
+ * Registers and updates the meters of one election. Its name is a tag, because applications have few elections. Thread-safe.
  */
 final class ElectionMeters implements ElectionListener {
   private static final List<String> LOSSES =
       List.of("expired", "taken_over", "forced", "unreachable");
 
-  /** A closed candidacy is none any more. */
+  /**
+ * The tag value of each state. Closed candidacies are not counted.
+ */
   private static final Map<Class<? extends CandidacyState>, String> STANDING =
       Map.of(
           CandidacyState.Campaigning.class, "campaigning",
@@ -46,9 +47,13 @@ final class ElectionMeters implements ElectionListener {
   private enum Ending {
     ELECTED,
     TIMED_OUT,
-    /** The candidate gave up. */
+    /**
+ * The campaign was cancelled.
+ */
     WITHDRAWN,
-    /** The elections were closed, or the store refused for good. */
+    /**
+ * The client was closed, or the store returned a permanent error.
+ */
     FAILED;
 
     static Ending of(@Nullable MutexHandle office, @Nullable Throwable error) {
@@ -113,7 +118,9 @@ final class ElectionMeters implements ElectionListener {
                     .register(registry)));
   }
 
-  /** Those of the election {@code name}, in the registry of {@code options}, which have one. */
+  /**
+ * Creates the meters in the registry of {@code options}, which must have one.
+ */
   static ElectionListener of(LocksOptions options, String name) {
     return new ElectionMeters(options.meters().orElseThrow(), options.scheduler().clock(), name);
   }
@@ -126,7 +133,7 @@ final class ElectionMeters implements ElectionListener {
   public Campaign campaigning() {
     long began = clock.nanos();
     return (office, error) -> {
-      // A registry that throws is no reason to lose an office that is held already.
+      // A failing registry must not cost a leadership that was already granted.
       calls.tell("the end of a campaign", () -> ended(Ending.of(office, error), began));
       if (office != null) {
         calls.tell("its election", () -> leads(office));
@@ -162,7 +169,9 @@ final class ElectionMeters implements ElectionListener {
     }
   }
 
-  /** Empty for an end that is no loss. */
+  /**
+ * Returns the tag value, or an empty string for a close, which is not counted.
+ */
   private static String tag(LossReason reason) {
     if (reason instanceof LossReason.Expired) {
       return "expired";

@@ -1,13 +1,17 @@
 package io.holdfast.election;
 
 /**
- * Hears who leads. Calls for one observation come one at a time, in order; blocking in them is
- * allowed.
+ * Receives leader changes. Calls are made sequentially, in order, and may block.
  */
 public interface ElectionObserver {
-  /** A leader was elected, or the leader proclaimed another value under the same epoch. */
+  /**
+ * Called when a leader is elected or publishes a new value.
+ * @param leader the current leader
+ */
   void onLeader(Leader leader);
 
-  /** Nobody leads. */
+  /**
+ * Called when there is no leader.
+ */
   default void onVacancy() {}
 }

@@ -12,22 +12,29 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
 /**
- * The elections of one application on one store. Thread-safe; make one per process and close it at
- * the end.
+ * The entry point for leader elections. Create one per process and close it at shutdown. Thread-safe.
  */
 public interface Elections extends AutoCloseable {
-  /** The bucket that elections use unless told otherwise. */
+  /**
+ * The default bucket name.
+ */
   String BUCKET = "elections";
 
-  /** The elections in {@code store}, with every default and a scheduler of its own. */
+  /**
+ * Creates a client with default options and its own scheduler.
+ * @param store the store that keeps the elections
+ * @return a client, which the caller must close
+ */
   static Elections on(KeyValueStore store) {
     return on(store, options -> options);
   }
 
   /**
-   * The elections in {@code store}, with a scheduler of their own and what {@code adjust} makes of
-   * the default options: {@code options -> options.owner("host-1")}.
-   */
+ * Creates a client with its own scheduler.
+ * @param store the store that keeps the elections
+ * @param adjust customizes the default options, as in {@code options -> options.owner("host-1")}
+ * @return a client, which the caller must close
+ */
   static Elections on(KeyValueStore store, UnaryOperator<LocksOptions> adjust) {
     var options = new AtomicReference<LocksOptions>();
     var locks =
@@ -42,39 +49,45 @@ public interface Elections extends AutoCloseable {
   }
 
   /**
-   * The elections in {@code store}, in the bucket {@link #BUCKET} unless {@code options} name
-   * another, which must not be that of locks. Where they name a registry of meters, elections are
-   * shown there by name, and their offices count among the locks.
-   */
+ * Creates a client that uses the scheduler of {@code options}. If metrics are enabled, elections are reported by name and also count in the lock meters.
+ * @param store the store that keeps the elections
+ * @param options the client's options; the bucket defaults to {@link #BUCKET} and must not be the lock bucket
+ * @return a client, which the caller must close
+ */
   static Elections on(KeyValueStore store, LocksOptions options) {
     var ours = options.bucketUnlessSet(BUCKET);
     return new ElectionClient(Locks.on(store, ours), ours);
   }
 
   /**
-   * The election called {@code name}: any text of 1 to 146 UTF-8 bytes, or longer where it is plain
-   * ASCII; see {@link Locks#mutex}. Makes no call to the store.
-   *
-   * @throws io.holdfast.kv.InvalidArgumentException when the name is empty or too long
-   */
+ * Returns an election, without contacting the store.
+ * @param name a name as for {@link Locks#mutex}
+ * @return the election
+ * @throws io.holdfast.kv.InvalidArgumentException if the name is empty or too long
+ */
   Election election(String name);
 
   /**
-   * An orderly end: campaigns end and none begins, leaders have {@code longest} (zero or more) to
-   * resign, then all is closed.
-   *
-   * @return whether every leader resigned in time
-   * @throws io.holdfast.kv.InvalidArgumentException when {@code longest} is negative; then nothing
-   *     ends
-   */
+ * Shuts down gracefully: ends all campaigns, waits for leaders to resign, and closes the client.
+ * @param longest the maximum time to wait for resignations
+ * @return a future with whether all leaders resigned in time
+ * @throws io.holdfast.kv.InvalidArgumentException if {@code longest} is negative; the client stays open
+ */
   CompletableFuture<Boolean> drainAsync(Duration longest);
 
-  /** See {@link #drainAsync}. */
+  /**
+ * Calls {@link #drainAsync} and waits for the result.
+ * @param longest the maximum time to wait for resignations
+ * @return whether all leaders resigned in time
+ * @throws InterruptedException if interrupted while waiting
+ */
   default boolean drain(Duration longest) throws InterruptedException {
     return Waiting.on(drainAsync(longest));
   }
 
-  /** Ends every campaign and term, and the observations. Idempotent; bounded in time. */
+  /**
+ * Ends all campaigns, terms and observations, waiting a bounded time. Idempotent.
+ */
   @Override
   void close();
 }

@@ -14,7 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A term as leader: the hold of the office's lock. Thread-safe. */
+/**
+ * A leadership term backed by a mutex hold. Thread-safe.
+ */
 final class HeldOffice implements Leadership {
   private final MutexHandle held;
   private volatile boolean steppingDown;
@@ -35,13 +37,15 @@ final class HeldOffice implements Leadership {
   }
 
   /**
-   * Leads no more from now on, while the store still names it, so that nobody else leads either.
-   */
+ * Stops leading locally but keeps the mutex, so that no successor starts yet.
+ */
   void stepDown() {
     steppingDown = true;
   }
 
-  /** Resigns in favour of {@code next} from now on, which it does not do yet. */
+  /**
+ * Selects the successor for a later resignation.
+ */
   void prefer(LockStatus.Waiter next) {
     successor = next;
   }

@@ -4,10 +4,9 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.FencingToken;
 
 /**
- * A leader as the store names it. Immutable.
- *
- * @param epoch of the grant; stays while the leader proclaims new values
- * @param value what the leader proclaims
- * @param owner its label
+ * The leader recorded in the store.
+ * @param epoch the fencing token of its term
+ * @param value the value that it publishes
+ * @param owner its owner label
  */
 public record Leader(FencingToken epoch, Bytes value, String owner) {}

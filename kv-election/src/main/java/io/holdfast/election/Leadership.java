@@ -12,62 +12,87 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** One term as leader, from the election to resignation or loss. Thread-safe; never leads again. */
+/**
+ * One term as leader, from election to resignation or loss. A term that has ended never resumes. Thread-safe.
+ */
 public interface Leadership extends AutoCloseable {
-  /** The election's name. */
+  /**
+ * {@return the name of the election}
+ */
   String election();
 
   /**
-   * The term's number: larger than that of every earlier leader. Guard the leader's writes with it.
-   */
+ * {@return the fencing token of this term, which is greater than that of every earlier term}
+ */
   FencingToken epoch();
 
   /**
-   * Whether this process leads for all it can know without asking the store; see {@link
-   * io.holdfast.locks.MutexHandle#held}. False from the moment that its {@link Candidacy} gives the
-   * term up, though the office is given back only when the listener has returned.
-   */
+ * Checks locally whether this process still leads; see {@link io.holdfast.locks.Hold#held}. Becomes false as soon as a {@link Candidacy} gives up the term, before its listener is called.
+ * @return whether this process is the leader, as far as it knows
+ */
   boolean isLeader();
 
-  /** How long that stays true if no further renewal is confirmed. */
+  /**
+ * {@return how long this process remains leader without a further lease renewal}
+ */
   Duration safeFor();
 
   /**
-   * {@code bucket} for writes that happen only while the store names this term's leader, in the
-   * same log entry. It has to be the elections' own bucket; see {@link GuardedBucket}.
-   */
+ * Returns a view whose transactions commit only while the store records this term's leader.
+ * @param bucket the election bucket
+ * @return the guarded view
+ */
   GuardedBucket guard(Bucket bucket);
 
-  /** Where the term stands. */
+  /**
+ * {@return the state of the term: held, at risk, released or lost}
+ */
   HoldState state();
 
   /**
-   * Calls {@code listener} once when leadership is lost, at once if it already is; never after
-   * {@link #resign}.
-   */
+ * Registers a listener that is called once when leadership is lost, or immediately if it is already lost. It is not called after {@link #resign}.
+ * @param listener receives the reason for the loss
+ */
   void onLost(Consumer<LossReason> listener);
 
-  /** Calls {@code listener} with the present state and each change, in order. */
+  /**
+ * Registers a listener for state changes.
+ * @param listener receives the current state and then each change, in order
+ */
   void onState(Consumer<HoldState> listener);
 
   /**
-   * Changes the value that observers see; the epoch stays. Fails with {@code LockLostException}
-   * when not leading.
-   */
+ * Publishes a new value to observers, without changing the epoch.
+ * @param value the new value
+ * @return a future that completes when it is stored; fails with {@code LockLostException} if the term has ended
+ */
   CompletableFuture<Void> proclaimAsync(Bytes value);
 
-  /** See {@link #proclaimAsync}. */
+  /**
+ * Calls {@link #proclaimAsync} and waits for the result.
+ * @param value the new value
+ * @throws InterruptedException if interrupted while waiting
+ */
   default void proclaim(Bytes value) throws InterruptedException {
     Waiting.on(proclaimAsync(value));
   }
 
-  /** Steps down; the next candidate leads in the same step where there is one. */
+  /**
+ * Resigns. If a candidate is waiting, the same write elects it.
+ * @return a future with the outcome
+ */
   CompletableFuture<ReleaseOutcome> resignAsync();
 
-  /** See {@link #resignAsync}. */
+  /**
+ * Resigns and waits for the store's confirmation.
+ * @return the outcome
+ * @throws InterruptedException if interrupted while waiting
+ */
   ReleaseOutcome resign() throws InterruptedException;
 
-  /** Resigns, quietly and within a bound. */
+  /**
+ * Resigns without throwing, waiting a bounded time.
+ */
   @Override
   void close();
 }

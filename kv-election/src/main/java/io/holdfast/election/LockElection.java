@@ -12,9 +12,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** An election whose office is a lock. Immutable. */
+/**
+ * An election backed by a mutex.
+ */
 final class LockElection implements Election {
-  /** Campaigns have no deadline of their own; this one is beyond every process's life. */
+  /**
+ * An effectively infinite timeout.
+ */
   private static final Duration UNTIL_ELECTED = Duration.ofDays(36_500);
 
   private final Locks locks;
@@ -53,7 +57,9 @@ final class LockElection implements Election {
     return elect(value, HeldOffice::new);
   }
 
-  /** {@link #campaignAsync} for a candidacy. */
+  /**
+ * Campaigns on behalf of a candidacy.
+ */
   CompletableFuture<HeldOffice> elect(Bytes value) {
     return elect(value, HeldOffice::new);
   }
@@ -97,8 +103,8 @@ final class LockElection implements Election {
   }
 
   /**
-   * The candidate whose label is {@code owner}, if it waits; of several, the one that leads first.
-   */
+ * Finds the first waiting candidate with the given owner label.
+ */
   CompletableFuture<Optional<LockStatus.Waiter>> waiting(String owner) {
     return locks
         .statusAsync(name())
@@ -107,7 +113,9 @@ final class LockElection implements Election {
                 status.waiters().stream().filter(next -> next.owner().equals(owner)).findFirst());
   }
 
-  /** Why the store did not answer the last request, if it did not. */
+  /**
+ * Returns why the store is unreachable, or empty if it responds.
+ */
   Optional<Throwable> silence() {
     return locks.silence();
   }
@@ -140,7 +148,9 @@ final class LockElection implements Election {
         });
   }
 
-  /** A value that somebody wrote by hand keeps the office from everybody, and leads nothing. */
+  /**
+ * A foreign entry blocks the election but is not a leader.
+ */
   private static boolean leads(LockStatus.Holder holder) {
     return holder.grip() == LockStatus.Grip.HELD;
   }

@@ -2,17 +2,28 @@ package io.holdfast.election;
 
 import io.holdfast.locks.LossReason;
 
-/** Why a term ended. Immutable. */
+/**
+ * The reason why a term ended.
+ */
 public sealed interface Revocation {
-  /** Leadership was lost; another may lead soon, or already. */
+  /**
+ * Leadership was lost, and another candidate may already lead.
+ * @param reason the cause
+ */
   record Lost(LossReason reason) implements Revocation {}
 
-  /** It was given up, by {@link Candidacy#resign} or {@link Leadership#resign}. */
+  /**
+ * The leader called {@link Candidacy#resign} or {@link Leadership#resign}.
+ */
   record Resigned() implements Revocation {}
 
-  /** {@link Candidacy#pause} gave it up. */
+  /**
+ * The leader called {@link Candidacy#pause}.
+ */
   record Paused() implements Revocation {}
 
-  /** The candidacy, or the {@link Elections} it came from, was closed. */
+  /**
+ * The candidacy or its {@link Elections} client was closed.
+ */
   record Closed() implements Revocation {}
 }

@@ -8,22 +8,29 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link LeaderTask} runs. Immutable; start from {@link #DEFAULT}.
- *
- * <p>What ends soon after it began does not begin at once again: the pauses before the next run, or
- * the next campaign, grow from a hundredth of the lease's time to live to all of it.
+ * Immutable options for running a {@link LeaderTask}. Start with {@link #DEFAULT}. <p>If the task keeps ending quickly, the delay before the next run or campaign grows from 1% of the lease TTL to the full TTL.
  */
 public final class RunPolicy {
-  /** Resigns when the task ends, however it does, and has the scheduler's threads run it. */
+  /**
+ * Runs the task on the scheduler's threads, and resigns when it returns or fails.
+ */
   public static final RunPolicy DEFAULT = new RunPolicy(Then.RESIGN, Then.RESIGN, null, null);
 
-  /** What follows a task that ended while its process still leads. */
+  /**
+ * The action to take when a task ends while its process still leads.
+ */
   public enum Then {
-    /** The next candidate leads, and this one stands again behind the others. */
+    /**
+ * Resigns and rejoins the end of the queue.
+ */
     RESIGN,
-    /** The task runs again in the same term. */
+    /**
+ * Runs the task again in the same term.
+ */
     RUN_AGAIN,
-    /** The candidacy is closed: this process does not lead again. */
+    /**
+ * Closes the candidacy.
+ */
     CLOSE
   }
 
@@ -40,23 +47,30 @@ public final class RunPolicy {
     this.threads = threads;
   }
 
-  /** What follows when the task returns. Default: {@link Then#RESIGN}. */
+  /**
+ * Sets the action for a task that returns. Defaults to {@link Then#RESIGN}.
+ * @param next the action
+ * @return the updated policy
+ */
   public RunPolicy whenReturned(Then next) {
     return new RunPolicy(next, whenFailed, grace, threads);
   }
 
-  /** What follows when the task throws. Default: {@link Then#RESIGN}. */
+  /**
+ * Sets the action for a task that throws. Defaults to {@link Then#RESIGN}.
+ * @param next the action
+ * @return the updated policy
+ */
   public RunPolicy whenFailed(Then next) {
     return new RunPolicy(whenReturned, next, grace, threads);
   }
 
   /**
-   * How long a task may go on after its interruption before the log names it, with its stack; zero
-   * or more. Default: the safety margin of the lease, after which others may lead if the term was
-   * lost.
-   *
-   * @throws InvalidArgumentException when {@code longest} is negative
-   */
+ * Sets how long an interrupted task may keep running before its stack trace is logged. Defaults to the lease's safety margin.
+ * @param longest the grace period
+ * @return the updated policy
+ * @throws InvalidArgumentException if {@code longest} is negative
+ */
   public RunPolicy grace(Duration longest) {
     if (longest.isNegative()) {
       throw new InvalidArgumentException(
@@ -66,9 +80,10 @@ public final class RunPolicy {
   }
 
   /**
-   * Whose threads run the task: never the one that calls {@code execute}. Default: the scheduler's,
-   * one of which is taken for as long as the task runs.
-   */
+ * Sets the executor for the task. By default the task occupies one of the scheduler's threads.
+ * @param executor an executor that never runs tasks on the submitting thread
+ * @return the updated policy
+ */
   public RunPolicy threads(Executor executor) {
     return new RunPolicy(whenReturned, whenFailed, grace, executor);
   }

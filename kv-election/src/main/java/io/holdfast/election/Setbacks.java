@@ -6,11 +6,12 @@ import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 
 /**
- * Keeps what fails soon after it began from beginning over and over: campaigns that are refused,
- * terms that are lost at once, tasks that crash. Confined to whoever counts with it.
+ * Delays the next attempt after campaigns, terms or tasks that end quickly. Not thread-safe.
  */
 final class Setbacks {
-  /** In times to live: longer than it takes to lose the lease for want of renewals. */
+  /**
+ * The number of TTLs after which a run counts as stable; longer than it takes to lose a lease.
+ */
   private static final int LASTING = 3;
 
   private final LocksOptions options;
@@ -30,12 +31,16 @@ final class Setbacks {
     return new Backoff(ttl.dividedBy(100), ttl, options.random());
   }
 
-  /** Something begins. */
+  /**
+ * Records the start of a run.
+ */
   void begin() {
     began = clock.nanos();
   }
 
-  /** It has ended. How long to wait before the next one; zero after one that had lasted. */
+  /**
+ * Records the end of a run and returns the delay before the next, which is zero after a stable run.
+ */
   Duration end() {
     if (clock.nanos() - began >= options.leaseTtl().toNanos() * LASTING) {
       inARow = 0;
@@ -46,7 +51,9 @@ final class Setbacks {
     return pauses.next();
   }
 
-  /** How many did not last, since the last one that did. */
+  /**
+ * Returns the number of consecutive short runs.
+ */
   int inARow() {
     return inARow;
   }

@@ -15,7 +15,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A candidacy as its owner has it: the loop does the work, here is the waiting for it. */
+/**
+ * The caller's handle to a {@link TermLoop}.
+ */
 final class StandingCandidacy implements Candidacy {
   private static final Logger log = LoggerFactory.getLogger(StandingCandidacy.class);
 
@@ -24,7 +26,7 @@ final class StandingCandidacy implements Candidacy {
   private final Duration closeTimeout;
   private final TermLoop loop;
 
-  /** A candidacy that has not begun. */
+  
   StandingCandidacy(
       LockElection election,
       Bytes value,

@@ -11,10 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A task in one term: run once or, if the policy says so, again and again. Guarded by its monitor,
- * under which nothing of others is called: its thread is interrupted only between the beginning and
- * the end of the task, and no run begins after the revocation. The setbacks need no guard: one run
- * follows another, and the executors hand over what the one before has counted.
+ * Runs a leader task during one term, repeating it if the policy says so. No run starts after revocation. The backoff needs no lock because runs are sequential.
  */
 final class TaskRun {
   private static final Logger log = LoggerFactory.getLogger(TaskRun.class);
@@ -100,11 +97,12 @@ final class TaskRun {
     }
   }
 
-  /** The task has ended by itself, or could not begin. */
+  /**
+ * Applies the policy after the task ended by itself or could not start.
+ */
   private void goOn(@Nullable Throwable failure) {
     if (!term.isLeader()) {
-      // Which is why it ended. After a jump of the wall clock it leads again with the next renewal,
-      // and nobody would work.
+      // The task saw that it was not leading. After a wall-clock jump a renewal would revive the term with no task running, so resign.
       noteEnd(failure);
       var unused = term.resignAsync();
       return;
@@ -125,7 +123,9 @@ final class TaskRun {
     }
   }
 
-  /** Interrupts the task if it runs; {@code whenEnded} is run once it does not. */
+  /**
+ * Interrupts the task, and runs {@code whenEnded} once it has stopped.
+ */
   void revoke(Runnable whenEnded) {
     if (!interrupted(whenEnded)) {
       whenEnded.run();

@@ -6,8 +6,7 @@ import io.holdfast.kv.time.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a candidacy's listener, one call at a time and in the order given, beside everything else:
- * one that blocks holds up the next term and nothing more. Thread-safe.
+ * Calls a candidacy's listener in order in its own mailbox, so that a blocking listener delays only the next term. Thread-safe.
  */
 final class TermCalls implements Terms {
   private final TermListener listener;

@@ -1,23 +1,19 @@
 package io.holdfast.election;
 
 /**
- * Hears of the terms of one {@link Candidacy}: {@code onElected(t)}, then {@code onRevoked(t,
- * reason)}, then perhaps {@code onElected(t2)}. Calls come one at a time, in this order, each term
- * in exactly one pair; never under a lock, on the scheduler's threads, where blocking is allowed. A
- * call that throws is logged, and the next one comes all the same.
+ * Receives the start and end of each term of a {@link Candidacy}, in strict alternation. Calls are made sequentially on the scheduler's threads, with no internal lock held, and may block. Exceptions are logged.
  */
 public interface TermListener {
   /**
-   * This process leads. Start the work and return: while this runs, the end of the term cannot be
-   * told, only asked ({@link Leadership#isLeader}).
-   */
+ * Called when this process is elected. Start the work and return, because {@link #onRevoked} cannot be called until then.
+ * @param term the new term
+ */
   void onElected(Leadership term);
 
   /**
-   * The term is over: stop the work, and return when it has stopped. {@link Leadership#isLeader} is
-   * false already. Unless the term was {@link Revocation.Lost}, or ended by {@link
-   * Leadership#resign} itself, no other can be elected before this returns, as long as this process
-   * can renew its lease. This process stands again only after it.
-   */
+ * Called when the term has ended. Stop the work before returning; the candidate campaigns again only afterwards. While the lease is alive, no successor is elected before this returns, unless the term was lost or ended directly by {@link Leadership#resign}.
+ * @param term the term, whose {@link Leadership#isLeader} is already false
+ * @param reason why it ended
+ */
   void onRevoked(Leadership term, Revocation reason);
 }

@@ -16,16 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a candidacy does again and again: campaign, lead, have the work ended, give the office back,
- * and campaign anew. What its owner wishes only ends the present step; where the loop comes round,
- * {@link #settle} looks at the wish.
- *
- * <p>Thread-safe: confined to its mailbox, but for the volatile fields.
+ * The cycle of a candidacy: campaign, lead, stop the work, release, repeat. A request to pause or close ends the current step, and {@link #settle} then applies it. <p>Thread-safe: all but the volatile fields are confined to its mailbox.
  */
 final class TermLoop {
   private static final Logger log = LoggerFactory.getLogger(TermLoop.class);
 
-  /** What the owner wants. */
+  /**
+ * The state that the application requested.
+ */
   private enum Wish {
     STAND,
     STAND_BACK,
@@ -48,7 +46,7 @@ final class TermLoop {
   private volatile CandidacyState state = new CandidacyState.Campaigning();
   private volatile @Nullable HeldOffice term;
 
-  /** A loop that has not begun. */
+  
   TermLoop(
       LockElection election, Bytes value, Terms terms, LocksOptions options, Runnable whenClosed) {
     this.election = election;
@@ -60,7 +58,9 @@ final class TermLoop {
     this.setbacks = new Setbacks(options);
   }
 
-  /** Where it stands; a campaign that cannot reach the store goes on, but is hindered. */
+  /**
+ * Returns the state. A campaign is reported as hindered while the store is unreachable.
+ */
   CandidacyState state() {
     CandidacyState now = state;
     return now instanceof CandidacyState.Campaigning
@@ -71,7 +71,9 @@ final class TermLoop {
         : now;
   }
 
-  /** The present term, if it is not over. */
+  /**
+ * Returns the current term, or null.
+ */
   @Nullable HeldOffice term() {
     return term;
   }
@@ -104,7 +106,7 @@ final class TermLoop {
       return;
     }
     Duration pause = setbacks.end();
-    // Each power of two, so that what fails for hours does not flood the log.
+    // Log only at powers of two, so that a long outage does not flood the log.
     if (Integer.bitCount(setbacks.inARow()) <= 1) {
       log.warn(
           "A campaign in election '{}' failed; the next one begins in {} ms",
@@ -156,12 +158,16 @@ final class TermLoop {
     }
   }
 
-  /** Also after a loss, when there is nothing to give back and that is soon said. */
+  /**
+ * Releases leadership. After a loss this completes immediately.
+ */
   private void giveBack(HeldOffice office, Runnable next) {
     var unused = office.resignAsync().whenComplete((outcome, refused) -> mailbox.run(next));
   }
 
-  /** A term is over. One that was short is followed by a pause, so that others have their turn. */
+  /**
+ * Backs off after a short term, so that other candidates can lead.
+ */
   private void over() {
     Duration pause = setbacks.end();
     if (wish == Wish.STAND && !pause.isZero()) {
@@ -172,7 +178,9 @@ final class TermLoop {
     }
   }
 
-  /** Nothing is under way: goes on as the owner wishes. */
+  /**
+ * Moves to the requested state once no step is in progress.
+ */
   private void settle() {
     switch (wish) {
       case STAND -> campaign();
@@ -191,12 +199,16 @@ final class TermLoop {
     settling.clear();
   }
 
-  /** In a mailbox of its own: what its caller chained to it may block. */
+  /**
+ * Completes on another thread, because dependent stages may block.
+ */
   private void complete(CompletableFuture<Void> settled) {
     new Mailbox(scheduler).execute(() -> settled.complete(null));
   }
 
-  /** Ends the present step, whatever it is; {@link #settle} follows. */
+  /**
+ * Ends the current step, after which {@link #settle} runs.
+ */
   private void interrupt(Revocation reason) {
     HeldOffice leading = term;
     if (leading != null) {

@@ -1,13 +1,21 @@
 package io.holdfast.election;
 
-/** What a candidacy does with its terms. Told in the loop's mailbox, so it must not block. */
+/**
+ * Starts and stops the work of each term. Called in the loop's mailbox, so it must not block.
+ */
 interface Terms {
-  /** Begins the work of {@code term}. */
+  /**
+ * Starts the work of a term.
+ */
   void elected(TermLoop loop, Leadership term);
 
-  /** Ends that work, and runs {@code afterwards} when it has ended. */
+  /**
+ * Stops the work, and runs {@code afterwards} when it has stopped.
+ */
   void revoked(Leadership term, Revocation reason, Runnable afterwards);
 
-  /** Whether the calling thread does that work, so that it must not wait for its end. */
+  /**
+ * Returns whether the calling thread does that work, and so must not wait for it.
+ */
   boolean isWorker();
 }

@@ -1,4 +1,6 @@
-/** Leader election: campaign, resign, observe, and run something only while leading. */
+/**
+ * Leader election. Start with {@link io.holdfast.election.Elections}.
+ */
 @NullMarked
 package io.holdfast.election;
 

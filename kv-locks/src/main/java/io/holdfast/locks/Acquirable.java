@@ -6,89 +6,93 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Something that several may hold at once, within limits. Thread-safe.
- *
- * <p>Waiters are admitted in the order in which their requests were committed; nobody passes them,
- * also where there would be room, unless writers are {@linkplain ReadWriteLock#preferringWriters
- * preferred}. The owner is the handle, not the thread or the process: any thread may release it,
- * and nothing is re-entrant. If the lease is lost while waiting, the attempt goes on with a new
- * lease at the end of the queue.
- *
- * <p>As with a {@link Mutex}, a holder that stalls, or is cut off longer than its time to live, may
- * still believe that it holds: only the fencing token protects the resource.
+ * A semaphore, or one side of a read-write lock. Thread-safe. <p>Waiters are served in FIFO order, even if a later waiter could be admitted, unless writers are {@linkplain ReadWriteLock#preferringWriters preferred}. A hold belongs to its handle: any thread may release it, and it is not reentrant. A waiter that loses its lease rejoins the end of the queue with a new lease. <p>A holder that is paused or disconnected for longer than its lease TTL may still be working after it has lost the hold. Only the fencing token protects the resource against such a holder.
  */
 public interface Acquirable {
-  /** Its name. */
+  /**
+ * {@return the name of the lock or semaphore}
+ */
   String name();
 
   /**
-   * Waits until admitted.
-   *
-   * @param timeout the maximum time to wait for others, positive. The first attempt completes even
-   *     if the timeout is shorter, within 3 seconds of the call.
-   * @throws io.holdfast.kv.OverloadedException if {@link Locks#MAX_WAITERS} or {@link
-   *     Locks#MAX_PENDING_CALLS} is reached
-   * @throws LockTimeoutException when it was not admitted in time; nothing is left behind
-   * @throws io.holdfast.kv.InvalidArgumentException when {@code timeout} is not positive
-   * @throws io.holdfast.kv.UnavailableException when the {@link Locks} is closed
-   * @throws SelfDeadlockException when this thread would wait for itself, see {@link ReadWriteLock}
-   * @throws InterruptedException when interrupted; the attempt is given up and cleaned up in the
-   *     background
-   */
+ * Acquires a hold, waiting if necessary.
+ * @param timeout the maximum time to wait, positive. The first attempt may take up to 3 seconds even if the timeout is shorter.
+ * @return the hold, which the caller must close
+ * @throws io.holdfast.kv.OverloadedException if {@link Locks#MAX_WAITERS} or {@link Locks#MAX_PENDING_CALLS} is reached
+ * @throws LockTimeoutException if the timeout expires; the request is withdrawn
+ * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
+ * @throws io.holdfast.kv.UnavailableException if the client is closed
+ * @throws SelfDeadlockException if this thread would wait for its own hold; see {@link ReadWriteLock}
+ * @throws InterruptedException if interrupted while waiting; the request is withdrawn in the background
+ */
   Hold acquire(Duration timeout) throws InterruptedException;
 
   /**
-   * Takes it if there is room and nobody waits; does not queue. Waits only for the store's answers,
-   * a lease's time to live at most.
-   *
-   * @throws io.holdfast.kv.UnavailableException when the store could not be asked, so that it is
-   *     not known whether there is room
-   */
+ * Acquires a hold only if one is available and there are no waiters. Waits at most one lease TTL for the store's reply.
+ * @return the hold, or empty if none is available
+ * @throws io.holdfast.kv.UnavailableException if the store is unreachable
+ * @throws InterruptedException if interrupted while waiting
+ */
   Optional<Hold> tryAcquire() throws InterruptedException;
 
   /**
-   * Waits like {@link #acquire}; empty when there was no room all that time.
-   *
-   * @throws io.holdfast.kv.UnavailableException when the time ran out and the store could not be
-   *     asked, so that it is not known whether there is room
-   * @throws SelfDeadlockException as {@link #acquire} does
-   */
+ * Acquires a hold like {@link #acquire}, but returns empty on timeout.
+ * @param timeout the maximum time to wait, positive
+ * @return the hold, or empty if none became available
+ * @throws io.holdfast.kv.UnavailableException if the timeout expires while the store is unreachable
+ * @throws SelfDeadlockException if this thread would wait for its own hold
+ * @throws InterruptedException if interrupted while waiting
+ */
   Optional<Hold> tryAcquire(Duration timeout) throws InterruptedException;
 
   /**
-   * The twin of {@link #acquire}. Cancelling the future gives the attempt up; what was granted at
-   * that moment is released in the background. Completes on the scheduler's threads, where blocking
-   * is allowed.
-   */
+ * Acquires a hold asynchronously. Cancelling the future withdraws the request and releases a concurrent grant. Dependent stages run on the scheduler's threads and may block.
+ * @param timeout the maximum time to wait, positive
+ * @return a future with the result or exception of {@link #acquire}
+ */
   CompletableFuture<Hold> acquireAsync(Duration timeout);
 
-  /** The twin of {@link #tryAcquire()}; cancelling works as in {@link #acquireAsync}. */
+  /**
+ * Tries to acquire a hold asynchronously, without queueing.
+ * @return a cancellable future with the result or exception of {@link #tryAcquire()}
+ */
   CompletableFuture<Optional<Hold>> tryAcquireAsync();
 
-  /** The twin of {@link #tryAcquire(Duration)}; cancelling works as in {@link #acquireAsync}. */
+  /**
+ * Tries to acquire a hold asynchronously.
+ * @param timeout the maximum time to wait, positive
+ * @return a cancellable future with the result or exception of {@link #tryAcquire(Duration)}
+ */
   CompletableFuture<Optional<Hold>> tryAcquireAsync(Duration timeout);
 
   /**
-   * Who holds it and who waits, as of one revision. Fails with {@link
-   * io.holdfast.kv.UnavailableException} where the store cannot be asked.
-   */
+ * Reads the holders and waiters at one revision.
+ * @return a future with the status; fails with {@link io.holdfast.kv.UnavailableException} if the store is unreachable
+ */
   CompletableFuture<AccessStatus> statusAsync();
 
-  /** See {@link #statusAsync}. */
+  /**
+ * Calls {@link #statusAsync} and waits for the result.
+ * @return the holders and waiters
+ * @throws InterruptedException if interrupted while waiting
+ */
   default AccessStatus status() throws InterruptedException {
     return Waiting.on(statusAsync());
   }
 
   /**
-   * Takes it away from {@code holder}, found by {@link #status}; who waits first may take its
-   * place. As with {@link Locks#evictAsync}, the holder learns of it soon, but not before.
-   *
-   * @return whether it was taken away; false when that holder did not hold it any more; fails as
-   *     {@link Locks#evictAsync} does
-   */
+ * Forcibly releases another owner's hold. The holder is notified only afterwards; see {@link Locks#evictAsync}.
+ * @param holder a holder returned by {@link #status}
+ * @return a future with true if the hold was removed, or false if it had already ended
+ */
   CompletableFuture<Boolean> evictAsync(LockStatus.Holder holder);
 
-  /** See {@link #evictAsync}. */
+  /**
+ * Calls {@link #evictAsync} and waits for the result.
+ * @param holder a holder returned by {@link #status}
+ * @return whether the hold was removed
+ * @throws InterruptedException if interrupted while waiting
+ */
   default boolean evict(LockStatus.Holder holder) throws InterruptedException {
     return Waiting.on(evictAsync(holder));
   }

@@ -13,34 +13,39 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A caller's wish for a lock, with its deadline: as many attempts as it takes, one after another.
- * Confined to the session's mailbox, but for {@link #result}.
- *
- * @param <T> what the caller gets
+ * One acquire call. Makes consecutive attempts until the lock is granted or the deadline passes. Confined to the session's mailbox.
+ * @param <T> the result type
  */
 final class Acquisition<T> implements AttemptEnding, PendingCall {
-  /** How a caller is answered. */
+  /**
+ * Converts the outcome to the caller's result.
+ */
   interface Answer<T> {
     T granted(MutexHandle held);
 
     /**
-     * The lock was not granted. {@code lastError} is the trouble with the store since it last
-     * confirmed the place in line, if any: whether the lock is free is not known then.
-     */
+ * Handles a lock that was not granted. A non-null {@code lastError} means that the store was unreachable, so the state of the lock is unknown.
+ */
     T notGranted(@Nullable Throwable lastError);
   }
 
-  /** What a caller wants. */
+  /**
+ * Describes the lock to acquire.
+ */
   interface Wish {
-    /** The name of what is wanted. */
+    
     String name();
 
-    /** What is wanted, for error texts. */
+    /**
+ * Describes the lock for error messages.
+ */
     default String what() {
       return "lock '" + name() + "'";
     }
 
-    /** Why it is not granted while the store answers, for error texts. */
+    /**
+ * Explains why a waiter timed out although the store was reachable.
+ */
     default String obstacle() {
       return "others hold it or wait before";
     }
@@ -50,12 +55,16 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
       return "";
     }
 
-    /** How long the hold lasts at least and at most. */
+    /**
+ * Returns the minimum and maximum hold times.
+ */
     default HoldTimes times() {
       return HoldTimes.ANY;
     }
 
-    /** A fresh attempt to get it, which has not begun. */
+    /**
+ * Creates an attempt without starting it.
+ */
     Pursuit attempt(Session session, AttemptEnding ending);
   }
 
@@ -93,9 +102,8 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
   }
 
   /**
-   * One that tells its outcome beside the mailbox, since what callers chain to the future may
-   * block. It ends by {@code timeout} at the latest.
-   */
+ * Starts an asynchronous call. The future completes outside the mailbox because dependent stages may block.
+ */
   static <T> CompletableFuture<T> start(
       LockClient client, Wish wish, Answer<T> answer, Duration timeout) {
     var begun =
@@ -109,9 +117,8 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
   }
 
   /**
-   * One for a caller that waits for the future and chains nothing that blocks to it: it begins on
-   * the caller's thread and is told on the one that brings the answer.
-   */
+ * Starts a blocking call. To save thread switches, it starts on the caller's thread and completes in the mailbox, so dependent stages must not block.
+ */
   static <T> CompletableFuture<T> startAndWait(
       LockClient client, Wish wish, Answer<T> answer, Duration timeout) {
     var begun = new Acquisition<>(client, wish, answer, Runnable::run);

@@ -5,45 +5,55 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Who asks for a lock: the first half of the ids of all its attempts. So others can tell that the
- * holder of one lock waits for another. Immutable.
- *
- * @param mark 64 bits that belong to nobody else; 0: nobody who can be known again
+ * Identifies the thread that requests a lock. It forms the first half of each attempt ID, which lets other processes detect deadlocks.
+ * @param mark a unique 64-bit value, or 0 for an anonymous requester
  */
 record Asker(long mark) {
-  /** One whose other locks and waits nobody can tell, since no thread waits for the answer. */
+  /**
+ * The requester of asynchronous calls, which block no thread.
+ */
   static final Asker UNKNOWN = new Asker(0);
 
   private static final long PROCESS = ThreadLocalRandom.current().nextLong();
 
-  /** Odd, so that no two threads of a process have the same mark. */
+  /**
+ * An odd multiplier, so that distinct threads get distinct IDs.
+ */
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
   private static final int DIGITS = 16;
 
-  /** The calling thread, which does nothing else until it has its answer. */
+  
   static Asker thisThread() {
     return of(PROCESS, Thread.currentThread().getId());
   }
 
-  /** A thread of a process that has drawn {@code process} at random. */
+  /**
+ * Derives the ID of a thread from its process's random ID.
+ */
   static Asker of(long process, long thread) {
     return new Asker(process + thread * SPREAD);
   }
 
-  /** What the ids of all its attempts begin with, unless it is {@link #UNKNOWN}. */
+  /**
+ * Returns the prefix of this requester's attempt IDs.
+ */
   String digits() {
     return HexFormat.of().toHexDigits(mark);
   }
 
-  /** A fresh id of 128 bits for an attempt. */
+  /**
+ * Returns a new 128-bit attempt ID.
+ */
   String newId(RandomGenerator random) {
     var hex = HexFormat.of();
     long first = mark == 0 ? random.nextLong() : mark;
     return hex.toHexDigits(first) + hex.toHexDigits(random.nextLong());
   }
 
-  /** Who made the attempt of this id; nobody who can be known where other hands wrote it. */
+  /**
+ * Extracts the requester from an attempt ID, or returns {@link #UNKNOWN} if it is malformed.
+ */
   static Asker of(String attempt) {
     try {
       return new Asker(Long.parseUnsignedLong(attempt, 0, Math.min(DIGITS, attempt.length()), 16));

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The callers that wait until a hold is safe for a certain time. Confined to the session's mailbox;
- * they are answered beside it.
+ * The pending {@code ensure} calls of one hold. Confined to the session's mailbox.
  */
 final class Assurance {
   private final Session session;
@@ -25,7 +24,9 @@ final class Assurance {
     this.span = span;
   }
 
-  /** Completes {@code ensured} once the hold is safe for {@code least}, or not held any more. */
+  /**
+ * Completes {@code ensured} when the hold is safe for {@code least}, or fails it when the hold ends.
+ */
   void ensure(Duration least, CompletableFuture<Void> ensured) {
     if (held.isOver()) {
       session.beside(() -> ensured.completeExceptionally(held.notHeld()));
@@ -48,7 +49,9 @@ final class Assurance {
             + ": its longest time is up before");
   }
 
-  /** A renewal was confirmed, or the hold is over. */
+  /**
+ * Rechecks the pending calls after a renewal or the end of the hold.
+ */
   void lookAgain() {
     var looking = List.copyOf(waiting);
     waiting.clear();

@@ -12,8 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to get one hold, with one id and one lease. What leads to the grant is up to the kind
- * of the hold; what ends an attempt is here. Confined to the session's mailbox.
+ * An attempt with one ID under the session's lease. Implements the queueing, cancellation and cleanup steps shared by all lock types. Confined to the session's mailbox.
  */
 abstract class Attempt implements Pursuit, Granted, LeaseListener {
   final Session session;
@@ -23,7 +22,7 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
   final AttemptRequests requests;
   private LocalQueues.@Nullable Place place;
 
-  /** Nothing happens before {@link #start}; {@code value} is what others see of the hold. */
+  
   Attempt(Session session, Lease lease, Asker asker, Bytes value, AttemptEnding ending) {
     this.session = session;
     this.lease = lease;
@@ -32,10 +31,14 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
     this.requests = new AttemptRequests(session, lease, ending::hindered, this::failed);
   }
 
-  /** The first step. */
+  /**
+ * Sends the first request.
+ */
   abstract void begin();
 
-  /** The attempt is over: nothing is waited for any more. */
+  /**
+ * Cancels this attempt's watches and timers.
+ */
   abstract void stopWaiting();
 
   /** Registers the ticket among those of this lease, unless that was done before. */
@@ -127,7 +130,9 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
     }
   }
 
-  /** Learns by sealing it what became of an attempt that was not to queue. */
+  /**
+ * Resolves an unknown outcome by sealing the attempt and then reading the lock.
+ */
   final void sealAndTell() {
     new Sealing(
             session,
@@ -135,7 +140,7 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
             record,
             lease.term(),
             found -> {
-              // Once it was given up, another sealing is under way that gives back what there is.
+              // If the attempt was cancelled, its own cleanup releases the grant.
               if (!requests.over() && found.isPresent()) {
                 granted(LockRecord.token(found.get()), found.get().revision());
               } else if (!requests.over()) {
@@ -146,7 +151,9 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
         .seal();
   }
 
-  /** Neither the hold nor the ticket is there, though a ticket under way may still arrive. */
+  /**
+ * Restarts after finding neither hold nor ticket. A ticket may still be in flight, so the attempt is sealed.
+ */
   final void vanished() {
     lease.verify();
     giveUp();
@@ -161,13 +168,15 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
     }
   }
 
-  /** It holds what it wanted, as written at {@code revision}. */
+  /**
+ * Completes the attempt with the grant written at {@code revision}.
+ */
   public final void granted(FencingToken token, long revision) {
     if (requests.over()) {
       return;
     }
     if (lease.term().ended() != null) {
-      // Learned of too late: it does not count, and goes with the lease (guarantee G29).
+      // A grant seen after the lease deadline is void and ends with the lease (guarantee G29).
       lost(new LossReason.Expired());
       return;
     }
@@ -176,7 +185,9 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
     leaveLocalQueue(revision);
   }
 
-  /** Others hold it or wait for it, and this attempt was not to queue. */
+  /**
+ * Ends an attempt that found the lock unavailable and must not queue.
+ */
   final void busy() {
     finish();
     ending.busy();

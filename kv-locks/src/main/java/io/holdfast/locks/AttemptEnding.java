@@ -3,25 +3,36 @@ package io.holdfast.locks;
 import io.holdfast.kv.FencingToken;
 
 /**
- * What becomes of an attempt: one of the first four is called, once, unless it is given up; before
- * that the others, any number of times.
+ * Receives the progress of an attempt. Unless the attempt is cancelled, it ends with exactly one call to one of the first four methods.
  */
 interface AttemptEnding {
-  /** It holds the lock, as written at {@code revision}. */
+  /**
+ * Called when the lock was granted at {@code revision}.
+ */
   void granted(Granted attempt, FencingToken token, long revision);
 
-  /** Somebody else holds the lock or waits for it, and this attempt was not to queue. */
+  /**
+ * Called when the lock is unavailable and the attempt must not queue.
+ */
   void busy();
 
-  /** It can come to nothing, for no fault of the lock's: a new attempt may do better. */
+  /**
+ * Called when the attempt lost its ticket or lease. A new attempt may succeed.
+ */
   void gone();
 
-  /** The store refuses, and trying again is no use. */
+  /**
+ * Called on an error that is not retryable.
+ */
   void failed(Throwable error);
 
-  /** The store could not be asked; the attempt goes on. */
+  /**
+ * Called on a retryable error. The attempt continues.
+ */
   void hindered(Throwable error);
 
-  /** The attempt is queued, and others hold the lock or wait ahead of it. */
+  /**
+ * Called when the attempt waits behind a holder or another waiter.
+ */
   void queued();
 }

@@ -9,8 +9,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Makes the requests of one attempt: what an answer leads to is not done once the attempt is over,
- * and a step that could not be made is made again after a pause. Confined to the session's mailbox.
+ * Sends the requests of one attempt, retries them with backoff, and ignores replies after the attempt has ended. Confined to the session's mailbox.
  */
 final class AttemptRequests {
   private final Session session;
@@ -23,11 +22,10 @@ final class AttemptRequests {
   private Scheduler.Cancellation pause = () -> {};
 
   /**
-   * Requests of an attempt that {@code lease} stands for.
-   *
-   * @param hindered the store could not be asked; the step is made again
-   * @param failed the store refuses, and trying again is no use
-   */
+ * Creates the sender for an attempt under {@code lease}.
+ * @param hindered called on each retryable error
+ * @param failed called on an error that is not retryable
+ */
   AttemptRequests(
       Session session, Lease lease, Consumer<Throwable> hindered, Consumer<Throwable> failed) {
     this.session = session;
@@ -47,11 +45,10 @@ final class AttemptRequests {
   }
 
   /**
-   * Commits.
-   *
-   * @param refused a condition did not hold
-   * @param step what to go on with should the store have taken the lease for dead wrongly
-   */
+ * Commits a transaction.
+ * @param refused called if a condition fails
+ * @param step retried, after verifying the lease, if the store rejects the lease as owner
+ */
   void commit(
       Transaction transaction,
       Consumer<Result.Committed> committed,
@@ -80,7 +77,9 @@ final class AttemptRequests {
         });
   }
 
-  /** Makes {@code step} again where {@code error} may pass. */
+  /**
+ * Retries {@code step} if the error is retryable, and fails the attempt otherwise.
+ */
   void again(Throwable error, Runnable step) {
     if (over) {
       return;
@@ -96,7 +95,9 @@ final class AttemptRequests {
     }
   }
 
-  /** Makes {@code step} after a pause, in place of any other that was to be made. */
+  /**
+ * Runs {@code step} after a backoff, replacing any pending retry.
+ */
   void later(Runnable step) {
     after(backoff.next(), step);
   }
@@ -118,7 +119,7 @@ final class AttemptRequests {
             });
   }
 
-  /** Nothing is to be made again: the next step has begun. */
+  
   void goOn() {
     pause.cancel();
   }

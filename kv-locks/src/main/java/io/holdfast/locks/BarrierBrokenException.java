@@ -2,7 +2,9 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.HoldfastException;
 
-/** Not all have come to a {@link CyclicBarrier}: somebody who waited there has left. */
+/**
+ * Thrown when a participant leaves a {@link CyclicBarrier} before all parties have arrived.
+ */
 public final class BarrierBrokenException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
@@ -13,7 +15,9 @@ public final class BarrierBrokenException extends HoldfastException {
     this.barrier = barrier;
   }
 
-  /** The barrier's name. */
+  /**
+ * {@return the name of the barrier}
+ */
   public String barrier() {
     return barrier;
   }

@@ -17,15 +17,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A round of a barrier as it was found, and the transactions that may follow, as {@code
- * docs/lock-protocol.md} has them. Immutable.
- *
- * @param count the entry that says how many have come; null: nobody has
+ * A snapshot of a barrier round, and the transactions that can follow it; see {@code docs/lock-protocol.md}.
+ * @param count the entry that counts arrivals, or null if there are none
  * @param mine the entry of the participant that read the round, or null
  * @param previous the participant that arrived before it, or null
  * @param present the number of waiting participants
- * @param waiting their entries in arrival order, if these were requested
- * @param revision at which this was found
+ * @param waiting their entries in arrival order, if requested
+ * @param revision the revision of the snapshot
  */
 record BarrierRound(
     NamedBarrier barrier,
@@ -81,17 +79,23 @@ record BarrierRound(
     return previous == null ? barrier.round() : previous.key();
   }
 
-  /** Whether everybody who has come is still there. */
+  /**
+ * Returns whether every participant that arrived is still waiting.
+ */
   boolean isWhole() {
     return present == number(ARRIVED, 0);
   }
 
-  /** Whether nobody else is missing once one more has come. */
+  /**
+ * Returns whether the next arrival completes the round.
+ */
   boolean lacksOne() {
     return present == barrier.parties() - 1;
   }
 
-  /** Refuses a round that others have begun for another number of participants. */
+  /**
+ * Rejects a round that was started with a different number of parties.
+ */
   void checkParties() {
     int theirs = number(PARTIES, barrier.parties());
     if (theirs != barrier.parties()) {
@@ -115,7 +119,9 @@ record BarrierRound(
     }
   }
 
-  /** {@code record} comes to wait under {@code key}. */
+  /**
+ * Adds a waiting participant under {@code key}.
+ */
   Transaction arrive(String key, LockRecord record) {
     var headers =
         Headers.of(
@@ -131,7 +137,9 @@ record BarrierRound(
         .build();
   }
 
-  /** {@code record} comes as the last one, and all go on. */
+  /**
+ * Adds the last participant and releases all of them.
+ */
   Transaction pass(String key, LockRecord record) {
     var all = asFound().and(new Condition.KeyUntraced(key));
     all.and(new Condition.LeaseAlive(record.lease()));
@@ -139,7 +147,9 @@ record BarrierRound(
     return all.then(marker(key, PASSED, Integer.toString(waiting.size()))).build();
   }
 
-  /** All who wait are told {@code why}, and the next round begins. */
+  /**
+ * Breaks the round and notifies the waiters of the reason.
+ */
   Transaction breakUp(String why) {
     var all = asFound();
     dismiss(all, BROKEN, LockKeys.encode(why));
@@ -153,7 +163,9 @@ record BarrierRound(
             : new Condition.KeyAt(barrier.round(), count.revision()));
   }
 
-  /** Each has to be there, and is told {@code text}, or else its place. */
+  /**
+ * Replaces each participant's entry with a marker that carries {@code text}, or its arrival index if {@code text} is null.
+ */
   private void dismiss(Transaction.Builder all, String header, @Nullable String text) {
     for (int i = 0; i < waiting.size(); i++) {
       var one = waiting.get(i);
@@ -169,12 +181,16 @@ record BarrierRound(
     return new Operation.Delete(key, Headers.of(header, text), MarkerTimes.SETTLING);
   }
 
-  /** The place of one that has gone on, told by the marker under its key. */
+  /**
+ * Returns the arrival index in the marker of a participant that passed.
+ */
   static Optional<Integer> place(Entry marker) {
     return marker.headers().first(PASSED).map(Integer::parseInt);
   }
 
-  /** Why the round of {@code marker} was broken, if somebody has broken it up. */
+  /**
+ * Returns the reason in the marker of a broken round.
+ */
   static Optional<String> whyBroken(Entry marker) {
     return marker.headers().first(BROKEN).map(LockKeys::decode);
   }

@@ -7,7 +7,9 @@ import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A caller's wait at a barrier. Confined to the session's mailbox. */
+/**
+ * One {@code await} call on a barrier. Confined to the session's mailbox.
+ */
 final class BarrierWait extends TimedCall<Integer> implements Participant.Ending {
   private final NamedBarrier barrier;
   private final Backoff backoff;
@@ -47,7 +49,9 @@ final class BarrierWait extends TimedCall<Integer> implements Participant.Ending
     }
   }
 
-  /** The round has to be broken, unless all have come by now. */
+  /**
+ * Breaks the round unless it has completed meanwhile.
+ */
   @Override
   void timedOut() {
     if (participant == null) {

@@ -4,12 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The locks that somebody else held or waited for when this client last heard of them: a hint that
- * spares a vain try to take a lock at once. What follows from it carries a condition, so that an
- * outdated hint costs a refusal and nothing else.
- *
- * <p>Bounded to {@value #MAX_LOCKS} locks, of which the least recently used goes first. Confined to
- * the session's mailbox.
+ * An LRU set of the locks that were last seen contended, used to skip an immediate acquire that would fail. All writes are conditional, so a stale hint costs only one request. Confined to the session's mailbox.
  */
 final class BusyLocks {
   private static final int MAX_LOCKS = 1024;

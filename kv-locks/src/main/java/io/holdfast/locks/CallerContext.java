@@ -11,17 +11,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has what follows on a call run with what the calling thread carries at that moment. Immutable.
- *
+ * Propagates the calling thread's context to callbacks.
  * @param wrapper see {@link LocksOptions#context}
  */
 record CallerContext(UnaryOperator<Runnable> wrapper) {
   private static final Logger log = LoggerFactory.getLogger(CallerContext.class);
 
-  /** Carries nothing, and costs nothing. */
+  /**
+ * Propagates nothing.
+ */
   static final CallerContext NONE = new CallerContext(task -> task);
 
-  /** {@code receiver}, which takes one value at a time, on any thread. */
+  /**
+ * Wraps a consumer, which must not be called concurrently.
+ */
   <T> Consumer<T> around(Consumer<T> receiver) {
     if (equals(NONE)) {
       return receiver;
@@ -43,14 +46,16 @@ record CallerContext(UnaryOperator<Runnable> wrapper) {
         if (begun.get()) {
           throw e;
         }
-        // Somebody waits to be told, with or without a context.
+        // The callback must run even if the wrapper fails.
         log.warn("What follows on a call runs without its caller's context", e);
         receiver.accept(value);
       }
     };
   }
 
-  /** {@code executor}, which gets one task at a time. */
+  /**
+ * Wraps an executor that receives one task at a time.
+ */
   Executor running(Executor executor) {
     if (equals(NONE)) {
       return executor;
@@ -59,12 +64,16 @@ record CallerContext(UnaryOperator<Runnable> wrapper) {
     return task -> executor.execute(() -> running.accept(task));
   }
 
-  /** What is chained to {@code stage}. */
+  /**
+ * Wraps the dependents of a stage.
+ */
   <T> CompletionStage<T> around(CompletionStage<T> stage) {
     return equals(NONE) ? stage : around(stage.toCompletableFuture()).minimalCompletionStage();
   }
 
-  /** What is chained to {@code future}, which nobody cancels. */
+  /**
+ * Wraps the dependents of a future. Cancellation is not propagated.
+ */
   <T> CompletableFuture<T> around(CompletableFuture<T> future) {
     if (equals(NONE) || future.isDone()) {
       return future;

@@ -13,9 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Counts one part of a latch off, however often others count meanwhile: looks, and writes what
- * follows at the revision found. So whatever arrives of it, and however late, it counts once.
- * Confined to the session's mailbox; the answer is given beside it.
+ * Counts down one part of a latch with a compare-and-set loop, so a retried or delayed request counts only once. Confined to the session's mailbox.
  */
 final class CountDown {
   private final Session session;
@@ -26,14 +24,14 @@ final class CountDown {
   private final ConflictBackoff conflicts;
   private final long began;
 
-  /** Whether an earlier sending may have arrived. */
+  /**
+ * Whether an earlier request may have been applied.
+ */
   private boolean uncertain;
 
   /**
-   * Nothing happens before {@link #look}.
-   *
-   * @param part in its escaped form
-   */
+ * Creates the operation for an escaped {@code part}.
+ */
   CountDown(Session session, NamedLatch latch, String part, CompletableFuture<Void> counted) {
     this.session = session;
     this.latch = latch;

@@ -8,7 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A latch on our core, see {@code docs/lock-protocol.md}. Immutable. */
+/**
+ * A latch stored in one key; see {@code docs/lock-protocol.md}.
+ */
 final class CountedLatch implements Latch {
   private static final int LONGEST_PART = 100;
 
@@ -44,7 +46,7 @@ final class CountedLatch implements Latch {
 
   @Override
   public CompletableFuture<Void> countDownAsync() {
-    // No text is escaped like this.
+    // No escaped part name has this form.
     return count("=" + client.session().newId());
   }
 

@@ -5,8 +5,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.LeaseRef;
 
 /**
- * An attempt to read beside a writer of the same owner, who then releases: so no other writer gets
- * in between. Confined to the session's mailbox.
+ * Acquires a read hold while the same owner still has the write hold, so that no other writer can intervene. Confined to the session's mailbox.
  */
 final class Downgrade extends Attempt {
   private final HoldKeys own;
@@ -24,9 +23,13 @@ final class Downgrade extends Attempt {
     this.owner = wish.owner();
   }
 
-  /** A wish to read what {@code owner} holds by the keys of {@code writer}. Immutable. */
+  /**
+ * A request to downgrade the write hold {@code writer} of the lease {@code owner}.
+ */
   record Wish(SharedKeys keys, HoldKeys writer, LeaseRef owner) implements Acquisition.Wish {
-    /** Who writes goes on as a reader. */
+    /**
+ * Returns the requester of the write hold, which also owns the read hold.
+ */
     Asker asker() {
       return Asker.of(writer.lock().substring(keys.writers().length()));
     }
@@ -56,7 +59,7 @@ final class Downgrade extends Attempt {
   @Override
   void begin() {
     if (!lease.ref().equals(owner)) {
-      // The writer is lost, though the store may not know it yet: nobody goes on from there.
+      // The write hold's lease is lost, even if the store has not expired it yet.
       busy();
       return;
     }

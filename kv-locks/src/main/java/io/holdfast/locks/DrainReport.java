@@ -4,25 +4,27 @@ import io.holdfast.kv.FencingToken;
 import java.util.List;
 
 /**
- * What an orderly end has left over. Immutable.
- *
- * @param left the holds that were not released in time, and were lost by the end, oldest first
+ * The result of {@link Locks#drain}.
+ * @param left the holds that were not released in time and were lost, oldest first
  */
 public record DrainReport(List<Left> left) {
-  /** Copies the list. */
+  /**
+ * Creates a report with an immutable copy of the list.
+ */
   public DrainReport {
     left = List.copyOf(left);
   }
 
   /**
-   * A hold that outlasted the drain.
-   *
-   * @param lock the lock's name
-   * @param token of the hold: whatever was still done under it carries this
-   */
+ * A hold that was not released in time.
+ * @param lock the lock name
+ * @param token the fencing token of the hold
+ */
   public record Left(String lock, FencingToken token) {}
 
-  /** Whether everything was released in time. */
+  /**
+ * {@return whether all holds were released in time}
+ */
   public boolean isComplete() {
     return left.isEmpty();
   }

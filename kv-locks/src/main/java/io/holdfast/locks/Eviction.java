@@ -19,9 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a lock away from whoever stands in its entry with a certain token, be it a holder, a lock
- * that rests or a value of foreign origin; goes on until the outcome is known, or a time to live
- * without an answer has passed. Confined to the session's mailbox.
+ * Forcibly removes the lock entry that has a given token. Retries for at most one lease TTL. Confined to the session's mailbox.
  */
 final class Eviction {
   private static final Logger log = LoggerFactory.getLogger(Eviction.class);
@@ -34,7 +32,9 @@ final class Eviction {
   private final Backoff backoff;
   private final long began;
 
-  /** Whether an earlier sending may have arrived. */
+  /**
+ * Whether an earlier request may have been applied.
+ */
   private boolean uncertain;
 
   private Eviction(
@@ -53,11 +53,11 @@ final class Eviction {
   }
 
   /**
-   * Begins one; the future completes beside the mailbox, with whether anything was taken away.
-   *
-   * @param where the filter that matches the entry
-   * @param release what gives it to others
-   */
+ * Starts an eviction.
+ * @param where a filter that matches the entry
+ * @param release creates the operation that releases it
+ * @return a future with whether an entry was removed
+ */
   static CompletableFuture<Boolean> begin(
       Session session, String where, Function<Entry, Operation> release, FencingToken token) {
     CompletableFuture<Boolean> evicted = session.promises.make();
@@ -95,7 +95,7 @@ final class Eviction {
 
   private CompletionStage<Boolean> handOver(Bucket bucket, Entry lock) {
     var found = Transaction.when(new Condition.KeyAt(lock.key(), lock.revision()));
-    // Where the bucket was begun anew, another may stand at this revision, but not with this lease.
+    // A recreated bucket may have another holder at this revision, but not with this lease.
     lock.owner().ifPresent(lease -> found.and(new Condition.LeaseAlive(lease)));
     var holder = LockRecord.of(lock);
     if (holder != null && lock.owner().isPresent()) {
@@ -106,7 +106,9 @@ final class Eviction {
         .thenApply(Result.Committed.class::isInstance);
   }
 
-  /** Frees the lock for whoever waits first. */
+  /**
+ * Frees the lock on a store without transactions.
+ */
   private CompletionStage<Boolean> purge(Bucket bucket, Entry lock) {
     return bucket
         .purgeAsync(lock.key(), lock.revision())

@@ -9,14 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices locks whose entry was written by other hands. No lease ends such an entry, so the lock
- * stays taken; and it is not removed from here, since somebody may rely on it: a lock is never
- * given to a second one in silence. It is reported once, and {@link Locks#evictAsync} removes it.
- *
- * <p>Confined to the session's mailbox.
+ * Detects lock entries that no lock client wrote. They have no lease, so they block the lock until {@link Locks#evictAsync} removes them. They are logged but not removed automatically, because their writer may rely on them. Confined to the session's mailbox.
  */
 final class ForeignEntries {
-  /** Beyond this all is forgotten, which costs a repeated warning at most. */
+  /**
+ * The maps are cleared at this size, which at worst repeats a warning.
+ */
   private static final int MOST = 1024;
 
   private static final int TICKETS_PER_CHECK = 8;
@@ -25,17 +23,23 @@ final class ForeignEntries {
 
   private final Session session;
 
-  /** By lock: the revision that was reported. */
+  /**
+ * The last reported revision, by lock key.
+ */
   private final Map<String, Long> reported = new HashMap<>();
 
-  /** By lock or line: when a vain try last led to a look. */
+  /**
+ * The time of the last check, by lock key or queue prefix.
+ */
   private final Map<String, Long> looked = new HashMap<>();
 
   ForeignEntries(Session session) {
     this.session = session;
   }
 
-  /** Reports {@code lock} if it is of foreign origin; true if it was not reported before. */
+  /**
+ * Logs {@code lock} if it is a foreign entry, and returns whether this is the first report.
+ */
   boolean check(LockKeys keys, Entry lock) {
     if (!LockRecord.isForeign(lock)) {
       return false;
@@ -53,7 +57,9 @@ final class ForeignEntries {
     return true;
   }
 
-  /** A try found the lock taken. It does not look by what, so once per time to live this does. */
+  /**
+ * Checks a lock that {@code tryAcquire} found busy, at most once per TTL.
+ */
   void suspect(LockKeys keys) {
     if (isDue(keys.lock())) {
       session.ask(
@@ -63,7 +69,9 @@ final class ForeignEntries {
     }
   }
 
-  /** Does the same for the tickets under the prefix {@code queue}. */
+  /**
+ * Checks the tickets under the prefix {@code queue}, at most once per TTL.
+ */
   void suspect(String queue) {
     if (isDue(queue)) {
       clear(queue);
@@ -80,7 +88,9 @@ final class ForeignEntries {
     return due;
   }
 
-  /** Removes tickets that no lease ends: who has one would wait for ever, and all behind it. */
+  /**
+ * Removes tickets without a lease, which would block the queue forever.
+ */
   private void clear(String queue) {
     session.ask(
         bucket -> bucket.rangesAsync(List.of(KeyRange.oldest(queue, TICKETS_PER_CHECK))),

@@ -7,16 +7,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a waiter whether the lease of the holder before it may end soon: a living one renews it
- * each third of its time to live, so most of that is always left. Two reads of single keys, and
- * only one where the lock has changed hands since the waiter queued. Confined to the session's
- * mailbox.
- *
- * <p>It compares the store's wall times, which may jump. Nothing depends on the answer but how soon
- * the waiter begins to watch.
+ * Checks, with at most two reads, whether the holder's lease is about to expire. A live holder renews every third of the TTL. Confined to the session's mailbox. <p>The check compares store timestamps, which can jump. It affects only how soon the waiter opens its watch.
  */
 final class Glance {
-  /** Waits that are shorter cost no read at all. */
+  /**
+ * Shorter waits are not probed.
+ */
   static final Duration AFTER = Duration.ofMillis(150);
 
   private final Session session;
@@ -30,9 +26,8 @@ final class Glance {
   }
 
   /**
-   * Looks at the holder, and calls {@code hurry} when its lease may end within {@code wait} of the
-   * waiter's queueing, or no lease will end its hold.
-   */
+ * Runs {@code hurry} if the holder has no lease, or one that may expire within {@code wait} of the ticket's creation.
+ */
   void atHolder(Duration wait, Runnable hurry) {
     session.ask(
         bucket -> bucket.entriesAsync(keys.lock(), ticket),
@@ -62,7 +57,7 @@ final class Glance {
       return true;
     }
     long age = mine.createdEpochNanos() - lease.get().createdEpochNanos();
-    // Twice the wait, since the watch needs a while to begin.
+    // Doubled because the watch takes time to open.
     return lease.get().ttl().nanos() - age < 2 * wait.toNanos();
   }
 

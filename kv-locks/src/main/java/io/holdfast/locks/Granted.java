@@ -2,16 +2,24 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.FencingToken;
 
-/** An attempt that has come to what it wanted. */
+/**
+ * A successful attempt.
+ */
 interface Granted {
-  /** The lease that the hold lasts as long as. */
+  /**
+ * Returns the lease that owns the hold.
+ */
   Lease lease();
 
   HoldKeys keys();
 
-  /** The id by which the entry names its holder. */
+  /**
+ * Returns the attempt ID stored in the lock entry.
+ */
   String id();
 
-  /** The entry of the hold, as written with {@code token} at {@code revision}. */
+  /**
+ * Returns the entry that was written with {@code token} at {@code revision}.
+ */
   HoldEntry entry(FencingToken token, long revision, HoldSpan span);
 }

@@ -13,18 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The bucket that keeps a lock, as its holder writes to it: each transaction happens only if the
- * store names that very grant as the holder in the same log entry. This is more than a fence gives,
- * since a holder that has lost its lock is refused at once, before anybody else has written.
- * Thread-safe.
- *
- * <p>A transaction is within one bucket, so the data has to be in the bucket of the locks ({@link
- * LocksOptions#bucket}), under keys whose first word is none of those that {@code
- * docs/lock-protocol.md} lists; it keeps no history there. For data elsewhere there is {@code
- * io.holdfast.locks.fencing.FencedBucket}.
+ * Commits transactions only while a given mutex is held. The store checks the holder atomically with the write, so a former holder is rejected even before its successor has written anything. Thread-safe. <p>A transaction covers one bucket, so the data must be in the lock bucket ({@link LocksOptions#bucket}), which keeps no history. Avoid the key prefixes reserved in {@code docs/lock-protocol.md}. For other buckets, use {@link io.holdfast.locks.fencing.FencedBucket}.
  */
 public final class GuardedBucket {
-  /** Each further try means that the holder changed what it shows meanwhile. */
+  /**
+ * A retry is needed only if the holder changes its value concurrently.
+ */
   private static final int TRIES = 8;
 
   private final Bucket bucket;
@@ -32,10 +26,10 @@ public final class GuardedBucket {
   private final LockKeys keys;
 
   /**
-   * {@code bucket} for the holder of a mutex in it.
-   *
-   * @param bucket the one that {@code held} is kept in
-   */
+ * Creates a view of the lock bucket that is guarded by a hold.
+ * @param bucket the bucket that contains the lock
+ * @param held the hold that each transaction requires
+ */
   public GuardedBucket(Bucket bucket, MutexHandle held) {
     this.bucket = bucket;
     this.held = held;
@@ -43,19 +37,20 @@ public final class GuardedBucket {
   }
 
   /**
-   * Commits {@code transaction}, with at most {@value Transaction#MAX_OPERATIONS} less two
-   * conditions of its own, if the lock is still held. A condition of its own that does not hold is
-   * a result, as in {@link Bucket#commitAsync}.
-   *
-   * <p>Fails with {@link LockLostException} when the lock is not held any more by this grant, and
-   * with {@link WrongRevisionException} when the holder changed what it shows at each of {@value
-   * #TRIES} tries; nothing was written then.
-   */
+ * Commits a transaction if the lock is still held. <p>Fails with {@link LockLostException} if the hold has ended, or with {@link WrongRevisionException} if the holder changed its value during each of {@value #TRIES} attempts. Nothing is written in either case.
+ * @param transaction the transaction; two of the {@value Transaction#MAX_OPERATIONS} allowed conditions are reserved for the guard
+ * @return the result, as for {@link Bucket#commitAsync}
+ */
   public CompletionStage<Result> commitAsync(Transaction transaction) {
     return attempt(transaction, TRIES);
   }
 
-  /** See {@link #commitAsync}. */
+  /**
+ * Calls {@link #commitAsync} and waits for the result.
+ * @param transaction the transaction to commit
+ * @return the result of the transaction
+ * @throws InterruptedException if interrupted while waiting
+ */
   public Result commit(Transaction transaction) throws InterruptedException {
     return Waiting.on(commitAsync(transaction));
   }
@@ -89,9 +84,8 @@ public final class GuardedBucket {
   }
 
   /**
-   * The lock's revision alone would not do: a bucket that was deleted and made anew may have
-   * another holder's grant there. The lease is never the same.
-   */
+ * Checks the lease as well as the revision, because a recreated bucket may have another grant at the same revision.
+ */
   private static Transaction guarded(Transaction transaction, Entry lock) {
     List<Condition> conditions = new ArrayList<>(transaction.conditions());
     conditions.add(new Condition.KeyAt(lock.key(), lock.revision()));

@@ -7,9 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a listener's failures, errors included, from the locks: a grant whose meter throws is a
- * grant all the same, and a loss has still to be told. The first failure is logged. As thread-safe
- * as the listener.
+ * Isolates lock operations from failures in a metrics listener. Logs the first failure.
  */
 final class GuardedListener implements LockListener {
   private static final Logger log = LoggerFactory.getLogger(GuardedListener.class);

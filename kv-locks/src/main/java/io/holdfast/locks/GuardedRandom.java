@@ -3,8 +3,7 @@ package io.holdfast.locks;
 import java.util.random.RandomGenerator;
 
 /**
- * A generator that several clients may share although it is not thread-safe itself. Guarded by its
- * monitor; gives the numbers that the other one gives.
+ * Synchronizes a random generator so that several clients can share it.
  */
 final class GuardedRandom implements RandomGenerator {
   private final RandomGenerator random;

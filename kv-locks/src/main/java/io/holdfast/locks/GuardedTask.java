@@ -1,18 +1,18 @@
 package io.holdfast.locks;
 
 /**
- * Work to be done while a lock is held.
- *
- * @param <T> its result
- * @param <X> what it may throw
+ * A task that runs while a lock is held.
+ * @param <T> the result type
+ * @param <X> the exception type
  */
 @FunctionalInterface
 public interface GuardedTask<T, X extends Exception> {
   /**
-   * Does the work. Give {@code held.token()} to every resource that the lock protects; end soon
-   * when interrupted.
-   *
-   * @throws InterruptedException when interrupted, by the lock's loss for instance
-   */
+ * Runs the task. Pass {@code held.token()} to each protected resource, and return promptly when interrupted.
+ * @param held the current hold
+ * @return the result
+ * @throws X if the task fails
+ * @throws InterruptedException if interrupted, for example because the lock was lost
+ */
   T run(MutexHandle held) throws X, InterruptedException;
 }

@@ -23,8 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A hold on our core. What it shares between threads is in {@link HoldPhase}, {@link LeaseTerm} and
- * {@link StateCallbacks}; everything else is confined to the session's mailbox.
+ * The handle of any granted lock or permit. State shared between threads is in {@link HoldPhase}, {@link LeaseTerm} and {@link StateCallbacks}; the rest is confined to the session's mailbox.
  */
 final class HeldLock implements MutexHandle, LeaseListener {
   private static final Logger log = LoggerFactory.getLogger(HeldLock.class);
@@ -40,7 +39,9 @@ final class HeldLock implements MutexHandle, LeaseListener {
   private final StateCallbacks callbacks;
   private final HoldEntry entry;
 
-  /** Completed in the mailbox: nothing that may block is chained to it. */
+  /**
+ * Completed in the mailbox, so dependent stages must not block.
+ */
   private final CompletableFuture<ReleaseOutcome> released = new CompletableFuture<>();
 
   private final Assurance assurance;
@@ -64,9 +65,8 @@ final class HeldLock implements MutexHandle, LeaseListener {
   }
 
   /**
-   * The hold of what {@code granted} was granted at {@code revision}. It follows its lease from
-   * here on.
-   */
+ * Creates and registers the handle of a grant, and starts tracking its lease.
+ */
   static HeldLock begin(
       LockClient client, Granted granted, HoldTimes times, FencingToken token, long revision) {
     var held = new HeldLock(client, granted, times, token, revision);
@@ -77,7 +77,7 @@ final class HeldLock implements MutexHandle, LeaseListener {
 
   private void follow() {
     hold = session.events.holding();
-    // On a plain store each renewal tells whether the lock is still this one's.
+    // On plain NATS, each renewal already verifies ownership.
     if (!session.plain()) {
       lease.rounds().add(attempt, this);
     }
@@ -85,13 +85,15 @@ final class HeldLock implements MutexHandle, LeaseListener {
     watchTime();
   }
 
-  /** Ends the hold when its longest time is up, if it has one. */
+  /**
+ * Ends the hold at its maximum hold time, if it has one.
+ */
   private void watchTime() {
     Duration left = span.left();
     if (left == null) {
       return;
     }
-    // The clock goes on between the two looks at it.
+    // The time may run out between the two clock reads.
     if (left.isZero() || isOver()) {
       timeUp();
     } else {
@@ -99,7 +101,9 @@ final class HeldLock implements MutexHandle, LeaseListener {
     }
   }
 
-  /** The holder hears of it, and has a safety margin to stop in; then others get the lock. */
+  /**
+ * Notifies the holder, then releases the lock after the safety margin.
+ */
   private void timeUp() {
     if (phase.now() instanceof HoldState.Lost lost && lost.reason() instanceof LossReason.TimeUp) {
       lost(lost.reason());
@@ -107,7 +111,9 @@ final class HeldLock implements MutexHandle, LeaseListener {
     }
   }
 
-  /** Its time is up, but the store still names it. */
+  /**
+ * Releases the entry of a hold that has reached its maximum time.
+ */
   private void passOn() {
     entry.giveBack(outcome -> {}, refused -> {});
   }
@@ -121,12 +127,14 @@ final class HeldLock implements MutexHandle, LeaseListener {
     return keys;
   }
 
-  /** The lease that owns it. */
+  
   LeaseRef owner() {
     return lease.ref();
   }
 
-  /** How long a holder has to stop in, from when it hears of a loss that its lease outlives. */
+  /**
+ * Returns the time a holder has to stop after a loss that does not end its lease.
+ */
   Duration margin() {
     return lease.margin();
   }
@@ -148,7 +156,7 @@ final class HeldLock implements MutexHandle, LeaseListener {
 
   @Override
   public Instant safeUntil() {
-    // The wall clock first: should the thread stall in between, the answer is too early, not late.
+    // Read the wall clock first, so that a pause here makes the result earlier, not later.
     Instant now = session.clock.wallTime();
     return now.plus(safeFor());
   }
@@ -221,7 +229,9 @@ final class HeldLock implements MutexHandle, LeaseListener {
     return session.options.context().around(shown);
   }
 
-  /** Whether it was released or lost. */
+  /**
+ * Returns whether the hold was released or lost.
+ */
   boolean isOver() {
     return !(phase.now() instanceof HoldState.Held);
   }
@@ -236,7 +246,7 @@ final class HeldLock implements MutexHandle, LeaseListener {
     if (released.isDone()) {
       return released.copy();
     }
-    // Beside the mailbox: what is chained to it may block.
+    // Complete outside the mailbox because dependent stages may block.
     var told = new CompletableFuture<ReleaseOutcome>();
     var unused =
         released.whenComplete(
@@ -271,24 +281,32 @@ final class HeldLock implements MutexHandle, LeaseListener {
     }
   }
 
-  /** The holder has stopped after its time: others need not wait for the margin. */
+  /**
+ * Releases without waiting for the margin, because the expired holder has stopped.
+ */
   private void stopped(LossReason timeUp) {
     lost(timeUp);
     passOn();
   }
 
-  /** The client is closed and its lease has ended: so has a release that was under way. */
+  /**
+ * Completes a pending release after closing the client has ended the lease.
+ */
   void goneWithClient() {
     released.complete(ReleaseOutcome.RELEASED);
   }
 
-  /** Gives back what nobody took: its caller had given up. */
+  /**
+ * Releases a grant whose caller has already cancelled.
+ */
   void releaseUnclaimed() {
     session.post(entry::withoutRest);
     release(session::post);
   }
 
-  /** Tells {@code listener} how it stands; nobody's context goes along. */
+  /**
+ * Adds a state listener without propagating the caller's context.
+ */
   void tell(Consumer<HoldState> listener) {
     callbacks.onState(listener);
   }
@@ -304,7 +322,9 @@ final class HeldLock implements MutexHandle, LeaseListener {
         refused -> answer(() -> released.completeExceptionally(refused)));
   }
 
-  /** Beside the mailboxes: a listener may wait for it, and what is chained to it may block. */
+  /**
+ * Completes a future outside the mailboxes, because a listener may be waiting for it.
+ */
   private void answer(Runnable completion) {
     session.beside(completion);
   }
@@ -321,7 +341,9 @@ final class HeldLock implements MutexHandle, LeaseListener {
     awaitQuietly(released, name(), session.options.closeTimeout());
   }
 
-  /** Waits for a release no longer than {@code longest}, whatever comes of it. */
+  /**
+ * Waits at most {@code longest} for a release, and logs failures instead of throwing.
+ */
   static void awaitQuietly(Future<ReleaseOutcome> released, String name, Duration longest) {
     try {
       released.get(longest.toNanos(), TimeUnit.NANOSECONDS);
@@ -353,7 +375,7 @@ final class HeldLock implements MutexHandle, LeaseListener {
     stopFollowing();
     client.unregisterLost(this);
     phase.lose(reason);
-    // Told once, and for the reason that came first: another thread may have seen one before.
+    // Notify once, with the first reason; another thread may have recorded one already.
     if (loss == null && phase.now() instanceof HoldState.Lost first) {
       tellLoss(first);
     }

@@ -14,8 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Several holds as one: when one ends, all do. It has no state but theirs and that of {@link
- * StateCallbacks}, both of which any thread may use.
+ * Combines several holds so that they end together. Thread-safe.
  */
 final class HeldLocks implements MultiHold {
   private final Session session;
@@ -34,7 +33,9 @@ final class HeldLocks implements MultiHold {
     this.callbacks = new StateCallbacks(names, session.scheduler, session::beside);
   }
 
-  /** The hold of all {@code holds}, which it follows from here on. */
+  /**
+ * Combines {@code holds} and starts tracking their states.
+ */
   static HeldLocks of(Session session, List<HeldLock> holds) {
     var inOrder = Comparator.comparing((HeldLock hold) -> hold.keys().lock());
     var all = new HeldLocks(session, holds.stream().sorted(inOrder).toList());
@@ -45,7 +46,7 @@ final class HeldLocks implements MultiHold {
   private void follow(HeldLock hold, HoldState state) {
     if (state instanceof HoldState.Lost) {
       callbacks.moved(state);
-      // The holder hears of it, and has a safety margin to stop in; then others get the rest.
+      // Give the holder the safety margin to stop before releasing the other locks.
       session.after(hold.margin(), this::releaseOthers);
     } else if (state instanceof HoldState.Released) {
       releaseOthers();
@@ -110,7 +111,9 @@ final class HeldLocks implements MultiHold {
         .thenApply(done -> outcome(released.stream().map(CompletableFuture::join).toList()));
   }
 
-  /** A loss that nobody has been told of yet is still one. */
+  /**
+ * Returns the final state, including a loss that listeners have not seen yet.
+ */
   private HoldState ending() {
     return holds.stream()
         .map(HeldLock::state)

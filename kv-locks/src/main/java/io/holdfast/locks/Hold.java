@@ -11,52 +11,44 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * One hold of something that the store grants, a lock or a permit, from its grant to its release or
- * loss. Thread-safe; never becomes held again.
- *
- * <p>Listeners of one handle are called one at a time, in order, on the scheduler's threads and
- * never under a lock; they may block, which delays the other listeners of this handle and nothing
- * else. What they throw is logged.
+ * A granted lock or permit. Once released or lost, it is never held again. Thread-safe. <p>The listeners of one hold are called sequentially, in order, on the scheduler's threads, with no internal lock held. A listener that blocks delays only the other listeners of that hold. Exceptions from listeners are logged.
  */
 public interface Hold extends AutoCloseable {
-  /** The lock's name. */
+  /**
+ * {@return the name of the lock}
+ */
   String name();
 
   /**
-   * The fencing token of this grant, larger than that of every earlier grant of the same name
-   * (guarantee G28). Send it with every request to the resource that the lock protects; {@code
-   * io.holdfast.locks.fencing} helps the resource to refuse a stale one.
-   */
+ * Returns the fencing token. Send it with every request to the protected resource; {@link io.holdfast.locks.fencing} has helpers that reject stale tokens.
+ * @return a token greater than that of every earlier grant of this lock (guarantee G28)
+ */
   FencingToken token();
 
   /**
-   * Whether the lock is held for all this process can know, without asking the store: it reads the
-   * clock itself, so it is false past the local deadline also when no timer has run yet (guarantee
-   * G29), and false after a suspension of the machine until a renewal has confirmed it.
-   */
+ * Checks locally whether the lock is still held. This reads the clock, so it returns false after the lease deadline even if no timer has run (guarantee G29). After a machine suspend, it returns false until a renewal is confirmed.
+ * @return whether the lock is held, as far as this process knows
+ */
   boolean held();
 
-  /** How long the lock stays safely held if no further renewal is confirmed; zero when not held. */
+  /**
+ * {@return how long the lock remains held without a further renewal, or zero if it is not held}
+ */
   Duration safeFor();
 
   /**
-   * {@link #safeFor} as wall time, for logs and for what takes an instant; the present moment when
-   * not held.
-   *
-   * <p>Its trap: wall clocks jump, and another machine's shows another time, so nothing may be
-   * decided by comparing clocks with it. It is also only the least: each renewal moves it on.
-   */
+ * Returns {@link #safeFor} as a wall-clock time, for display. Each renewal extends it. Do not base decisions on it: wall clocks jump and differ between machines.
+ * @return the local deadline, or the current time if the lock is not held
+ */
   Instant safeUntil();
 
   /**
-   * {@code timeout}, or what is left of {@link #safeFor} where that is less: for a request that
-   * must not outlast the hold. Never zero, which many interfaces take for "without limit"; what is
-   * cut is cut to whole milliseconds.
-   *
-   * @param timeout positive
-   * @throws LockLostException when less than a millisecond is left
-   * @throws InvalidArgumentException when {@code timeout} is not positive
-   */
+ * Limits a request timeout so that the request does not outlast the hold. The result is never zero, which many APIs treat as unlimited.
+ * @param timeout the desired timeout, positive
+ * @return the lesser of {@code timeout} and {@link #safeFor}, the latter truncated to milliseconds
+ * @throws LockLostException if less than a millisecond remains
+ * @throws InvalidArgumentException if {@code timeout} is not positive
+ */
   default Duration clamp(Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new InvalidArgumentException(
@@ -70,55 +62,65 @@ public interface Hold extends AutoCloseable {
   }
 
   /**
-   * Waits until the lock is safely held for {@code least} from now, renewing at once if less is
-   * left. Bounded: the hold is renewed or lost by its local deadline.
-   *
-   * @throws LockLostException when it is not held
-   * @throws InvalidArgumentException when {@code least} is longer than half of what one renewal
-   *     gives, or than the hold lasts at most
-   */
+ * Waits until the lock is safely held for the given time, renewing the lease immediately if necessary. Returns or throws by the local lease deadline.
+ * @param least the required remaining time
+ * @throws LockLostException if the lock is not held
+ * @throws InvalidArgumentException if {@code least} exceeds half of the time that a renewal provides, or the remaining maximum hold time
+ * @throws InterruptedException if interrupted while waiting
+ */
   void ensure(Duration least) throws InterruptedException;
 
-  /** The twin of {@link #ensure}. */
+  /**
+ * Ensures asynchronously that the lock is held for the given time.
+ * @param least the required remaining time
+ * @return a future that completes or fails as {@link #ensure} does
+ */
   CompletableFuture<Void> ensureAsync(Duration least);
 
-  /** Where the hold stands. */
+  /**
+ * {@return the current state: held, at risk, released or lost}
+ */
   HoldState state();
 
   /**
-   * How the hold was lost. Present before listeners are told of it, which may be a moment after
-   * {@link #held} is false; empty while it is not lost, and after an orderly release.
-   */
+ * Returns the details of a loss. They are available before listeners are notified, which may be shortly after {@link #held} becomes false.
+ * @return the details, or empty if the hold is active or was released
+ */
   Optional<LossRecord> loss();
 
   /**
-   * Calls {@code listener} once when the hold is lost, at once if it already is; never after an
-   * orderly release.
-   */
+ * Registers a listener that is called once when the hold is lost, or immediately if it is already lost. It is not called after a release.
+ * @param listener receives the reason for the loss
+ */
   void onLost(Consumer<LossReason> listener);
 
-  /** Calls {@code listener} with the present state and then with each change, in order. */
+  /**
+ * Registers a listener for state changes.
+ * @param listener receives the current state and then each change, in order
+ */
   void onState(Consumer<HoldState> listener);
 
-  /** Completes when the hold is lost; never after an orderly release. */
+  /**
+ * {@return a stage that completes when the hold is lost, and never if it is released}
+ */
   CompletionStage<LossReason> lost();
 
   /**
-   * Releases and waits until the store has confirmed it; at most until the lease has ended, which
-   * releases as well. Further calls return the first one's outcome.
-   *
-   * @throws InterruptedException when interrupted; the release goes on in the background
-   */
+ * Releases the hold and waits until the store confirms it or the lease ends.
+ * @return the outcome; repeated calls return the first outcome
+ * @throws InterruptedException if interrupted while waiting; the release continues in the background
+ */
   ReleaseOutcome release() throws InterruptedException;
 
-  /** The twin of {@link #release}. {@link #held} is false when this returns. */
+  /**
+ * Releases the hold asynchronously. {@link #held} is false when this method returns.
+ * @return a future with the outcome
+ */
   CompletableFuture<ReleaseOutcome> releaseAsync();
 
   /**
-   * Releases and waits for it, no longer than {@link LocksOptions#closeTimeout}; then the release
-   * goes on in the background. Quiet on a lost lock, idempotent, and works on an interrupted thread
-   * without waiting there.
-   */
+ * Releases the hold and waits at most {@link LocksOptions#closeTimeout} for confirmation; the release then continues in the background. Idempotent. Does not throw if the lock was lost, and does not wait on an interrupted thread.
+ */
   @Override
   void close();
 }

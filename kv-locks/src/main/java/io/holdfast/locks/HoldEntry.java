@@ -7,28 +7,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry that names a holder, as long as it does. How it is written is up to the store. Confined
- * to the session's mailbox.
+ * The stored entry of a hold. Implementations differ by store type. Confined to the session's mailbox.
  */
 interface HoldEntry {
   /**
-   * Has others see {@code value}.
-   *
-   * @param held asked before each try
-   * @param failed gets null when the lock is not held
-   */
+ * Publishes the holder's value.
+ * @param held checked before each attempt
+ * @param failed receives the error, or null if the lock is no longer held
+ */
   void show(Bytes value, BooleanSupplier held, Runnable done, Consumer<@Nullable Throwable> failed);
 
-  /** Whoever waits in {@code session} is to have it, before all others, if the store can do so. */
+  /**
+ * Selects a waiter of {@code session} as the successor, if the store supports that.
+ */
   void giveTo(LeaseRef session);
 
-  /** Nothing was done under the lock: others need not wait for its shortest time. */
+  /**
+ * Skips the minimum hold time because the lock was never used.
+ */
   void withoutRest();
 
   /**
-   * Gives the hold back, unless that has begun.
-   *
-   * @param refused the store refuses for now; it goes on trying
-   */
+ * Starts the release unless it has already started.
+ * @param refused called when the store rejects it; retries continue
+ */
   void giveBack(Consumer<ReleaseOutcome> done, Consumer<Throwable> refused);
 }

@@ -3,21 +3,33 @@ package io.holdfast.locks;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Operation;
 
-/** The keys of one hold and of the attempt to get it. Immutable. */
+/**
+ * The keys of one hold and its ticket.
+ */
 interface HoldKeys {
-  /** The name of what is held, as its users know it. */
+  /**
+ * Returns the unescaped lock name.
+ */
   String name();
 
-  /** The key that names the holder. */
+  /**
+ * Returns the key that records the holder.
+ */
   String lock();
 
-  /** The key of the attempt's ticket; a trace there seals the attempt. */
+  /**
+ * Returns the key of the attempt's ticket. Any entry or marker there seals the attempt.
+ */
   String ticket(LeaseRef lease, String attempt);
 
-  /** What gives the hold back. */
+  /**
+ * Returns the operation that releases the hold.
+ */
   Operation release();
 
-  /** What gives it to whoever waits in {@code session}, where the kind of hold allows to choose. */
+  /**
+ * Returns the operation that releases to a waiter of {@code session}, if the lock type supports that.
+ */
   default Operation releaseTo(LeaseRef session) {
     return release();
   }

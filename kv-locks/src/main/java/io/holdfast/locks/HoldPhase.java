@@ -5,11 +5,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a hold is held, was released, or was lost; the last two are final and exclude each other.
- *
- * <p>Lock-free: one reference, moved by compare-and-set only. Whichever of release and loss comes
- * first decides what is reported; a release that finds the lease's term ended, or the hold's own
- * time up, counts as a loss.
+ * The lock-free state of a hold: held, then either released or lost. The first transition wins. A release after the lease deadline or the maximum hold time counts as a loss.
  */
 final class HoldPhase {
   private static final HoldState HELD = new HoldState.Held();
@@ -28,7 +24,9 @@ final class HoldPhase {
     return isHeld() && span.ended() == null && term.held();
   }
 
-  /** Held, released or lost; whoever first sees that its time has ended decides why it is lost. */
+  /**
+ * Returns the state, first recording a loss if a deadline has passed.
+ */
   HoldState now() {
     LossReason ended = isHeld() ? ended() : null;
     if (ended != null) {
@@ -37,13 +35,17 @@ final class HoldPhase {
     return Objects.requireNonNull(phase.get());
   }
 
-  /** Null when this call released it; otherwise the final state that was there first. */
+  /**
+ * Returns null if this call released the hold, or else the existing final state.
+ */
   @Nullable HoldState release() {
     boolean released = now() instanceof HoldState.Held && phase.compareAndSet(HELD, RELEASED);
     return released ? null : phase.get();
   }
 
-  /** True if this call ended it. */
+  /**
+ * Returns whether this call ended the hold.
+ */
   boolean lose(LossReason reason) {
     return phase.compareAndSet(HELD, new HoldState.Lost(reason));
   }

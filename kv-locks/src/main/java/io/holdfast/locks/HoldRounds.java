@@ -13,28 +13,30 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the holds of one lease when somebody takes them away by hand. Whoever evicts leaves a
- * notice for the holder, and one watch brings those of all holds; what else was done to a lock's
- * key is found in rounds, one hold at a time. So the store has the same to do however much is held,
- * and nothing where all is released within a third of the time to live. Confined to the session's
- * mailbox.
+ * Detects forced removal of the holds of one lease. One watch receives all eviction notices, and other changes are found by polling one hold at a time. The load is therefore independent of the number of holds, and zero if all are released within a third of the TTL. Confined to the session's mailbox.
  */
 final class HoldRounds {
-  /** Well within the life of a notice. */
+  /**
+ * Must be well below the TTL of an eviction notice.
+ */
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
   private final Session session;
   private final LeaseRef lease;
   private final Runnable bucketGone;
 
-  /** By attempt; the one that was looked at last comes last. */
+  /**
+ * The holds by attempt ID, least recently checked first.
+ */
   private final Map<String, HeldLock> holds = new LinkedHashMap<>();
 
   private @Nullable LockWatch notices;
   private Scheduler.Cancellation timer = () -> {};
   private boolean begun;
 
-  /** {@code bucketGone} is told when somebody has removed it, and everything in it. */
+  /**
+ * Creates a monitor that runs {@code bucketGone} if the bucket is deleted.
+ */
   HoldRounds(Session session, LeaseRef lease, Runnable bucketGone) {
     this.session = session;
     this.lease = lease;
@@ -53,7 +55,9 @@ final class HoldRounds {
     holds.remove(attempt);
   }
 
-  /** The lease has ended, and all its holds with it. */
+  /**
+ * Stops monitoring because the lease has ended.
+ */
   void end() {
     holds.clear();
     timer.cancel();
@@ -78,7 +82,7 @@ final class HoldRounds {
     turns.remove();
     holds.put(attempt, held);
     if (notices == null) {
-      // The notices that are there come first: they tell more than the lock's key does.
+      // Read existing notices first, because they name the evictor.
       var mine = WatchOptions.matching(LockKeys.evictionsOf(lease));
       notices =
           LockWatch.open(session, mine, this::evicted, () -> lookAt(attempt, held), this::close);
@@ -99,7 +103,9 @@ final class HoldRounds {
         });
   }
 
-  /** Another watch begins at the next turn, and brings then what was missed. */
+  /**
+ * Closes the watch. The next poll reopens it and receives missed notices.
+ */
   private void close() {
     if (notices != null) {
       notices.close();
@@ -124,7 +130,9 @@ final class HoldRounds {
     held.lost(holder == null ? new LossReason.Forced() : new LossReason.TakenOver(holder.owner()));
   }
 
-  /** What ended with its lease is told by that. */
+  /**
+ * Accepts expiry markers too, because the lease reports those losses.
+ */
   private static boolean isAsExpected(Entry lock, String attempt) {
     return LockRecord.belongsTo(lock, attempt)
         || (lock.isMarker() && lock.reason() != MarkerReason.CLIENT);

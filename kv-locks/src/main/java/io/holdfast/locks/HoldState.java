@@ -4,23 +4,28 @@ import java.io.Serializable;
 import java.time.Duration;
 
 /**
- * Where a hold stands: HELD, then perhaps AT_RISK and HELD again, and in the end RELEASED or LOST,
- * which are final. Immutable.
+ * The state of a hold. It may alternate between {@link Held} and {@link AtRisk}, and ends as {@link Released} or {@link Lost}.
  */
 public sealed interface HoldState extends Serializable {
-  /** Held, and renewals are confirmed in time. */
+  /**
+ * The lock is held and renewals are on time.
+ */
   record Held() implements HoldState {}
 
   /**
-   * Still held, but renewals are late.
-   *
-   * @param left until it is lost unless a renewal is confirmed
-   */
+ * The lock is held, but renewals are late.
+ * @param left the time until it is lost unless a renewal is confirmed
+ */
   record AtRisk(Duration left) implements HoldState {}
 
-  /** Not held any more, against the holder's will. */
+  /**
+ * The hold ended without being released.
+ * @param reason the cause
+ */
   record Lost(LossReason reason) implements HoldState {}
 
-  /** Given back by the holder. */
+  /**
+ * The holder released the lock.
+ */
   record Released() implements HoldState {}
 }

@@ -6,24 +6,25 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long each hold of a lock lasts, whatever its holder does. Immutable.
- *
- * @param shortest released earlier, the lock stays taken until then; zero: free at once
- * @param longest after which a hold ends by itself; null: never
+ * The time limits of a hold.
+ * @param shortest how long the lock stays unavailable even if it is released, or zero
+ * @param longest when the hold ends automatically, or null for no limit
  */
 record HoldTimes(Duration shortest, @Nullable Duration longest) {
-  /** As long as the holder wants. */
+  /**
+ * No limits.
+ */
   static final HoldTimes ANY = new HoldTimes(Duration.ZERO, null);
 
   private static final Duration LEAST = Duration.ofMillis(1);
   private static final Duration MOST = Duration.ofDays(365);
 
-  /** These with another shortest time. */
+  
   HoldTimes atLeast(String lock, Duration time) {
     return checked(lock, new HoldTimes(inRange(lock, "shortest", time), longest));
   }
 
-  /** These with another longest time. */
+  
   HoldTimes atMost(String lock, Duration time) {
     return checked(lock, new HoldTimes(shortest, inRange(lock, "longest", time)));
   }

@@ -1,16 +1,17 @@
 package io.holdfast.locks;
 
 /**
- * Hears who holds a lock. Calls for one observation come one at a time, in order, on the
- * scheduler's threads; blocking in them is allowed.
+ * Receives changes of a lock's holder. Calls are made sequentially, in order, on the scheduler's threads, and may block.
  */
 public interface HolderObserver {
   /**
-   * The lock was granted, its holder shows another value under the same token, or it is taken in
-   * another way; see {@link LockStatus.Holder#grip}.
-   */
+ * Called when the lock is granted, or the holder's value or {@link LockStatus.Holder#grip} changes.
+ * @param holder the current holder
+ */
   void onHolder(LockStatus.Holder holder);
 
-  /** The lock is free. */
+  /**
+ * Called when the lock is free.
+ */
   default void onFree() {}
 }

@@ -8,8 +8,7 @@ import io.holdfast.kv.time.Mailbox;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells an observer who holds a lock, over any number of watches. Confined to the session's
- * mailbox, but for the flag that ends it; the observer is called in a mailbox of its own.
+ * Reports a lock's holder to an observer, and reopens the watch when it fails. The observer runs in its own mailbox; all state but {@code closed} is confined to the session's mailbox.
  */
 final class HolderWatch implements Observation {
   private final LockClient client;
@@ -24,7 +23,9 @@ final class HolderWatch implements Observation {
   private boolean seen;
   private boolean toldFree;
 
-  /** Whether the next entry may be older than the last one, as in a copy that was put back. */
+  /**
+ * Whether the next entry may be older than the last, as after restoring an old copy.
+ */
   private boolean mayGoBack;
 
   private volatile boolean closed;
@@ -53,7 +54,7 @@ final class HolderWatch implements Observation {
   private void entry(Entry entry) {
     seen = true;
     backoff = session.backoff();
-    // After a new listing, what was told already comes again.
+    // A reopened watch repeats the current entry.
     int order = last == null ? 1 : entry.token().compareTo(last.token());
     boolean known = order == 0 || (order < 0 && !mayGoBack);
     mayGoBack = false;
@@ -71,7 +72,9 @@ final class HolderWatch implements Observation {
     }
   }
 
-  /** A lock that is its own lease is written again and again with nothing new to tell. */
+  /**
+ * Detects the renewals that rewrite a lock entry on plain NATS.
+ */
   private static boolean isRenewal(Entry before, Entry now) {
     return !before.isMarker()
         && LockRecord.token(before).equals(LockRecord.token(now))

@@ -8,11 +8,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What people call the machine that this process runs on; a container's name where it runs in one.
- * Found without asking the network, which may take seconds where names are set up badly.
+ * Finds the host or container name without a DNS lookup, which can take seconds.
  */
 final class HostLabel {
-  /** Of this process; {@code unknown} where nothing tells it. At most 100 characters. */
+  /**
+ * The local host name, cut to 100 characters, or {@code unknown}.
+ */
   static final String HERE = find(System.getenv(), Path.of("/proc/sys/kernel/hostname"));
 
   private static final int LONGEST = 100;

@@ -5,92 +5,92 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A count that processes count down to zero, once, and that any number of others wait for.
- * Thread-safe.
- *
- * <p>It belongs to nobody: it outlives whoever counts or waits, and stands open at zero until it is
- * {@linkplain #delete deleted}. So a participant that crashes before it has counted keeps the latch
- * closed until somebody counts in its place, and one that crashes after that has counted. Who goes
- * on for it cannot know which: {@link #countDown(String)} counts every part of the work once,
- * however often and by whomever it is done.
- *
- * <p>Fails with {@link io.holdfast.kv.InvalidArgumentException} where the latch was begun with
- * another number, and with {@link io.holdfast.kv.UnavailableException} where the store cannot be
- * asked. To count down and to wait is tried again for as long as a lease lives; the other calls ask
- * once.
+ * A distributed countdown latch. Thread-safe. <p>A latch has no owner or lease. It outlives its clients, and stays open at zero until it is {@linkplain #delete deleted}. If a participant crashes, its replacement cannot know whether it counted down, so use {@link #countDown(String)}, which counts each named part only once. <p>Operations fail with {@link io.holdfast.kv.InvalidArgumentException} if the latch was created with a different count, and with {@link io.holdfast.kv.UnavailableException} if the store is unreachable. Counting down is retried for one lease TTL and waiting until its timeout; other calls are not retried.
  */
 public interface Latch {
-  /** The highest number that a latch may begin with. */
+  /**
+ * The maximum initial count.
+ */
   int MAX_COUNT = 1_000;
 
-  /** Its name. */
+  /**
+ * {@return the name of the latch}
+ */
   String name();
 
-  /** How much is left to count, from what the latch begins with down to zero. */
+  /**
+ * Reads the remaining count.
+ * @return a future with a number between zero and the initial count
+ */
   CompletableFuture<Integer> countAsync();
 
-  /** See {@link #countAsync}. */
+  /**
+ * Calls {@link #countAsync} and waits for the result.
+ * @return the remaining count
+ * @throws InterruptedException if interrupted while waiting
+ */
   default int count() throws InterruptedException {
     return Waiting.on(countAsync());
   }
 
   /**
-   * Counts {@code part} of the work off, unless it was counted before. Does nothing at zero.
-   *
-   * <p>Where it fails with {@link io.holdfast.kv.IndeterminateException} it is not known whether it
-   * was counted; call it again.
-   *
-   * @param part any text of 1 to 100 UTF-8 bytes, such as {@code "shard-7"}
-   * @throws io.holdfast.kv.InvalidArgumentException when {@code part} is empty or too long
-   */
+ * Counts down for a named part, unless that part was already counted or the count is zero. It is safe to retry after an {@link io.holdfast.kv.IndeterminateException}.
+ * @param part 1 to 100 UTF-8 bytes, such as {@code "shard-7"}
+ * @return a future that completes when the part is counted
+ * @throws io.holdfast.kv.InvalidArgumentException if {@code part} is empty or too long
+ */
   CompletableFuture<Void> countDownAsync(String part);
 
   /**
-   * Counts down by one, once, also where answers of the store are lost and the request is repeated.
-   * Where it fails with {@link io.holdfast.kv.IndeterminateException}, a second call might count a
-   * second time: name what is counted, to be free to repeat it.
-   */
+ * Decrements the count once, even if the request is retried internally. After an {@link io.holdfast.kv.IndeterminateException}, a second call may count twice; {@link #countDownAsync(String)} avoids that.
+ * @return a future that completes when the count is decremented
+ */
   CompletableFuture<Void> countDownAsync();
 
   /**
-   * See {@link #countDownAsync(String)}.
-   *
-   * @throws InterruptedException when interrupted; it is counted all the same
-   */
+ * Calls {@link #countDownAsync(String)} and waits for the result.
+ * @param part the name of the finished part
+ * @throws InterruptedException if interrupted while waiting; the operation continues
+ */
   default void countDown(String part) throws InterruptedException {
     Waiting.on(countDownAsync(part));
   }
 
   /**
-   * See {@link #countDownAsync()}.
-   *
-   * @throws InterruptedException when interrupted; it is counted all the same
-   */
+ * Calls {@link #countDownAsync()} and waits for the result.
+ * @throws InterruptedException if interrupted while waiting; the operation continues
+ */
   default void countDown() throws InterruptedException {
     Waiting.on(countDownAsync());
   }
 
   /**
-   * Waits until the count is zero.
-   *
-   * @param timeout the longest wait, positive
-   * @return false when the time ran out before
-   * @throws io.holdfast.kv.InvalidArgumentException when {@code timeout} is not positive
-   * @throws io.holdfast.kv.UnavailableException when the time ran out and the store could not be
-   *     asked, so that the count is not known; or when the {@link Locks} is closed
-   */
+ * Waits until the count is zero.
+ * @param timeout the maximum time to wait, positive
+ * @return true if the count reached zero, false on timeout
+ * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
+ * @throws io.holdfast.kv.UnavailableException if the timeout expires while the store is unreachable, or the client is closed
+ * @throws InterruptedException if interrupted while waiting
+ */
   boolean await(Duration timeout) throws InterruptedException;
 
-  /** The twin of {@link #await}. Cancelling the future ends the wait. */
+  /**
+ * Waits asynchronously until the count is zero.
+ * @param timeout the maximum time to wait, positive
+ * @return a cancellable future with the result or exception of {@link #await}
+ */
   CompletableFuture<Boolean> awaitAsync(Duration timeout);
 
   /**
-   * Removes it from the store, where it would stay for ever. The next one of its name begins anew,
-   * so this is for when nobody counts or waits any more.
-   */
+ * Deletes the latch, which is otherwise stored forever. Its name then refers to a new latch, so call this only after all participants have finished.
+ * @return a future that completes when the latch is deleted
+ */
   CompletableFuture<Void> deleteAsync();
 
-  /** See {@link #deleteAsync}. */
+  /**
+ * Calls {@link #deleteAsync} and waits for the result.
+ * @throws InterruptedException if interrupted while waiting
+ */
   default void delete() throws InterruptedException {
     Waiting.on(deleteAsync());
   }

@@ -12,22 +12,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the store says of a latch: a line for each part that was counted, and how many are left.
- * There is nothing before the first count, and no line is needed after the last. Immutable.
- *
- * @param counted parts, in their escaped form
- * @param left to be counted
- * @param revision of the entry; 0 when there is none
+ * The stored state of a latch. There is no entry before the first countdown, and the list of parts is dropped at zero.
+ * @param counted the escaped names of the counted parts
+ * @param left the remaining count
+ * @param revision the revision of the entry, or 0 if there is none
  */
 record LatchState(NamedLatch latch, List<String> counted, int left, long revision) {
   private static final String COUNT = "Latch-Count";
   private static final String LEFT = "Latch-Left";
 
   /**
-   * Reads {@code found}; null: there is nothing yet.
-   *
-   * @throws InvalidArgumentException when the latch begins with another number there, or none
-   */
+ * Decodes {@code found}, which is null for a new latch.
+ * @throws InvalidArgumentException if the entry is malformed or has a different initial count
+ */
   static LatchState of(NamedLatch latch, @Nullable Entry found) {
     if (found == null) {
       return new LatchState(latch, List.of(), latch.count(), 0);
@@ -50,7 +47,9 @@ record LatchState(NamedLatch latch, List<String> counted, int left, long revisio
     return new LatchState(latch, found.value().utf8().lines().toList(), left, found.revision());
   }
 
-  /** Whether {@code entry} says that nothing is left, as can be told without its value. */
+  /**
+ * Returns whether the count is zero, using only the headers.
+ */
   static boolean isOpen(Entry entry) {
     return number(entry, LEFT) == 0;
   }
@@ -63,12 +62,16 @@ record LatchState(NamedLatch latch, List<String> counted, int left, long revisio
     }
   }
 
-  /** Whether {@code part} needs to be counted no more. */
+  /**
+ * Returns whether counting {@code part} would have no effect.
+ */
   boolean isDone(String part) {
     return left == 0 || counted.contains(part);
   }
 
-  /** Counts {@code part}, if nobody else has counted since. */
+  /**
+ * Counts {@code part} if the latch is unchanged since it was read.
+ */
   Transaction countDown(String part) {
     var parts = new ArrayList<String>();
     if (left > 1) {

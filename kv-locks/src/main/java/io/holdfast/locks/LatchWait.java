@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A wait until nothing is left to count. Confined to the session's mailbox. */
+/**
+ * One {@code await} call on a latch. Confined to the session's mailbox.
+ */
 final class LatchWait extends TimedCall<Boolean> {
   private final NamedLatch latch;
   private final Backoff backoff;

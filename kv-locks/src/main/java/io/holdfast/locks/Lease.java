@@ -24,9 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One lease instance: created once, renewed until it is lost or closed, then deleted (guarantees
- * G25, G29). Confined to the session's mailbox, but for {@link #term}, {@link #alive} and {@link
- * #status}, which any thread may read once it is ready.
+ * A lease that is created once, renewed until it is lost or closed, and then deleted (guarantees G25, G29). Most accessors require it to be ready. Confined to the session's mailbox. Any thread may call {@link #term}, {@link #alive} and {@link #status}.
  */
 final class Lease {
   private static final Logger log = LoggerFactory.getLogger(Lease.class);
@@ -51,10 +49,12 @@ final class Lease {
   private @Nullable TicketWatch tickets;
   private @Nullable HoldRounds rounds;
 
-  /** Deletes it from the store in a while; null: nothing is to wait for. */
+  /**
+ * The timer of a delayed deletion, or null.
+ */
   private Scheduler.@Nullable Cancellation leaving;
 
-  /** Nothing happens before {@link #create}. */
+  
   Lease(Session session, LeasedKey record) {
     this.session = session;
     this.record = record;
@@ -66,12 +66,12 @@ final class Lease {
   private record Pending(
       Runnable ready, Consumer<Throwable> hindered, Consumer<Throwable> failed) {}
 
-  /** The lease's name in the store; only once ready. */
+  
   LeaseRef ref() {
     return ready(ref);
   }
 
-  /** Its local term; only once ready. */
+  
   LeaseTerm term() {
     return ready(term);
   }
@@ -91,7 +91,9 @@ final class Lease {
     return record.ttl();
   }
 
-  /** Tells what becomes of the tickets that this lease owns; only once ready. */
+  /**
+ * Returns the watch on this lease's tickets.
+ */
   TicketWatch tickets() {
     if (tickets == null) {
       tickets = new TicketWatch(session, ref());
@@ -103,7 +105,9 @@ final class Lease {
     return queues;
   }
 
-  /** Looks after what this lease holds; only once ready. */
+  /**
+ * Returns the monitor of this lease's holds.
+ */
   HoldRounds rounds() {
     if (rounds == null) {
       rounds = new HoldRounds(session, ref(), () -> term().end(new LossReason.Forced()));
@@ -111,34 +115,41 @@ final class Lease {
     return rounds;
   }
 
-  /** How it stands; only once ready. Thread-safe. */
+  /**
+ * Returns the current status. Thread-safe.
+ */
   LeaseStatus status() {
-    // First, since it may find that the term has ended.
+    // Called first because it may end the term.
     Duration left = term().remaining();
     LossReason ended = term().ended();
     return new LeaseStatus(ref(), ended == null ? alive(left) : LeaseReports.ended(ended), left);
   }
 
-  /** The state of what it keeps, with {@code left} until the local deadline. Thread-safe. */
+  /**
+ * Returns the state of a hold that has {@code left} until the local deadline. Thread-safe.
+ */
   HoldState alive(Duration left) {
     return atRisk || left.isZero() ? new HoldState.AtRisk(left) : new HoldState.Held();
   }
 
-  /** How much earlier than the store this process gives up. */
+  /**
+ * Returns how much earlier the lease ends locally than in the store.
+ */
   Duration margin() {
     return margin;
   }
 
-  /** What one confirmed renewal gives. */
+  /**
+ * Returns the safe time that one confirmed renewal provides.
+ */
   Duration full() {
     return ttl().minus(margin);
   }
 
   /**
-   * Calls {@code ready} once the lease exists, or {@code failed}.
-   *
-   * @param hindered called before that whenever the store could not be asked
-   */
+ * Calls {@code ready} once the lease exists, or {@code failed} if it cannot be created.
+ * @param hindered called on each retryable error until then
+ */
   void whenReady(Runnable ready, Consumer<Throwable> hindered, Consumer<Throwable> failed) {
     if (term != null) {
       ready.run();
@@ -185,7 +196,9 @@ final class Lease {
     }
   }
 
-  /** An earlier sending may have arrived. */
+  /**
+ * Checks whether an earlier create request was applied.
+ */
   private void createdEarlier(Optional<Entry> found) {
     if (found.isPresent() && record.wrote(found.get())) {
       created(found.get().revision());
@@ -238,17 +251,23 @@ final class Lease {
     renewal().renewNow();
   }
 
-  /** Sends a renewal now, which writes what the key is to say by now; its number. */
+  /**
+ * Sends a renewal with the key's current value and returns its sequence number.
+ */
   long renewAnyway() {
     return renewal().renewAnyway();
   }
 
-  /** The number of the last confirmed renewal. */
+  /**
+ * Returns the sequence number of the last confirmed renewal.
+ */
   long lastRenewal() {
     return renewal().lastConfirmed();
   }
 
-  /** Asks the store how the lease stands: which renewal arrived last, or that it is gone. */
+  /**
+ * Reads the lease to find its last applied renewal, or that it has ended.
+ */
   void verify() {
     renewal().verify();
   }
@@ -301,7 +320,7 @@ final class Lease {
     if (reason == null) {
       throw new IllegalStateException("lease '" + record.key() + "' ended without a reason");
     }
-    // Each hold that is lost with it warns for itself.
+    // Each lost hold logs its own warning.
     log.atLevel(
             reason instanceof LossReason.Closed
                 ? org.slf4j.event.Level.DEBUG
@@ -309,7 +328,7 @@ final class Lease {
         .log("Lease {} ended: {}", record.key(), reason.describe());
     session.events.leaseLost(reason, LossRecord.beyond(ttl(), renewal().sinceConfirmed()));
     if (reason instanceof LossReason.UnreachablePastDeadline) {
-      // Whoever works under it has as long to stop as where the store ends it by itself.
+      // Give holders as much time to stop as expiry in the store would.
       leaving = session.after(margin, this::leave);
     } else {
       deleteFromStore(session.backoff(), 1, false);
@@ -319,7 +338,9 @@ final class Lease {
     told.forEach(listener -> listener.lost(reason));
   }
 
-  /** How the hold of {@code lock} with {@code token} is lost at this moment. */
+  /**
+ * Describes the loss of a hold at the current time.
+ */
   LossRecord lossOf(String lock, FencingToken token, LossReason reason) {
     Duration silence = renewal().sinceConfirmed();
     return new LossRecord(
@@ -333,24 +354,27 @@ final class Lease {
         LossRecord.handOver(reason, LossRecord.beyond(ttl(), silence), margin));
   }
 
-  /** Whether it ended against the will of this process. */
+  /**
+ * Returns whether the lease ended for a reason other than closing.
+ */
   boolean isLost() {
     return term != null && term.ended() != null && !(term.ended() instanceof LossReason.Closed);
   }
 
-  /** Completes when it is gone from the store, see {@link #close}. */
+  /**
+ * Returns the future of {@link #close} without closing the lease.
+ */
   CompletableFuture<Boolean> gone() {
     return gone;
   }
 
   /**
-   * Ends the lease; the future completes when it is gone from the store, or will be soon, with
-   * whether it was there until then, as far as can be told.
-   */
+ * Ends the lease. The future completes when it is deleted or left to expire, with whether it was still alive.
+ */
   CompletableFuture<Boolean> close() {
     if (term != null) {
       term.end(new LossReason.Closed());
-      // Where it was lost before, whoever closes has nobody at work under it any more.
+      // After a close no holder needs the safety margin, so delete a lost lease now.
       leave();
     } else if (!over) {
       over = true;
@@ -362,7 +386,9 @@ final class Lease {
     return gone;
   }
 
-  /** Deletes the lease now, if that was to wait. */
+  /**
+ * Performs a delayed deletion immediately.
+ */
   private void leave() {
     if (leaving != null) {
       leaving.cancel();
@@ -372,10 +398,9 @@ final class Lease {
   }
 
   /**
-   * Deletes the lease until the outcome is known.
-   *
-   * @param uncertain whether an earlier sending may have arrived
-   */
+ * Deletes the lease, with a bounded number of retries.
+ * @param uncertain whether an earlier request may have been applied
+ */
   private void deleteFromStore(Backoff backoff, int tries, boolean uncertain) {
     session.ask(
         bucket -> record.end(bucket, ref(), renewal().revision()),

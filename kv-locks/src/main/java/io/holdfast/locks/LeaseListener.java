@@ -1,13 +1,21 @@
 package io.holdfast.locks;
 
-/** Hears what becomes of a lease, in the session's mailbox. */
+/**
+ * Receives lease events in the session's mailbox.
+ */
 interface LeaseListener {
-  /** A renewal was confirmed. */
+  /**
+ * Called when a renewal is confirmed.
+ */
   default void confirmed() {}
 
-  /** Renewals are late. */
+  /**
+ * Called when renewals are late.
+ */
   default void atRisk() {}
 
-  /** It ended. Called once. */
+  /**
+ * Called once, when the lease ends.
+ */
   void lost(LossReason reason);
 }

@@ -15,10 +15,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What the key of a session's lease says, which owns other keys. Immutable.
- *
- * @param owner label for people
- * @param ttl how long the key lives after each renewal
+ * The contents of a session's lease key.
+ * @param owner the display name of the client
+ * @param ttl the lifetime of the key after each renewal
  */
 record LeaseRecord(String key, String owner, Duration ttl) implements LeasedKey {
   static final String RENEWAL = "Lease-Renewal";
@@ -35,18 +34,24 @@ record LeaseRecord(String key, String owner, Duration ttl) implements LeasedKey 
     return WriteOptions.DEFAULT.ttl(ttl).headers(headers);
   }
 
-  /** The renewal that wrote {@code entry}. */
+  /**
+ * Returns the sequence number of the renewal that wrote {@code entry}.
+ */
   static long renewalOf(Entry entry) {
     return entry.headers().first(RENEWAL).map(Long::parseLong).orElse(0L);
   }
 
-  /** Nobody else knows the key. */
+  /**
+ * Always true, because the key name is random.
+ */
   @Override
   public boolean wrote(Entry found) {
     return true;
   }
 
-  /** What it owns goes with it. */
+  /**
+ * Deletes the lease, and with it all keys that it owns.
+ */
   @Override
   public CompletionStage<Boolean> end(Bucket bucket, LeaseRef instance, long revision) {
     var end =
@@ -56,7 +61,9 @@ record LeaseRecord(String key, String owner, Duration ttl) implements LeasedKey 
     return bucket.commitAsync(end).thenApply(Transaction.Result.Committed.class::isInstance);
   }
 
-  /** Why the lease is gone whose key has left {@code history}. */
+  /**
+ * Derives the loss reason from the history of the lease key.
+ */
   static LossReason reasonIn(List<Entry> history) {
     boolean byHand =
         !history.isEmpty() && history.get(history.size() - 1).reason() == MarkerReason.CLIENT;

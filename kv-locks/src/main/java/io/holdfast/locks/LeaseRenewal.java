@@ -14,9 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a lease alive in the store: a renewal each third of its time to live, sent again without
- * waiting for an answer that is late (guarantees G25, G29). What is confirmed prolongs the term;
- * that the lease is gone ends it. Confined to the session's mailbox, but for {@link #inDoubt}.
+ * Renews a lease every third of its TTL, without waiting for late replies (guarantees G25, G29). Confined to the session's mailbox, except for {@link #inDoubt}.
  */
 final class LeaseRenewal {
   private static final Logger log = LoggerFactory.getLogger(LeaseRenewal.class);
@@ -27,7 +25,9 @@ final class LeaseRenewal {
   private final Runnable onConfirmed;
   private final AtomicBoolean doubtPosted = new AtomicBoolean();
 
-  /** Renewals sent and not known to be superseded, by number. */
+  /**
+ * The send times of unconfirmed renewals, by sequence number.
+ */
   private final TreeMap<Long, Moment> sent = new TreeMap<>();
 
   private final long creationRevision;
@@ -40,12 +40,11 @@ final class LeaseRenewal {
   private Scheduler.Cancellation timer = () -> {};
 
   /**
-   * Nothing happens before {@link #begin}.
-   *
-   * @param created when the creation was first sent
-   * @param revision of the creation
-   * @param onConfirmed the term was prolonged
-   */
+ * Creates the renewal loop without starting it.
+ * @param created when the create request was first sent
+ * @param revision the revision at which the lease was created
+ * @param onConfirmed called when the term is extended
+ */
   LeaseRenewal(
       Session session,
       LeasedKey record,
@@ -72,17 +71,23 @@ final class LeaseRenewal {
     timer.cancel();
   }
 
-  /** The last revision known of the lease's key. */
+  /**
+ * Returns the last known revision of the lease key.
+ */
   long revision() {
     return revision;
   }
 
-  /** How long ago the last confirmed renewal was first sent. */
+  /**
+ * Returns the time since the last confirmed renewal was sent.
+ */
   Duration sinceConfirmed() {
     return since(confirmed);
   }
 
-  /** The term may be over, since the machine seems to have been suspended. Any thread. */
+  /**
+ * Requests a renewal after an apparent machine suspend. Thread-safe.
+ */
   void inDoubt() {
     if (doubtPosted.compareAndSet(false, true)) {
       session.post(this::renewNow);
@@ -101,13 +106,17 @@ final class LeaseRenewal {
     doubtPosted.set(false);
   }
 
-  /** Sends a renewal now, whatever was sent before; its number. */
+  /**
+ * Sends a renewal unconditionally and returns its sequence number.
+ */
   long renewAnyway() {
     renew();
     return renewals;
   }
 
-  /** The number of the last confirmed renewal; 0: the creation. */
+  /**
+ * Returns the sequence number of the last confirmed renewal, or 0 if there is none.
+ */
   long lastConfirmed() {
     return lastConfirmed;
   }
@@ -150,7 +159,9 @@ final class LeaseRenewal {
         });
   }
 
-  /** Whether the store takes no such value, rather than that the lease is not where it was. */
+  /**
+ * Returns whether the store rejected the value itself.
+ */
   private static boolean isRefusal(Throwable error) {
     return !Session.isPassing(error)
         && !(error instanceof WrongRevisionException)
@@ -189,7 +200,9 @@ final class LeaseRenewal {
     }
   }
 
-  /** Asks the store how the lease stands: which renewal arrived last, or that it is gone. */
+  /**
+ * Reads the lease to find its last applied renewal, or that it has ended.
+ */
   void verify() {
     if (!over) {
       session.ask(bucket -> bucket.getAsync(record.key()), this::verified, this::failed);
@@ -210,8 +223,7 @@ final class LeaseRenewal {
     }
     long number = LeaseRecord.renewalOf(found.get());
     if (number == 0 && found.get().revision() != creationRevision) {
-      // The store ended this instance, and then an earlier sending of its creation arrived, late.
-      // What stands under the key now owns nothing; it expires by itself.
+      // The lease expired and a delayed create request then recreated the key. That entry owns nothing and will expire.
       term.end(new LossReason.Expired());
       return;
     }

@@ -10,9 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells an application how the lease of its locks stands, and the next one after that was lost.
- * Confined to the session's mailbox, but for {@link #status}; listeners are called in a mailbox of
- * their own, in order.
+ * Reports the state of a client's successive leases to the application. Listeners run in order in their own mailbox. Confined to the session's mailbox, except for {@link #status}.
  */
 final class LeaseReports implements LeaseListener {
   private final ListenerCall calls;
@@ -20,7 +18,9 @@ final class LeaseReports implements LeaseListener {
   private final List<Consumer<HoldState>> listeners = new ArrayList<>();
   private @Nullable HoldState told;
 
-  /** The last one that was ready, written after all that {@link Lease#status} reads. */
+  /**
+ * The latest ready lease. The volatile write publishes the fields that {@link Lease#status} reads.
+ */
   private volatile @Nullable Lease lease;
 
   LeaseReports(Scheduler scheduler) {
@@ -40,7 +40,9 @@ final class LeaseReports implements LeaseListener {
     }
   }
 
-  /** {@code begun} exists in the store: what comes is held by it. */
+  /**
+ * Starts reporting on a newly created lease.
+ */
   void follow(Lease begun) {
     lease = begun;
     begun.add(this);
@@ -64,7 +66,9 @@ final class LeaseReports implements LeaseListener {
     moved(ended(reason));
   }
 
-  /** What the end of a lease is for its application. */
+  /**
+ * Maps the end of a lease to the state that the application sees.
+ */
   static HoldState ended(LossReason reason) {
     return reason instanceof LossReason.Closed
         ? new HoldState.Released()

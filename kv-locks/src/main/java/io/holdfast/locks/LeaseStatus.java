@@ -5,14 +5,10 @@ import java.io.Serializable;
 import java.time.Duration;
 
 /**
- * How a lease stands, on which everything depends that is held through one {@link Locks}.
- * Immutable.
- *
- * @param lease its name in the store; each one is used once
- * @param state as of a hold; {@link HoldState.Released} where the {@link Locks} was closed while it
- *     was held
- * @param safeFor how long what it keeps is safely held if no further renewal is confirmed; zero
- *     when it is lost or in doubt
+ * The status of the lease that keeps all holds of one {@link Locks} client alive.
+ * @param lease the identity of the lease, which is never reused
+ * @param state the state; {@link HoldState.Released} after the client was closed
+ * @param safeFor how long the lease remains valid without a further renewal; zero if it is lost or in doubt
  */
 public record LeaseStatus(LeaseRef lease, HoldState state, Duration safeFor)
     implements Serializable {}

@@ -6,12 +6,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a lease is held, as far as this process can know (guarantee G29).
- *
- * <p>Lock-free: one reference holds the present phase, and it moves by compare-and-set only, so
- * whoever first sees the deadline pass ends the term for everybody, and no confirmation can revive
- * it. What a thread did before it ended the term happens-before what another does after seeing it
- * ended.
+ * The local deadline of a lease (guarantee G29). <p>Lock-free. The first thread that sees the deadline pass ends the term, and a later confirmation cannot revive it. Ending the term happens-before any observation that it has ended.
  */
 final class LeaseTerm {
   private final Clock clock;
@@ -22,11 +17,10 @@ final class LeaseTerm {
   private final Runnable inDoubt;
 
   /**
-   * A term that was confirmed by a request first sent at {@code sent}.
-   *
-   * @param afterEnd called once by the thread that ended the term; must not block
-   * @param inDoubt called by readers while the machine seems to have been suspended; must not block
-   */
+ * Creates a term confirmed by a request that was first sent at {@code sent}.
+ * @param afterEnd called once by the thread that ends the term; must not block
+ * @param inDoubt called by readers after an apparent machine suspend; must not block
+ */
   LeaseTerm(
       Clock clock,
       Duration ttl,
@@ -42,7 +36,9 @@ final class LeaseTerm {
     this.phase = new AtomicReference<>(alive(sent));
   }
 
-  /** One moment on both clocks. */
+  /**
+ * A reading of the monotonic clock and the wall clock.
+ */
   record Moment(long nanos, long wallNanos) {
     static Moment now(Clock clock) {
       var wall = clock.wallTime();
@@ -54,7 +50,9 @@ final class LeaseTerm {
     return !remaining().isZero();
   }
 
-  /** Time left until the local deadline; zero when not held, or in doubt. */
+  /**
+ * Returns the time until the deadline, or zero if the term has ended or is in doubt.
+ */
   Duration remaining() {
     while (phase.get() instanceof Alive alive) {
       var now = Moment.now(clock);
@@ -71,15 +69,16 @@ final class LeaseTerm {
     return Duration.ZERO;
   }
 
-  /** Time from now until the deadline, whether or not in doubt; zero or less when over. */
+  /**
+ * Returns the time until the deadline, ignoring suspends; zero or less once it has passed.
+ */
   long nanosLeft() {
     return phase.get() instanceof Alive alive ? alive.deadlineNanos - clock.nanos() : 0;
   }
 
   /**
-   * Prolongs the term by a confirmed renewal first sent at {@code sent}; false when the term has
-   * ended.
-   */
+ * Extends the term from the send time of a confirmed renewal. Returns false if it has ended.
+ */
   boolean confirm(Moment sent) {
     while (phase.get() instanceof Alive alive) {
       if (alive.deadlineNanos - clock.nanos() <= 0) {
@@ -91,7 +90,9 @@ final class LeaseTerm {
     return false;
   }
 
-  /** Ends the term, unless it has ended; true if this call did. */
+  /**
+ * Ends the term and returns whether this call ended it.
+ */
   boolean end(LossReason reason) {
     while (phase.get() instanceof Alive alive) {
       if (phase.compareAndSet(alive, new Ended(reason))) {
@@ -102,7 +103,9 @@ final class LeaseTerm {
     return false;
   }
 
-  /** Why it ended; null while it has not. Looks at the clock, too. */
+  /**
+ * Checks the deadline and returns why the term ended, or null if it has not.
+ */
   @Nullable LossReason ended() {
     while (phase.get() instanceof Alive alive) {
       if (alive.deadlineNanos - clock.nanos() > 0) {

@@ -3,7 +3,9 @@ package io.holdfast.locks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A barrier on our core, see {@code docs/lock-protocol.md}. Immutable. */
+/**
+ * A barrier whose participants are owned by leases; see {@code docs/lock-protocol.md}.
+ */
 final class LeasedBarrier implements CyclicBarrier {
   private final LockClient client;
   private final NamedBarrier barrier;

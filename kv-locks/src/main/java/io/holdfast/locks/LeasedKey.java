@@ -8,34 +8,40 @@ import io.holdfast.kv.WriteOptions;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The key that a lease keeps alive, and what it says there. */
+/**
+ * The key that a lease renews, and its contents.
+ */
 interface LeasedKey {
-  /** Its name in the bucket, which no other lease has had if {@link #wrote} does not look. */
+  /**
+ * Returns the key. It must be unique unless {@link #wrote} inspects the entry.
+ */
   String key();
 
-  /** How long the key lives after each renewal. */
+  /**
+ * Returns the lifetime of the key after each renewal.
+ */
   Duration ttl();
 
   Bytes value();
 
   /**
-   * How renewal {@code number} is written; 0: the creation.
-   *
-   * @param created the revision of the creation; 0 where it is not known yet
-   */
+ * Returns the write options of renewal {@code number}, where 0 is the creation.
+ * @param created the creation revision, or 0 if it is not known yet
+ */
   WriteOptions options(long number, long created);
 
   /**
-   * The store refuses a renewal for a reason that does not pass, such as {@code sent}, its value.
-   */
+ * Called when a renewal with the value {@code sent} fails with an error that is not retryable.
+ */
   default void refused(Bytes sent, Throwable error) {}
 
-  /** Whether this lease wrote {@code found}, which is live. */
+  /**
+ * Returns whether this lease wrote the live entry {@code found}.
+ */
   boolean wrote(Entry found);
 
   /**
-   * Ends the lease {@code instance}, last known at {@code revision}; completes with whether it was
-   * alive.
-   */
+ * Deletes the lease, last seen at {@code revision}, and completes with whether it was alive.
+ */
   CompletionStage<Boolean> end(Bucket bucket, LeaseRef instance, long revision);
 }

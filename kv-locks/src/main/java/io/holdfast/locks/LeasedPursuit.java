@@ -3,7 +3,9 @@ package io.holdfast.locks;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One that begins once the session has a lease. Confined to the session's mailbox. */
+/**
+ * Defers an attempt until the session's lease is ready. Confined to the session's mailbox.
+ */
 final class LeasedPursuit implements Pursuit {
   private final Session session;
   private final AttemptEnding ending;
@@ -11,7 +13,7 @@ final class LeasedPursuit implements Pursuit {
   private @Nullable Pursuit begun;
   private boolean over;
 
-  /** Nothing happens before {@link #start}; {@code attempt} gives what to do with the lease. */
+  
   LeasedPursuit(Session session, AttemptEnding ending, Function<Lease, Pursuit> attempt) {
     this.session = session;
     this.ending = ending;

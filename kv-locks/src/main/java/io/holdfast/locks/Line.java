@@ -10,13 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock and its queue as they stand for one ticket. Immutable.
- *
- * @param lock its entry; null: it is free
- * @param mine the ticket; null: it has gone
- * @param before the preceding ticket, or the last one if the attempt has not queued; null: there is
- *     none
- * @param revision at which this was found
+ * A lock and its queue as seen by one waiter.
+ * @param lock the lock entry, or null if the lock is free
+ * @param mine the waiter's ticket, or null
+ * @param before the preceding ticket, or the last one if the waiter has not queued; null if there is none
+ * @param revision the revision of the snapshot
  */
 record Line(@Nullable Entry lock, @Nullable Entry mine, @Nullable Entry before, long revision) {
   /** Returns the ranges that {@link #of(Listing)} needs: three entries at any queue length. */

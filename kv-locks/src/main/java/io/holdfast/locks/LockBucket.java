@@ -14,24 +14,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Opens the bucket that leases, tickets and locks are in. A bucket that would drop or refuse them
- * by itself is refused, since two could then believe to hold one lock.
+ * Opens the bucket for leases, tickets and locks. Rejects settings that could drop their entries, which would break mutual exclusion.
  */
 final class LockBucket {
   /**
-   * Bytes that the headers of any lock, ticket or lease fit in: an owner's label alone may take
-   * 1,800 in its escaped form.
-   */
+ * An upper bound for the headers of any record. An escaped owner label alone can take 1,800 bytes.
+ */
   private static final int LARGEST_RECORD = 4096;
 
   private LockBucket() {}
 
   /**
-   * The bucket that {@code options} name, made where there is none. Fails with {@link
-   * InvalidArgumentException} when it is not fit for locks.
-   *
-   * @param plain whether locks are their own leases, which the bucket's time to live ends
-   */
+ * Opens or creates the bucket. Fails with {@link InvalidArgumentException} if it is unsuitable.
+ * @param plain whether locks expire through the bucket's TTL, as on plain NATS
+ */
   static CompletionStage<Bucket> open(KeyValueStore store, LocksOptions options, boolean plain) {
     Duration ttl = plain ? options.leaseTtl() : Duration.ZERO;
     return openOrCreate(store, config(options.bucket(), ttl, store.capabilities()))
@@ -47,7 +43,7 @@ final class LockBucket {
   }
 
   private static BucketConfig config(String name, Duration ttl, Capabilities store) {
-    // A server without times to live per key has no markers of expired keys either.
+    // Servers without per-key TTL do not support expiry markers either.
     boolean marking = store.perKeyTtl() != Capabilities.TtlPrecision.NONE;
     return BucketConfig.builder(name)
         .description("leases, tickets and locks; see docs/lock-protocol.md")
@@ -72,7 +68,9 @@ final class LockBucket {
                     : CompletableFuture.failedStage(raced));
   }
 
-  /** Checks {@code found}, where leases of {@code ttl} are to end with it; zero: by themselves. */
+  /**
+ * Validates the settings. {@code ttl} is the required bucket TTL, or zero if keys have their own.
+ */
   private static void check(BucketConfig found, Duration ttl) {
     var wrong = new ArrayList<String>();
     if (ttl.isZero() && !found.ttl().isZero()) {

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The locks of one process. What is under way is confined to the session's mailbox. */
+/**
+ * Creates the lock recipes of one client and manages its shutdown. Mutable state is confined to the session's mailbox.
+ */
 final class LockClient implements Locks {
   private static final Logger log = LoggerFactory.getLogger(LockClient.class);
 
@@ -33,7 +35,9 @@ final class LockClient implements Locks {
   private final ReadWriteHolds readWriteHolds = new ReadWriteHolds();
   private final Runnable afterClose;
 
-  /** Completed with what was still held when the end began. */
+  /**
+ * Completed with the holds that remained when closing began.
+ */
   private final CompletableFuture<DrainReport> closed = new CompletableFuture<>();
 
   private final AtomicReference<@Nullable ShutdownDrain> onShutdown = new AtomicReference<>();
@@ -44,10 +48,9 @@ final class LockClient implements Locks {
   private boolean closing;
 
   /**
-   * A client on {@code store}.
-   *
-   * @param afterClose run once at the end, for what the client owns
-   */
+ * Creates a client.
+ * @param afterClose releases resources that the client owns
+ */
   LockClient(KeyValueStore store, LocksOptions options, Runnable afterClose) {
     this.session = new Session(store, options);
     this.afterClose = afterClose;
@@ -268,7 +271,7 @@ final class LockClient implements Locks {
       before.unregister();
     }
     hook.register();
-    // Closed or replaced meanwhile, when there was nothing to undo yet.
+    // The client may have closed, or the hook been replaced, before it was registered.
     if (closed.isDone() || onShutdown.get() != hook) {
       hook.unregister();
     }
@@ -280,7 +283,9 @@ final class LockClient implements Locks {
     return closed.thenAccept(left -> {});
   }
 
-  /** Ends everything, once, however many asked for it and in whatever way. */
+  /**
+ * Ends all calls, observations and leases. Idempotent.
+ */
   private void end() {
     if (!closing) {
       closing = true;
@@ -321,7 +326,9 @@ final class LockClient implements Locks {
     }
   }
 
-  /** Completes a caller's future beside the mailbox. */
+  /**
+ * Completes a caller's future outside the mailbox.
+ */
   private void answer(Runnable completion) {
     session.beside(completion);
   }

@@ -7,11 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The keys of one mutex, as {@code docs/lock-protocol.md} lays them out. Immutable.
- *
- * @param name the lock's name as its users know it
- * @param lock the key that names the holder
- * @param queue what the keys of its tickets begin with
+ * The keys of one mutex; see {@code docs/lock-protocol.md}.
+ * @param name the unescaped lock name
+ * @param lock the key that records the holder
+ * @param queue the prefix of its tickets
  */
 record LockKeys(String name, String lock, String queue) implements HoldKeys {
   private static final String LEASE_PREFIX = "lease.";
@@ -19,15 +18,21 @@ record LockKeys(String name, String lock, String queue) implements HoldKeys {
   private static final String EVICTION_PREFIX = "evicted.";
   private static final int LONGEST_TOKEN = 440;
 
-  /** The filters that match the locks that are held, and all tickets. */
+  /**
+ * Filters that match all held mutexes and all their tickets.
+ */
   static final String[] ALL = {"lock.*", "queue.*.*.*"};
 
-  /** The names of the locks that {@code keys} belong to, each once, sorted. */
+  /**
+ * Returns the distinct lock names of {@code keys}, sorted.
+ */
   static List<String> names(List<String> keys) {
     return keys.stream().map(LockKeys::name).distinct().sorted().toList();
   }
 
-  /** The name of the lock that {@code key}, its own or a ticket's, belongs to. */
+  /**
+ * Returns the lock name of a lock key or ticket key.
+ */
   static String name(String key) {
     return decode(key.split("\\.", 3)[1]);
   }
@@ -42,10 +47,9 @@ record LockKeys(String name, String lock, String queue) implements HoldKeys {
   }
 
   /**
-   * The name of a lock of any kind as a key token.
-   *
-   * @throws InvalidArgumentException when it is empty or too long
-   */
+ * Escapes a lock name as one key token.
+ * @throws InvalidArgumentException if the name is empty or too long
+ */
   static String token(String name) {
     if (name.isEmpty()) {
       throw new InvalidArgumentException("a lock's name is empty: name it, such as 'invoice-42'");
@@ -69,53 +73,67 @@ record LockKeys(String name, String lock, String queue) implements HoldKeys {
   }
 
   /**
-   * The key of a ticket; its third token names the session, so that a session can watch its own.
-   */
+ * Includes the session ID in the key, so that a session can watch all its tickets.
+ */
   @Override
   public String ticket(LeaseRef lease, String attempt) {
     return queue + session(lease) + '.' + attempt;
   }
 
-  /** The key of a ticket that is its own lease. */
+  /**
+ * Returns the key of a ticket on plain NATS.
+ */
   String plainTicket(String attempt) {
     return queue + "-." + attempt;
   }
 
-  /** Whoever waits first gets the lock. */
+  /**
+ * Hands the lock to the first waiter.
+ */
   @Override
   public Operation release() {
     return LockRecord.handOver(lock, queue);
   }
 
-  /** The oldest ticket of that session gets the lock; it is free where there is none. */
+  /**
+ * Hands the lock to the session's oldest ticket, or frees it if there is none.
+ */
   @Override
   public Operation releaseTo(LeaseRef session) {
     return LockRecord.handOver(lock, queue + session(session) + '.');
   }
 
-  /** The filter that matches every ticket. */
+  /**
+ * Returns a filter for all tickets of this mutex.
+ */
   String tickets() {
     return queue + "*.*";
   }
 
-  /** The filter that matches every ticket of one session, for whatever lock. */
+  /**
+ * Returns a filter for all tickets of one session.
+ */
   static String ticketsOf(LeaseRef lease) {
     return "queue.*." + session(lease) + ".*";
   }
 
   /**
-   * The key of the notice that tells {@code attempt}, which {@code lease} stands for, of its end.
-   */
+ * Returns the key of the eviction notice for {@code attempt}.
+ */
   static String eviction(LeaseRef lease, String attempt) {
     return EVICTION_PREFIX + encode(lease.key()) + '.' + encode(attempt);
   }
 
-  /** The filter that matches every such notice for holds of one session. */
+  /**
+ * Returns a filter for all eviction notices of one session.
+ */
   static String evictionsOf(LeaseRef lease) {
     return EVICTION_PREFIX + encode(lease.key()) + ".*";
   }
 
-  /** The attempt that the notice {@code eviction} is for. */
+  /**
+ * Returns the attempt ID in the key of an eviction notice.
+ */
   static String attempt(String eviction) {
     return decode(eviction.substring(eviction.lastIndexOf('.') + 1));
   }
@@ -124,7 +142,9 @@ record LockKeys(String name, String lock, String queue) implements HoldKeys {
     return lease.key().substring(LEASE_PREFIX.length());
   }
 
-  /** {@code text} as a single key token: injective, and readable where the text is plain. */
+  /**
+ * Escapes text as a single key token, reversibly.
+ */
   static String encode(String text) {
     var token = new StringBuilder(text.length());
     for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
@@ -137,7 +157,9 @@ record LockKeys(String name, String lock, String queue) implements HoldKeys {
     return token.toString();
   }
 
-  /** The text that {@link #encode} was given; whatever else is there stays as it is. */
+  /**
+ * Reverses {@link #encode}, leaving malformed escapes unchanged.
+ */
   static String decode(String token) {
     byte[] bytes = new byte[token.length()];
     int length = 0;

@@ -3,65 +3,90 @@ package io.holdfast.locks;
 import java.time.Duration;
 
 /**
- * Hears what becomes of locks and leases, for meters. Called in the session's mailbox: it must be
- * quick and must not throw.
+ * Receives lock and lease events for metrics. Runs in the session's mailbox, so it must not block or throw.
  */
 interface LockListener {
-  /** Hears nothing, and costs nothing. */
+  /**
+ * Ignores all events.
+ */
   LockListener NONE = new LockListener() {};
 
-  /** How an acquisition ended. */
+  /**
+ * The outcome of an acquire call.
+ */
   enum Ending {
     GRANTED,
-    /** Somebody else holds it, and the caller did not want to wait. */
+    /**
+ * The lock was unavailable and the caller did not wait.
+ */
     BUSY,
     TIMED_OUT,
-    /** The caller gave up before the end. */
+    /**
+ * The caller cancelled the call.
+ */
     CANCELLED,
     /** The lock client was closed. */
     CLOSED,
-    /** The store refused for good. */
+    /**
+ * The store returned an error that is not retryable.
+ */
     FAILED
   }
 
-  /** Something that goes on; whoever began it ends it, once. */
+  /**
+ * A measured interval.
+ */
   interface Span {
-    /** One that nobody follows. */
+    /**
+ * A span that records nothing.
+ */
     Span NONE = () -> {};
 
     void end();
   }
 
-  /** An acquisition begins to wait. */
+  /**
+ * Called when an acquire call starts.
+ */
   default Span waiting() {
     return Span.NONE;
   }
 
-  /** An acquisition ended after so long. */
+  /**
+ * Called when an acquire call ends.
+ */
   default void acquired(Ending ending, Duration took) {}
 
-  /** A hold begins. */
+  /**
+ * Called when a hold starts.
+ */
   default Span holding() {
     return Span.NONE;
   }
 
-  /** A mutex was granted since the lease of whoever held it, or was to have it next, has ended. */
+  /**
+ * Called when a mutex is granted because a predecessor's lease ended.
+ */
   default void takenOver() {}
 
-  /** A hold was lost. */
+  /**
+ * Called when a hold is lost.
+ */
   default void lost(LossReason reason) {}
 
-  /** A renewal was answered after so long, well or not. */
+  /**
+ * Called when a renewal succeeds or fails.
+ */
   default void renewed(boolean confirmed, Duration took) {}
 
-  /** Renewals are late: two thirds of the lease's safe time went by without one. */
+  /**
+ * Called when two thirds of the lease's safe time pass without a renewal.
+ */
   default void late() {}
 
   /**
-   * A lease was lost.
-   *
-   * @param margin from the moment that this process knew until the store may end it by itself; zero
-   *     when it knew too late
-   */
+ * Called when a lease is lost.
+ * @param margin the time left until the store can expire it, or zero
+ */
   default void leaseLost(LossReason reason, Duration margin) {}
 }

@@ -12,12 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The locks and tickets that a bucket keeps at one revision, as people ask for them. Immutable.
- *
- * @param found of each lock that is asked for, its own entry and all its tickets
+ * Derives lock status and wait chains from a listing.
+ * @param found the entries and tickets of the locks, at one revision
  */
 record LockListing(Listing<Entry> found) {
-  /** Who holds the lock of {@code keys}, and who waits for it. */
+  /**
+ * Returns the holder and waiters of one lock.
+ */
   LockStatus status(LockKeys keys) {
     Optional<LockStatus.Holder> holder = Optional.empty();
     var waiters = new ArrayList<LockStatus.Waiter>();
@@ -39,7 +40,9 @@ record LockListing(Listing<Entry> found) {
         .toList();
   }
 
-  /** The lock of {@code asked}, and behind each lock the one that its holder waits for. */
+  /**
+ * Follows each holder to the lock that it waits for.
+ */
   WaitChain chain(LockKeys asked) {
     var tickets = tickets();
     var links = new LinkedHashMap<String, LockStatus>();
@@ -52,7 +55,9 @@ record LockListing(Listing<Entry> found) {
     return new WaitChain(List.copyOf(links.values()), next.map(LockKeys::name));
   }
 
-  /** The newest ticket of each who can be known again. */
+  /**
+ * Returns the newest ticket of each identifiable requester.
+ */
   private Map<Asker, Entry> tickets() {
     var tickets = new HashMap<Asker, Entry>();
     for (var entry : found.items()) {
@@ -78,9 +83,8 @@ record LockListing(Listing<Entry> found) {
   }
 
   /**
-   * The lock that the holder of {@code link} waits for. Its ticket is younger than the grant: an
-   * older one may be what remains of the way to it.
-   */
+ * Returns the lock that the holder of {@code link} waits for. Tickets older than the grant are ignored, because they may be left over from acquiring it.
+ */
   private Optional<LockKeys> behind(LockKeys link, Map<Asker, Entry> tickets) {
     return found.items().stream()
         .filter(entry -> entry.key().equals(link.lock()) && !LockRecord.isResting(entry))

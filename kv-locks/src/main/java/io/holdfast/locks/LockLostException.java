@@ -3,7 +3,9 @@ package io.holdfast.locks;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.HoldfastException;
 
-/** A lock was needed that is not held (any more). Another may hold it already. */
+/**
+ * Thrown when an operation requires a lock that is no longer held. Another client may already hold it.
+ */
 public final class LockLostException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
@@ -11,7 +13,12 @@ public final class LockLostException extends HoldfastException {
   private final FencingToken token;
   private final HoldState state;
 
-  /** The lock, the token it was held with, and how it stopped being held. */
+  /**
+ * Creates the exception.
+ * @param lock the lock name
+ * @param token the token of the hold that ended
+ * @param state the state in which the hold was found
+ */
   public LockLostException(String lock, FencingToken token, HoldState state) {
     super("lock '" + lock + "' with token " + token + " is not held: " + describe(state));
     this.lock = lock;
@@ -19,20 +26,23 @@ public final class LockLostException extends HoldfastException {
     this.state = state;
   }
 
-  /** The lock's name. */
+  /**
+ * {@return the name of the lock}
+ */
   public String lock() {
     return lock;
   }
 
-  /** The token of the hold that ended. */
+  /**
+ * {@return the token of the hold that ended}
+ */
   public FencingToken token() {
     return token;
   }
 
   /**
-   * The state found: {@link HoldState.Lost} with its reason, {@link HoldState.Released}, or {@link
-   * HoldState.AtRisk} where no renewal has confirmed it in time.
-   */
+ * {@return the state of the hold: lost, released, or at risk if no renewal was confirmed in time}
+ */
   public HoldState state() {
     return state;
   }

@@ -13,9 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The meters of locks and leases, all there from the start. No name of a lock is among the tags:
- * there may be any number of them. Several clients of one process may share a registry: their
- * figures add up. Thread-safe, as meters are.
+ * Registers and updates lock and lease meters. Lock names are not tags because their number is unbounded. Clients that share a registry add to the same meters. Thread-safe.
  */
 final class LockMeters implements LockListener {
   private static final List<String> LOSSES =
@@ -132,7 +130,9 @@ final class LockMeters implements LockListener {
     }
   }
 
-  /** Empty for an end that is no loss. */
+  /**
+ * Returns the tag value, or an empty string for a close, which is not counted.
+ */
   private static String tag(LossReason reason) {
     if (reason instanceof LossReason.Expired) {
       return "expired";

@@ -5,8 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread wanted to unlock a {@link ThreadOwnedLock} that is not its own: it never locked it, or
- * the lock was lost since, and others may have held it meanwhile.
+ * Thrown when a thread uses a {@link ThreadOwnedLock} that it never locked or has lost. After a loss, other clients may have held the lock.
  */
 public final class LockOwnershipException extends IllegalMonitorStateException {
   private static final long serialVersionUID = 1;
@@ -41,12 +40,16 @@ public final class LockOwnershipException extends IllegalMonitorStateException {
         reason);
   }
 
-  /** The lock's name. */
+  /**
+ * {@return the name of the lock}
+ */
   public String lock() {
     return lock;
   }
 
-  /** Why the lock was lost; empty when this thread had not locked it at all. */
+  /**
+ * {@return why the lock was lost, or empty if this thread never locked it}
+ */
   public Optional<LossReason> lossReason() {
     return Optional.ofNullable(reason);
   }

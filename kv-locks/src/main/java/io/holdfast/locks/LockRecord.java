@@ -15,12 +15,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a lock's key or a ticket says: whose it is, and the value that others see. Immutable.
- *
- * @param attempt the id of the attempt that holds or waits
- * @param lease that owns the key
- * @param owner label for people
- * @param value the application's own
+ * The contents of a lock entry or ticket.
+ * @param attempt the ID of the holding or waiting attempt
+ * @param lease the lease that owns the key
+ * @param owner the display name of the client
+ * @param value the application's value
  */
 record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
   private static final String ATTEMPT = "Lock-Attempt";
@@ -32,7 +31,9 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
   private static final String RESTING = "Lock-Resting";
   private static final String GRANTED = "Lock-Granted";
 
-  /** Reads {@code entry}; null when it is a marker or was not written by this protocol. */
+  /**
+ * Decodes an entry. Returns null for a marker or an entry that no lock client wrote.
+ */
   static @Nullable LockRecord of(Entry entry) {
     if (entry.isMarker()) {
       return null;
@@ -54,22 +55,25 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
     }
   }
 
-  /** Whether {@code entry} is live and belongs to {@code attempt}. */
+  /**
+ * Returns whether {@code entry} is live and belongs to {@code attempt}.
+ */
   static boolean belongsTo(Entry entry, String attempt) {
     return !entry.isMarker() && entry.headers().first(ATTEMPT).filter(attempt::equals).isPresent();
   }
 
-  /** Whether {@code entry} is renewed by itself, so that its bucket's time to live ends it. */
+  /**
+ * Returns whether the entry is renewed directly, as on plain NATS.
+ */
   private static boolean isOwnLease(Entry entry) {
     return entry.headers().first(LeaseRecord.RENEWAL).isPresent();
   }
 
   /**
-   * What a lock or ticket says that is its own lease.
-   *
-   * @param renewal its number; 0: the creation
-   * @param created the revision of the creation; 0 where it is not known yet
-   */
+ * Returns the headers of a lock or ticket on plain NATS.
+ * @param renewal the renewal number, or 0 for the creation
+ * @param created the creation revision, or 0 if it is not known yet
+ */
   static Headers ownLease(String attempt, String owner, long renewal, long created) {
     var headers =
         Headers.of(
@@ -84,29 +88,31 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
     return created == 0 ? headers : headers.plus(GRANT, Long.toString(created));
   }
 
-  /** Whether {@code entry} is a lock that was released and stays taken until its time has come. */
+  /**
+ * Returns whether the lock was released but is within its minimum hold time.
+ */
   static boolean isResting(Entry entry) {
     return !entry.isMarker() && entry.headers().first(RESTING).isPresent();
   }
 
   /**
-   * Removes the ticket {@code key} in the transaction that grants it the lock, right after the
-   * operation that does.
-   */
+ * Removes a granted ticket. Must directly follow the grant operation in the same transaction.
+ */
   static Operation.Delete removeGranted(String key) {
     return new Operation.Delete(key, Headers.of(GRANTED, "1"), MarkerTimes.SETTLING);
   }
 
   /**
-   * Gives {@code lock} to whoever waits first under {@code queue}, as {@link #removeGranted} does,
-   * or frees it where nobody waits there.
-   */
+ * Hands the lock to the oldest ticket under {@code queue}, or frees it if there is none.
+ */
   static Operation.HandOver handOver(String lock, String queue) {
     return new Operation.HandOver(
         lock, queue, Headers.of(GRANTED, "1"), MarkerTimes.SETTLING, MarkerTimes.MARKER);
   }
 
-  /** Tells whoever stands in a lock's entry that {@code evictor} takes it away. */
+  /**
+ * Returns the operation that notifies this holder of its eviction.
+ */
   Operation.Delete notice(String evictor) {
     var headers =
         Headers.of(OWNER, LockKeys.encode(evictor), HOST, LockKeys.encode(HostLabel.HERE));
@@ -114,20 +120,24 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
   }
 
   /**
-   * Who wrote {@code entry}, for people: a label and where it runs; empty where it does not say.
-   */
+ * Returns the owner and host of an entry for display, or an empty string.
+ */
   static String label(Entry entry) {
     String owner = entry.headers().first(OWNER).map(LockKeys::decode).orElse("");
     String host = entry.headers().first(HOST).map(LockKeys::decode).orElse("");
     return host.isEmpty() ? owner : owner + " on " + host;
   }
 
-  /** The revision of the grant that removed the ticket of {@code marker}; 0 when none did. */
+  /**
+ * Returns the revision of the grant that removed a ticket, or 0 if it was not granted.
+ */
   static long grantBefore(Entry marker) {
     return marker.headers().first(GRANTED).isPresent() ? marker.revision() - 1 : 0;
   }
 
-  /** The revision of the grant that a lock's entry stands for. */
+  /**
+ * Returns the revision at which the lock was granted.
+ */
   static long grantRevision(Entry lock) {
     try {
       return lock.headers()
@@ -140,12 +150,16 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
     }
   }
 
-  /** The fencing token of the grant that a lock's entry stands for. */
+  /**
+ * Returns the fencing token of the lock's grant.
+ */
   static FencingToken token(Entry lock) {
     return new FencingToken(lock.bucket().incarnation(), grantRevision(lock));
   }
 
-  /** Who stands in {@code lock}, the live entry of a lock. */
+  /**
+ * Describes the holder of a live lock entry.
+ */
   static LockStatus.Holder holder(Entry lock) {
     var record = of(lock);
     return new LockStatus.Holder(
@@ -166,14 +180,15 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
   }
 
   /**
-   * Whether {@code ticket}, live, was written by other hands, so that nobody could ever be granted
-   * behind it: no lease ends it.
-   */
+ * Returns whether a live ticket is malformed or has no lease, and would block the queue forever.
+ */
   static boolean isForeignTicket(Entry ticket) {
     return ticket.owner().isEmpty() || of(ticket) == null;
   }
 
-  /** Whether {@code lock}, live, was written by other hands: nothing would ever end it. */
+  /**
+ * Returns whether a live lock entry is malformed or would never expire.
+ */
   static boolean isForeign(Entry lock) {
     boolean ends =
         lock.owner().isPresent() || isOwnLease(lock) || (isResting(lock) && lock.ttl().isFinite());
@@ -181,13 +196,14 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
   }
 
   /**
-   * The grant that a lock's entry stands for, which each rewriting of the entry repeats.
-   *
-   * @param revision of the grant
-   * @param since the store's wall time then; empty: not known
-   */
+ * The original grant, which is preserved when the lock entry is rewritten.
+ * @param revision the revision of the grant
+ * @param since the store's timestamp of the grant, if known
+ */
   record Grant(long revision, Optional<Instant> since) {
-    /** What {@code lock} says of its grant, itself if it has not been rewritten. */
+    /**
+ * Reads the grant from the headers of a rewritten entry, or else from the entry itself.
+ */
     static Grant of(Entry lock) {
       boolean rewritten = lock.headers().first(GRANT).isPresent();
       return new Grant(
@@ -216,14 +232,16 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
     return put(key, headers());
   }
 
-  /** Writes this record over that of its {@code grant}. */
+  /**
+ * Overwrites the lock entry, preserving its grant.
+ */
   Operation.Put rewrite(String key, Grant grant) {
     return put(key, grant.after(headers()));
   }
 
   /**
-   * Keeps the lock taken for {@code time}, without an owner: so it outlives this record's lease.
-   */
+ * Keeps the lock unavailable for {@code time}. The entry has no owner, so it outlives the lease.
+ */
   Operation.Put rest(String key, Grant grant, Duration time) {
     var headers = grant.after(headers()).plus(RESTING, "1");
     return WriteOptions.DEFAULT.ttl(time).headers(headers).put(key, value);

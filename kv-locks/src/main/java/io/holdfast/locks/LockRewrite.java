@@ -14,8 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites the value of a held lock, one rewriting after another, and knows at which revision the
- * hold stands. Confined to the session's mailbox.
+ * Serializes updates to a held lock's value and tracks the entry's revision. Confined to the session's mailbox.
  */
 final class LockRewrite {
   private final Session session;
@@ -25,7 +24,9 @@ final class LockRewrite {
   private LockRecord record;
   private long revision;
 
-  /** Known once it was needed: to ask for it costs a read, which most holds can do without. */
+  /**
+ * Loaded lazily, because it costs a read that most holds do not need.
+ */
   private LockRecord.@Nullable Grant grant;
 
   LockRewrite(
@@ -44,24 +45,28 @@ final class LockRewrite {
       Consumer<@Nullable Throwable> failed,
       Backoff backoff) {}
 
-  /** The last revision known of the hold's entry. */
+  /**
+ * Returns the last known revision of the entry.
+ */
   long revision() {
     return revision;
   }
 
-  /** What the hold's entry says. */
+  
   LockRecord record() {
     return record;
   }
 
   /**
-   * The grant; since when is not known before {@link #whenDated}, nor where the store is silent.
-   */
+ * Returns the grant. Its time is empty until {@link #whenDated} has read it.
+ */
   LockRecord.Grant grant() {
     return grant == null ? new LockRecord.Grant(token.revision(), Optional.empty()) : grant;
   }
 
-  /** Runs {@code then} when it is known since when the lock is held, or cannot be told. */
+  /**
+ * Reads the grant time if necessary, and runs {@code then} even if the read fails.
+ */
   void whenDated(Runnable then) {
     if (grant != null) {
       then.run();
@@ -78,11 +83,10 @@ final class LockRewrite {
   }
 
   /**
-   * Writes {@code value}.
-   *
-   * @param held asked before each try
-   * @param failed gets null when the lock is not held
-   */
+ * Writes {@code value}.
+ * @param held checked before each attempt
+ * @param failed receives the error, or null if the lock is no longer held
+ */
   void to(Bytes value, BooleanSupplier held, Runnable done, Consumer<@Nullable Throwable> failed) {
     queue.add(new Step(value, held, done, failed, session.backoff()));
     if (queue.size() == 1) {
@@ -116,7 +120,9 @@ final class LockRewrite {
         error -> failed(step, error));
   }
 
-  /** The entry is not where it was: an earlier sending of ours arrived, or the lock is lost. */
+  /**
+ * Reads the entry after a conflict: either an earlier request was applied, or the lock is lost.
+ */
   private void look(Step step) {
     session.ask(
         bucket -> bucket.getAsync(keys.lock()),

@@ -8,31 +8,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who holds a lock and who waits for it, at one revision. Immutable.
- *
- * @param name the lock
- * @param holder the holder that the store names
- * @param waiters in the order in which they will be served
- * @param revision of the bucket when this was read
+ * The holder and waiters of a mutex at one revision.
+ * @param name the lock name
+ * @param holder the holder, or empty if the lock is free
+ * @param waiters the waiters, in the order in which they will be served
+ * @param revision the bucket revision at which the status was read
  */
 public record LockStatus(
     String name, Optional<Holder> holder, List<Waiter> waiters, long revision) {
-  /** Copies the list. */
+  /**
+ * Creates a status with an immutable copy of the list.
+ */
   public LockStatus {
     waiters = List.copyOf(waiters);
   }
 
   /**
-   * A holder.
-   *
-   * @param owner its label
-   * @param host the machine or container it runs on; empty: not known
-   * @param token of its grant
-   * @param value what it shows to others; empty: nothing
-   * @param lease that keeps it, and ends it; empty where nobody does
-   * @param since the store's wall time of the grant, however often the value was changed since
-   * @param grip how the lock is taken
-   */
+ * The holder of a lock.
+ * @param owner the client's owner label
+ * @param host its host or container name, or an empty string if unknown
+ * @param token the fencing token
+ * @param value the value that the holder publishes, possibly empty
+ * @param lease the lease that owns the entry, if any
+ * @param since the store's timestamp of the grant
+ * @param grip why the lock is unavailable
+ */
   public record Holder(
       String owner,
       String host,
@@ -42,28 +42,29 @@ public record LockStatus(
       Instant since,
       Grip grip) {}
 
-  /** How a lock is taken. */
+  /**
+ * The reason why a lock is unavailable.
+ */
   public enum Grip {
-    /** Somebody holds it. */
+    /**
+ * A client holds the lock.
+ */
     HELD,
     /**
-     * It was released, and stays taken until its shortest time has passed; see {@link
-     * Mutex#atLeast}.
-     */
+ * The lock was released, but its minimum hold time has not passed; see {@link Mutex#atLeast}.
+ */
     RESTING,
     /**
-     * Its key was written by other hands than a lock client's, and no lease ends that. It stays
-     * taken until somebody deletes the key, or {@link Locks#evictAsync evicts} this holder.
-     */
+ * The lock's key was not written by a lock client and has no lease. Delete the key or {@linkplain Locks#evictAsync evict} the holder to free the lock.
+ */
     FOREIGN
   }
 
   /**
-   * A waiter.
-   *
-   * @param owner its label
-   * @param lease that keeps its ticket
-   * @param since the store's wall time when it queued
-   */
+ * A waiter in a lock's queue.
+ * @param owner the client's owner label
+ * @param lease the lease that owns its ticket
+ * @param since the store's timestamp of when it queued
+ */
   public record Waiter(String owner, LeaseRef lease, Instant since) {}
 }

@@ -5,8 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock was not granted within the time allowed. Nothing is held, and the attempt leaves nothing
- * behind.
+ * Thrown when a lock is not granted within the timeout. The request is withdrawn and nothing is held.
  */
 public final class LockTimeoutException extends HoldfastException {
   private static final long serialVersionUID = 1;
@@ -30,12 +29,16 @@ public final class LockTimeoutException extends HoldfastException {
     this.timeout = timeout;
   }
 
-  /** The lock's name. */
+  /**
+ * {@return the name of the lock}
+ */
   public String lock() {
     return lock;
   }
 
-  /** The time that was allowed. */
+  /**
+ * {@return the timeout that expired}
+ */
   public Duration timeout() {
     return timeout;
   }

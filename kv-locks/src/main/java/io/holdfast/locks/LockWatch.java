@@ -11,8 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch whose events arrive in the session's mailbox, none after it was closed there. The store's
- * threads only post; everything else is confined to the mailbox.
+ * Delivers the events of a store watch in the session's mailbox, and none after it is closed.
  */
 final class LockWatch implements WatchListener {
   private final Session session;
@@ -31,11 +30,10 @@ final class LockWatch implements WatchListener {
   }
 
   /**
-   * Starts a watch.
-   *
-   * @param onSynced the initial state is complete
-   * @param onGap the watch ended, or may have missed something
-   */
+ * Starts a watch.
+ * @param onSynced called after the initial entries
+ * @param onGap called if the watch ends or may have missed events
+ */
   static LockWatch open(
       Session session,
       WatchOptions options,
@@ -65,9 +63,8 @@ final class LockWatch implements WatchListener {
   }
 
   /**
-   * Whether it has ended since the store lost history; an older copy may have been put back, where
-   * what comes next is older than what was seen.
-   */
+ * Returns whether the store lost history, in which case later entries may be older than those already seen.
+ */
   boolean historyLost() {
     return historyLost;
   }

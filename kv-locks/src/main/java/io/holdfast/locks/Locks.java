@@ -10,16 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * The locks of one application on one store. Thread-safe; make one per process and close it at the
- * end.
- *
- * <p>All holds and waits of one {@code Locks} are kept alive by one {@link #lease}, made when first
- * needed and renewed in the background. When it is lost, everything held through it is lost; the
- * next acquisition makes a new one.
- *
- * <p>On a store without owned keys and transactions, such as a plain NATS server, there are mutexes
- * only. Each one that is held or waited for has a lease of its own there, the order of waiters is
- * not certain, and a mutex has no shortest time; see {@code docs/locks.md}.
+ * The entry point for distributed locks. Create one per process and close it at shutdown. Thread-safe. <p>One {@linkplain #lease lease} keeps all holds and waiters of a client alive. It is created on first use and renewed in the background. If it is lost, all holds are lost, and the next acquire creates a new lease. Futures complete on the scheduler's threads. <p>A store without owned keys and transactions, such as plain NATS, supports only mutexes. There, each hold and waiter has its own lease, FIFO order is approximate, and {@link Mutex#atLeast} is unavailable; see {@code docs/locks.md}.
  */
 public interface Locks extends AutoCloseable {
   /**
@@ -34,220 +25,240 @@ public interface Locks extends AutoCloseable {
    */
   int MAX_PENDING_CALLS = 100_000;
 
-  /** The bucket that locks are in unless {@link LocksOptions#bucket} says otherwise. */
+  /**
+ * The default bucket name.
+ */
   String BUCKET = "locks";
 
-  /** The locks in {@code store}, with every default and a scheduler of its own. */
+  /**
+ * Creates a client with default options and its own scheduler.
+ * @param store the store that keeps the locks
+ * @return a client, which the caller must close
+ */
   static Locks on(KeyValueStore store) {
     return on(store, options -> options);
   }
 
   /**
-   * The locks in {@code store}, with a scheduler of their own and what {@code adjust} makes of the
-   * default options.
-   */
+ * Creates a client with its own scheduler.
+ * @param store the store that keeps the locks
+ * @param adjust customizes the default options
+ * @return a client, which the caller must close
+ */
   static Locks on(KeyValueStore store, UnaryOperator<LocksOptions> adjust) {
     var scheduler = OwnThreads.scheduler();
     return new LockClient(store, adjust.apply(LocksOptions.on(scheduler)), scheduler::close);
   }
 
-  /** The locks in {@code store}. */
+  /**
+ * Creates a client that uses the scheduler of {@code options}.
+ * @param store the store that keeps the locks
+ * @param options the client's options
+ * @return a client, which the caller must close
+ */
   static Locks on(KeyValueStore store, LocksOptions options) {
     return new LockClient(store, options, () -> {});
   }
 
   /**
-   * The lock called {@code name}: any text of 1 to 146 UTF-8 bytes, or longer where it is plain
-   * ASCII: letters, digits, {@code -}, {@code _} and {@code /} count one of 440 bytes, all else
-   * three for each UTF-8 byte. Makes no call to the store.
-   *
-   * @throws io.holdfast.kv.InvalidArgumentException when the name is empty or too long
-   */
+ * Returns a mutex, without contacting the store.
+ * @param name any text of 1 to 146 UTF-8 bytes. The exact limit is 440 bytes after escaping: ASCII letters, digits, {@code -}, {@code _} and {@code /} count as one, and other bytes as three.
+ * @return the mutex
+ * @throws io.holdfast.kv.InvalidArgumentException if the name is empty or too long
+ */
   Mutex mutex(String name);
 
   /**
-   * The mutexes called {@code names}, as for {@link #mutex}, to be taken together; a name given
-   * twice counts once. Makes no call to the store.
-   *
-   * @param names 1 to {@value MultiLock#MAX_NAMES}, in any order
-   * @throws io.holdfast.kv.InvalidArgumentException when a name is empty or too long, or there are
-   *     none or too many, or the store has mutexes only
-   */
+ * Returns a group of mutexes that are acquired together, without contacting the store.
+ * @param names 1 to {@value MultiLock#MAX_NAMES} mutex names in any order; duplicates are ignored
+ * @return the multi-lock
+ * @throws io.holdfast.kv.InvalidArgumentException if a name or the number of names is invalid, or the store supports only mutexes
+ */
   MultiLock multiLock(String... names);
 
   /**
-   * The read-write lock called {@code name}, as for {@link #mutex}; it has nothing to do with the
-   * mutex of that name. Makes no call to the store.
-   *
-   * @throws io.holdfast.kv.InvalidArgumentException when the name is empty or too long, or the
-   *     store has mutexes only
-   */
+ * Returns a read-write lock, without contacting the store. It is independent of a mutex with the same name.
+ * @param name a name as for {@link #mutex}
+ * @return the read-write lock
+ * @throws io.holdfast.kv.InvalidArgumentException if the name is invalid, or the store supports only mutexes
+ */
   ReadWriteLock readWriteLock(String name);
 
   /**
-   * The semaphore called {@code name}, as for {@link #mutex}, which all callers take to have {@code
-   * permits}. Makes no call to the store.
-   *
-   * @param permits 1 to {@value Semaphore#MAX_PERMITS}
-   * @throws io.holdfast.kv.InvalidArgumentException when the name is empty or too long, or {@code
-   *     permits} out of range, or the store has mutexes only
-   */
+ * Returns a semaphore, without contacting the store.
+ * @param name a name as for {@link #mutex}
+ * @param permits 1 to {@value Semaphore#MAX_PERMITS}, the same for all callers
+ * @return the semaphore
+ * @throws io.holdfast.kv.InvalidArgumentException if an argument is invalid, or the store supports only mutexes
+ */
   Semaphore semaphore(String name, int permits);
 
   /**
-   * The latch called {@code name}, as for {@link #mutex}, which all callers take to begin with
-   * {@code count}. Makes no call to the store.
-   *
-   * @param count 1 to {@value Latch#MAX_COUNT}
-   * @throws io.holdfast.kv.InvalidArgumentException when the name is empty or too long, or {@code
-   *     count} out of range, or the store has mutexes only
-   */
+ * Returns a countdown latch, without contacting the store.
+ * @param name a name as for {@link #mutex}
+ * @param count the initial count, 1 to {@value Latch#MAX_COUNT}, the same for all callers
+ * @return the latch
+ * @throws io.holdfast.kv.InvalidArgumentException if an argument is invalid, or the store supports only mutexes
+ */
   Latch latch(String name, int count);
 
   /**
-   * The barrier called {@code name}, as for {@link #mutex}, which all callers take to be for {@code
-   * parties}. Makes no call to the store.
-   *
-   * @param parties 1 to {@value CyclicBarrier#MAX_PARTIES}
-   * @throws io.holdfast.kv.InvalidArgumentException when the name is empty or too long, or {@code
-   *     parties} out of range, or the store has mutexes only
-   */
+ * Returns a barrier, without contacting the store.
+ * @param name a name as for {@link #mutex}
+ * @param parties 1 to {@value CyclicBarrier#MAX_PARTIES}, the same for all callers
+ * @return the barrier
+ * @throws io.holdfast.kv.InvalidArgumentException if an argument is invalid, or the store supports only mutexes
+ */
   CyclicBarrier cyclicBarrier(String name, int parties);
 
   /**
-   * Who holds the lock and who waits, as of one revision; {@code name} as for {@link #mutex}. Fails
-   * with {@link io.holdfast.kv.UnavailableException} where the store cannot be asked. Completes on
-   * the scheduler's threads, as every future of this package does.
-   */
+ * Reads the holder and waiters of a mutex at one revision.
+ * @param name the mutex name
+ * @return a future with the status; fails with {@link io.holdfast.kv.UnavailableException} if the store is unreachable
+ */
   CompletableFuture<LockStatus> statusAsync(String name);
 
-  /** See {@link #statusAsync}. */
+  /**
+ * Calls {@link #statusAsync} and waits for the result.
+ * @param name the mutex name
+ * @return the holder and waiters
+ * @throws InterruptedException if interrupted while waiting
+ */
   default LockStatus status(String name) throws InterruptedException {
     return Waiting.on(statusAsync(name));
   }
 
   /**
-   * Returns the current holder of a mutex, or empty if it is free. Unlike {@link #statusAsync}, the
-   * cost does not depend on the number of waiters. Fails as {@link #statusAsync} does.
-   */
+ * Reads the holder of a mutex. Unlike {@link #statusAsync}, the cost does not depend on the number of waiters.
+ * @param name the mutex name
+ * @return a future with the holder, or empty if the mutex is free
+ */
   default CompletableFuture<Optional<LockStatus.Holder>> holderAsync(String name) {
     return statusAsync(name).thenApply(LockStatus::holder);
   }
 
-  /** See {@link #holderAsync}. */
+  /**
+ * Calls {@link #holderAsync} and waits for the result.
+ * @param name the mutex name
+ * @return the holder, or empty if the mutex is free
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Optional<LockStatus.Holder> holder(String name) throws InterruptedException {
     return Waiting.on(holderAsync(name));
   }
 
   /**
-   * Why the lock is not free: who holds it, for which lock that one waits in its turn, and so on,
-   * up to a circle of those who wait for each other; {@code name} as for {@link #mutex}. Costs a
-   * read of all locks and tickets; fails as {@link #statusAsync} does.
-   */
+ * Explains why a mutex is unavailable by following each holder to the mutex that it waits for. Detects deadlocks. Reads all mutexes and waiters in the bucket.
+ * @param name the mutex name
+ * @return a future with the chain; fails as {@link #statusAsync} does
+ */
   CompletableFuture<WaitChain> whyAsync(String name);
 
-  /** See {@link #whyAsync}. */
+  /**
+ * Calls {@link #whyAsync} and waits for the result.
+ * @param name the mutex name
+ * @return the chain of holders
+ * @throws InterruptedException if interrupted while waiting
+ */
   default WaitChain why(String name) throws InterruptedException {
     return Waiting.on(whyAsync(name));
   }
 
   /**
-   * How the lease stands on which everything depends that is held through this, for a health check.
-   * A lost one is shown until there is the next. Empty before the first, and always on a store
-   * where each mutex has a lease of its own. Makes no call to the store.
-   */
+ * Returns the status of this client's lease, for health checks, without contacting the store. A lost lease is reported until it is replaced.
+ * @return the status; empty before the first lease, and always on plain NATS
+ */
   Optional<LeaseStatus> lease();
 
   /**
-   * Tells {@code listener} how the lease stands, if there is one, and each change from then on, of
-   * this lease and of those that follow it: one place that knows of the end of everything held
-   * through this. Listeners are called one at a time, in order, on the scheduler's threads; what
-   * they throw is logged. Tells nothing where {@link #lease} is always empty.
-   */
+ * Registers a listener for the state of this client's current and future leases. It is called sequentially, in order, on the scheduler's threads, and its exceptions are logged. It is never called on plain NATS.
+ * @param listener receives the current state, if there is a lease, and then each change
+ */
   void onLease(Consumer<HoldState> listener);
 
   /**
-   * Why the store did not answer the last request, if it did not: it cannot be reached, or is
-   * overloaded or closed. Requests are made at least each third of a lease's time to live while
-   * anything is held or waited for. Makes no call to the store.
-   */
+ * Reports whether the store is responding, without contacting it. While there is a hold or waiter, the client sends a request at least every third of the lease TTL.
+ * @return the error if the store is unreachable, overloaded or closed; otherwise empty
+ */
   Optional<Throwable> silence();
 
   /**
-   * The names of all mutexes that somebody holds or waits for, sorted. Costs a read of all their
-   * keys.
-   */
+ * Lists the mutexes that have a holder or a waiter. Reads all their keys.
+ * @return a future with the sorted names
+ */
   CompletableFuture<List<String>> namesAsync();
 
-  /** See {@link #namesAsync}. */
+  /**
+ * Calls {@link #namesAsync} and waits for the result.
+ * @return the sorted names
+ * @throws InterruptedException if interrupted while waiting
+ */
   default List<String> names() throws InterruptedException {
     return Waiting.on(namesAsync());
   }
 
   /**
-   * Tells {@code observer} who holds the lock, now and at each change, in the order of the tokens.
-   * An observer that falls behind sees the newest holder and may miss some before.
-   */
+ * Reports the current holder of a mutex and each change, in token order. A slow observer may skip holders, but always sees the latest.
+ * @param name the mutex name
+ * @param observer receives the changes
+ * @return a handle that stops the observation
+ */
   Observation observe(String name, HolderObserver observer);
 
   /**
-   * Takes the lock away from {@code holder}, found by {@link #status}, and gives it to the longest
-   * waiting one, if any. For people: the holder learns of it soon, but not before; until then only
-   * the fencing token protects the resource. It also ends the rest of a lock, see {@link
-   * Mutex#atLeast}, and removes what stands in its place but was written by other hands, see {@link
-   * LockStatus.Grip#FOREIGN}.
-   *
-   * @return whether it was taken away; false when that holder did not hold it any more; fails with
-   *     {@link io.holdfast.kv.UnavailableException} or {@link
-   *     io.holdfast.kv.IndeterminateException} when the store did not answer within a lease's time
-   *     to live
-   */
+ * Forcibly releases a mutex and grants it to the first waiter. Intended for operators: the holder is notified only afterwards, and until then only the fencing token protects the resource. Also ends a {@linkplain Mutex#atLeast minimum hold time} or removes a {@linkplain LockStatus.Grip#FOREIGN foreign entry}.
+ * @param name the mutex name
+ * @param holder the holder returned by {@link #status}
+ * @return a future with true if the holder was evicted, or false if its hold had already ended; fails with {@link io.holdfast.kv.UnavailableException} or {@link io.holdfast.kv.IndeterminateException} if the store does not reply within one lease TTL
+ */
   CompletableFuture<Boolean> evictAsync(String name, LockStatus.Holder holder);
 
-  /** See {@link #evictAsync}. */
+  /**
+ * Calls {@link #evictAsync} and waits for the result.
+ * @param name the mutex name
+ * @param holder the holder returned by {@link #status}
+ * @return whether the holder was evicted
+ * @throws InterruptedException if interrupted while waiting
+ */
   default boolean evict(String name, LockStatus.Holder holder) throws InterruptedException {
     return Waiting.on(evictAsync(name, holder));
   }
 
   /**
-   * An orderly end: attempts end and none begins, holds have {@code longest} (zero or more) to be
-   * released, then all is closed.
-   *
-   * @return the holds that were not released in time
-   * @throws io.holdfast.kv.InvalidArgumentException when {@code longest} is negative
-   */
+ * Shuts down gracefully: fails pending and new acquire calls, waits for holds to be released, and closes the client.
+ * @param longest the maximum time to wait for releases
+ * @return a future with the holds that were not released in time
+ * @throws io.holdfast.kv.InvalidArgumentException if {@code longest} is negative
+ */
   CompletableFuture<DrainReport> drainAsync(Duration longest);
 
-  /** See {@link #drainAsync}. */
+  /**
+ * Calls {@link #drainAsync} and waits for the result.
+ * @param longest the maximum time to wait for releases
+ * @return the holds that were not released in time
+ * @throws InterruptedException if interrupted while waiting
+ */
   default DrainReport drain(Duration longest) throws InterruptedException {
     return Waiting.on(drainAsync(longest));
   }
 
   /**
-   * Has the JVM {@link #drain} these locks when it shuts down in an orderly way (the end of {@code
-   * main}, {@code System.exit}, SIGTERM), and hand them over instead of leaving others to wait for
-   * the lease to end. Holds have {@code longest} to be released, and the JVM waits at most {@link
-   * LocksOptions#closeTimeout} longer. What is left is named in the log.
-   *
-   * <p>Shutdown hooks run beside each other: one that closes the store or the scheduler at the same
-   * moment may come first. A second call replaces the first; {@link #close} undoes it.
-   *
-   * @param longest zero or more
-   * @throws io.holdfast.kv.InvalidArgumentException when {@code longest} is negative
-   * @throws IllegalStateException when the JVM is shutting down already: {@link #drain} then
-   */
+ * Registers a JVM shutdown hook that {@linkplain #drain drains} this client, so that waiters need not wait for its lease to expire. Holds that remain are logged. <p>Shutdown hooks run concurrently, so another hook may close the store or scheduler first. A second call replaces the hook, and {@link #close} removes it.
+ * @param longest the maximum time to wait for releases; the hook may take {@link LocksOptions#closeTimeout} longer
+ * @throws io.holdfast.kv.InvalidArgumentException if {@code longest} is negative
+ * @throws IllegalStateException if the JVM is already shutting down; call {@link #drain} instead
+ */
   void drainOnShutdown(Duration longest);
 
   /**
-   * Ends every attempt and hold ({@link LossReason.Closed}) and ends the lease, with which
-   * everything goes from the store in one step. The future completes when the store has confirmed
-   * it or it cannot be told.
-   */
+ * Closes the client. Pending calls fail, holds end with {@link LossReason.Closed}, and deleting the lease removes them all from the store atomically.
+ * @return a future that completes when the store confirms the deletion or retries are exhausted
+ */
   CompletableFuture<Void> closeAsync();
 
   /**
-   * {@link #closeAsync}, waited for no longer than {@link LocksOptions#closeTimeout}. Idempotent.
-   */
+ * Closes the client as {@link #closeAsync} does, waiting at most {@link LocksOptions#closeTimeout}. Idempotent.
+ */
   @Override
   void close();
 }

@@ -14,16 +14,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link Locks} is to work. Immutable, so thread-safe, and good for several of them; start
- * from {@link #on}. Each setting refuses what is out of its range with an {@link
- * InvalidArgumentException}.
+ * Immutable options for a {@link Locks} client. Start with {@link #on}. Each setter returns a copy, and throws {@link InvalidArgumentException} for a value that is out of range.
  */
 public final class LocksOptions {
   private static final Duration SHORTEST_TTL = Duration.ofMillis(100);
 
   private final Scheduler scheduler;
 
-  /** Null: whatever uses these options has one of its own. */
+  /**
+ * Null selects the default bucket of the recipe.
+ */
   private final @Nullable String bucket;
 
   private final String owner;
@@ -56,8 +56,10 @@ public final class LocksOptions {
   }
 
   /**
-   * Every default, with time and threads from {@code scheduler}, which stays the caller's to close.
-   */
+ * Returns the default options.
+ * @param scheduler provides time and threads; the caller must close it
+ * @return the default options
+ */
   public static LocksOptions on(Scheduler scheduler) {
     return new LocksOptions(
         scheduler,
@@ -72,9 +74,10 @@ public final class LocksOptions {
   }
 
   /**
-   * The bucket that holds leases, tickets and locks; created when missing. Default: {@code locks}
-   * for locks, {@code elections} for elections, {@code jobs} for jobs.
-   */
+ * Sets the bucket for leases, waiters and locks, which is created if it is missing. The default is {@code locks}, {@code elections} or {@code jobs}, depending on the recipe.
+ * @param name the bucket name
+ * @return the updated options
+ */
   public LocksOptions bucket(String name) {
     return new LocksOptions(
         scheduler,
@@ -89,17 +92,19 @@ public final class LocksOptions {
   }
 
   /**
-   * The same in the bucket {@code name}, unless {@link #bucket(String)} has named one: for recipes
-   * that have a bucket of their own.
-   */
+ * Sets the bucket unless one is already set. Recipes use this to supply their default.
+ * @param name the bucket name
+ * @return the updated options
+ */
   public LocksOptions bucketUnlessSet(String name) {
     return bucket == null ? bucket(name) : this;
   }
 
   /**
-   * A label for people that tells whose hold it is, at most 200 characters. Default: the process
-   * id.
-   */
+ * Sets the label that identifies this client in status output. Defaults to the process ID.
+ * @param label 1 to 200 characters
+ * @return the updated options
+ */
   public LocksOptions owner(String label) {
     if (label.isEmpty() || label.length() > 200) {
       throw new InvalidArgumentException(
@@ -110,10 +115,10 @@ public final class LocksOptions {
   }
 
   /**
-   * How long the store keeps this process's lease after the last renewal, so how long others wait
-   * when it dies. Renewed each third of it. At least 100 ms; shorter than your longest pause means
-   * losing locks. Default 10 s.
-   */
+ * Sets the lease TTL, which is how long waiters are blocked after this process crashes. The lease is renewed every third of the TTL. Choose a value well above your longest GC pause, or locks will be lost. Defaults to 10 seconds.
+ * @param ttl 100 ms to one day
+ * @return the updated options
+ */
   public LocksOptions leaseTtl(Duration ttl) {
     if (ttl.compareTo(SHORTEST_TTL) < 0 || ttl.compareTo(Duration.ofDays(1)) > 0) {
       throw new InvalidArgumentException(
@@ -124,9 +129,10 @@ public final class LocksOptions {
   }
 
   /**
-   * The part of the time to live by which this process gives up before the store does, for clocks
-   * that run at different rates: 0.02 to 0.5. Default 0.1.
-   */
+ * Sets how much earlier this client considers its lease lost than the store does, to allow for clock drift. Defaults to 0.1.
+ * @param fraction 0.02 to 0.5 of the lease TTL
+ * @return the updated options
+ */
   public LocksOptions safetyMargin(double fraction) {
     if (!(fraction >= 0.02 && fraction <= 0.5)) {
       throw new InvalidArgumentException(
@@ -137,9 +143,10 @@ public final class LocksOptions {
   }
 
   /**
-   * How long {@code close()} of a client or of a hold waits for the store, zero or more; what it
-   * has asked for goes on beyond that. Default 5 s.
-   */
+ * Sets how long closing a client or hold waits for the store. The request then continues in the background. Defaults to 5 seconds.
+ * @param longest the timeout, zero or more
+ * @return the updated options
+ */
   public LocksOptions closeTimeout(Duration longest) {
     if (longest.isNegative()) {
       throw new InvalidArgumentException(
@@ -158,11 +165,10 @@ public final class LocksOptions {
   }
 
   /**
-   * Where ids and jitter come from. Ids must not repeat: two sources with one seed would make two
-   * clients take each other's tickets for their own. {@code source} need not be thread-safe: it is
-   * called by one thread at a time, however many clients are opened with these options, as long as
-   * nobody else calls it. Default: secure random.
-   */
+ * Sets the source of IDs and jitter. Defaults to {@code SecureRandom}. Never use two generators with the same seed: their clients would mistake each other's requests for their own.
+ * @param source the generator; it need not be thread-safe if it is used only through these options
+ * @return the updated options
+ */
   public LocksOptions random(RandomGenerator source) {
     return new LocksOptions(
         scheduler,
@@ -177,9 +183,10 @@ public final class LocksOptions {
   }
 
   /**
-   * Shows locks and leases in {@code registry}, which several clients may share. Default: nowhere,
-   * at no cost.
-   */
+ * Enables lock and lease metrics, which are off by default.
+ * @param registry the registry; several clients may share one
+ * @return the updated options
+ */
   public LocksOptions meters(MeterRegistry registry) {
     return new LocksOptions(
         scheduler,
@@ -194,14 +201,10 @@ public final class LocksOptions {
   }
 
   /**
-   * Has what follows on a call run with what the caller's thread carries, as a trace or a logging
-   * context: {@code task -> Context.current().wrap(task)} with OpenTelemetry, {@code task ->
-   * snapshots.captureAll().wrap(task)} with Micrometer. It is for what is chained to the futures of
-   * locks and their holds, and for the listeners of holds.
-   *
-   * @param wrapper called on the caller's thread; what it returns runs on others, for a listener as
-   *     often as that is told of something. Default: nothing is carried
-   */
+ * Propagates the caller's tracing or logging context to dependent stages of futures and to hold listeners. Use {@code task -> Context.current().wrap(task)} with OpenTelemetry, or {@code task -> snapshots.captureAll().wrap(task)} with Micrometer. By default nothing is propagated.
+ * @param wrapper called on the caller's thread; the task it returns runs on other threads, once for each callback
+ * @return the updated options
+ */
   public LocksOptions context(UnaryOperator<Runnable> wrapper) {
     return new LocksOptions(
         scheduler,
@@ -215,52 +218,70 @@ public final class LocksOptions {
         new CallerContext(Objects.requireNonNull(wrapper)));
   }
 
-  /** Time and threads. */
+  /**
+ * {@return the source of time and threads}
+ */
   public Scheduler scheduler() {
     return scheduler;
   }
 
-  /** See {@link #bucket(String)}. */
+  /**
+ * {@return the bucket name}
+ */
   public String bucket() {
     return bucket == null ? Locks.BUCKET : bucket;
   }
 
-  /** See {@link #owner(String)}. */
+  /**
+ * {@return the owner label}
+ */
   public String owner() {
     return owner;
   }
 
-  /** See {@link #leaseTtl(Duration)}. */
+  /**
+ * {@return the lease TTL}
+ */
   public Duration leaseTtl() {
     return leaseTtl;
   }
 
-  /** See {@link #safetyMargin(double)}. */
+  /**
+ * {@return the safety margin as a fraction of the lease TTL}
+ */
   public double safetyMargin() {
     return safetyMargin;
   }
 
-  /** The safety margin of a lease, as a time. */
+  /**
+ * Returns the safety margin as a duration.
+ */
   Duration margin() {
     return Duration.ofNanos((long) (leaseTtl.toNanos() * safetyMargin));
   }
 
-  /** See {@link #closeTimeout(Duration)}. */
+  /**
+ * {@return how long closing waits for the store}
+ */
   public Duration closeTimeout() {
     return closeTimeout;
   }
 
-  /** See {@link #random(RandomGenerator)}. Thread-safe, if what was handed in was not. */
+  /**
+ * {@return a thread-safe source of IDs and jitter}
+ */
   public RandomGenerator random() {
     return random;
   }
 
-  /** See {@link #meters(MeterRegistry)}. */
+  /**
+ * {@return the meter registry, or empty if metrics are off}
+ */
   public Optional<MeterRegistry> meters() {
     return Optional.ofNullable(meters);
   }
 
-  /** See {@link #context(UnaryOperator)}. */
+  
   CallerContext context() {
     return context;
   }

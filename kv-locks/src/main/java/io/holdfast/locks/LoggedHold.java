@@ -5,9 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
 /**
- * A lock that a thread works under, as the log lines of that thread show it. They show the one that
- * was taken last of those that the thread still has, and afterwards what they showed before, in
- * whatever order it lets go of them. Confined to the thread that began it.
+ * Puts a thread's most recent hold in the MDC, and restores the previous values when holds end in any order. Confined to that thread.
  */
 final class LoggedHold {
   private static final String LOCK = "holdfast.lock";
@@ -44,7 +42,9 @@ final class LoggedHold {
     }
   }
 
-  /** What came after {@code ended} goes back to what was there before that. */
+  /**
+ * Unlinks an outer hold that ended first.
+ */
   private void forget(LoggedHold ended) {
     if (before == ended) {
       lockBefore = ended.lockBefore;

@@ -4,12 +4,18 @@ import io.holdfast.kv.time.DurationText;
 import java.io.Serializable;
 import java.time.Duration;
 
-/** Why something that was held is not held any more. Final: what is lost is never held again. */
+/**
+ * The reason why a hold was lost. A lost hold is never held again.
+ */
 public sealed interface LossReason extends Serializable {
-  /** One sentence for logs. */
+  /**
+ * {@return a short description for logs}
+ */
   String describe();
 
-  /** The store ended the lease because no renewal reached it in time. */
+  /**
+ * The store expired the lease because no renewal arrived in time.
+ */
   record Expired() implements LossReason {
     @Override
     public String describe() {
@@ -17,7 +23,10 @@ public sealed interface LossReason extends Serializable {
     }
   }
 
-  /** The lock's key names another holder. */
+  /**
+ * The store records a different holder.
+ * @param owner the new holder's label
+ */
   record TakenOver(String owner) implements LossReason {
     @Override
     public String describe() {
@@ -26,12 +35,13 @@ public sealed interface LossReason extends Serializable {
   }
 
   /**
-   * Somebody removed the lock or the lease by hand.
-   *
-   * @param by who evicted it, a label for people; empty where that is not known
-   */
+ * The holder was evicted, or its lock or lease was deleted.
+ * @param by the evictor's label, or an empty string if unknown
+ */
   record Forced(String by) implements LossReason {
-    /** By somebody unknown. */
+    /**
+ * Creates the reason for an unknown evictor.
+ */
     public Forced() {
       this("");
     }
@@ -45,11 +55,9 @@ public sealed interface LossReason extends Serializable {
   }
 
   /**
-   * No renewal was confirmed before the local deadline, so the store may grant to others soon
-   * (guarantee G29).
-   *
-   * @param silence from the first sending of the last confirmed renewal to the deadline
-   */
+ * No renewal was confirmed before the local deadline, so the store may soon grant the lock to another client (guarantee G29).
+ * @param silence the time from sending the last confirmed renewal to the deadline
+ */
   record UnreachablePastDeadline(Duration silence) implements LossReason {
     @Override
     public String describe() {
@@ -58,10 +66,9 @@ public sealed interface LossReason extends Serializable {
   }
 
   /**
-   * It was held for its longest time, see {@link Mutex#atMost}.
-   *
-   * @param longest that time
-   */
+ * The hold reached its maximum time; see {@link Mutex#atMost}.
+ * @param longest the maximum hold time
+ */
   record TimeUp(Duration longest) implements LossReason {
     @Override
     public String describe() {
@@ -69,7 +76,9 @@ public sealed interface LossReason extends Serializable {
     }
   }
 
-  /** The {@link Locks} it came from was closed. */
+  /**
+ * The {@link Locks} client was closed.
+ */
   record Closed() implements LossReason {
     @Override
     public String describe() {

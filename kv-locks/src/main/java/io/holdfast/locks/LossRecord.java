@@ -6,19 +6,15 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * How a hold was lost, for whoever looks into it afterwards; the log has it in one line. Immutable.
- *
- * @param lock the lock's name
- * @param token of the hold
- * @param reason why it was lost
- * @param noticed the wall time at which this process dealt with it
- * @param sinceRenewal from the first sending of the last confirmed renewal until then
- * @param margin from then until the store may end the lease by itself, and grant to others; zero
- *     when it was noticed too late
- * @param delay by how much the local deadline had passed then: a paused or overloaded process; zero
- *     when it had not
- * @param handOver from then until others may have the lock, at the earliest: the time in which to
- *     stop; zero when they may have it already
+ * Diagnostic details of a lost hold. The durations are measured at {@code noticed}.
+ * @param lock the lock name
+ * @param token the fencing token of the hold
+ * @param reason the cause of the loss
+ * @param noticed when this process handled the loss
+ * @param sinceRenewal the time since the last confirmed renewal was sent
+ * @param margin the time until the store can expire the lease, or zero if it already can
+ * @param delay the time since the local deadline, or zero; a large value indicates a paused or overloaded process
+ * @param handOver the time left to stop before another client can hold the lock, or zero
  */
 public record LossRecord(
     String lock,

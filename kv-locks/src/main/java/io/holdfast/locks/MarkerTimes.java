@@ -3,24 +3,38 @@ package io.holdfast.locks;
 import io.holdfast.kv.Ttl;
 import java.time.Duration;
 
-/** How long the protocol keeps the traces of what has ended, see {@code docs/lock-protocol.md}. */
+/**
+ * The retention times of deletion markers; see {@code docs/lock-protocol.md}.
+ */
 final class MarkerTimes {
-  /** For a watch that was away for a moment. */
+  /**
+ * Long enough for a watch that reconnects.
+ */
   private static final Duration SHORT = Duration.ofSeconds(5);
 
-  /** Longer than any request may be under way. */
+  /**
+ * Longer than any request can be in flight.
+ */
   private static final Duration LONG = Duration.ofSeconds(30);
 
-  /** Of locks, leases and latches. */
+  /**
+ * The TTL of lock, lease and latch markers.
+ */
   static final Ttl MARKER = Ttl.of(SHORT);
 
-  /** Of finished attempts: a late request finds that it is void. */
+  /**
+ * The TTL of a finished attempt's marker, which makes its delayed requests fail.
+ */
   static final Ttl SETTLING = Ttl.of(LONG);
 
-  /** How long a {@link #SETTLING} marker is surely found, whatever the rates of the clocks. */
+  /**
+ * How long a {@link #SETTLING} marker is certain to exist, allowing for clock drift.
+ */
   static final Duration TRACEABLE = LONG.multipliedBy(2).dividedBy(3);
 
-  /** Of keys that the store has expired. */
+  /**
+ * The TTL of markers for expired keys.
+ */
   static final Duration EXPIRED = SHORT;
 
   private MarkerTimes() {}

@@ -9,12 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One attempt to get several mutexes by one lease: all by one write where all are free, or else one
- * after the other. Everybody has the same order, so nobody who waits for a mutex holds one that
- * comes after it, and there is no circle to wait in. Confined to the session's mailbox.
- *
- * <p>The last grant is passed on, as it is all that the acquisition lacks; {@link MultiWish} has
- * the others.
+ * Acquires several mutexes under one lease: in one write if all are free, otherwise one by one in key order, which prevents deadlock. Confined to the session's mailbox. <p>Only the last grant is reported to the listener; {@link MultiWish} keeps the others.
  */
 final class MultiAttempt implements Pursuit, AttemptEnding {
   private final LockClient client;
@@ -23,7 +18,9 @@ final class MultiAttempt implements Pursuit, AttemptEnding {
   private final AttemptEnding ending;
   private final AttemptRequests requests;
 
-  /** Those whose outcome is open. */
+  /**
+ * Attempts whose outcome is not known yet.
+ */
   private final List<MutexAttempt> asked = new ArrayList<>();
 
   MultiAttempt(LockClient client, Lease lease, MultiWish wish, AttemptEnding ending) {
@@ -100,7 +97,7 @@ final class MultiAttempt implements Pursuit, AttemptEnding {
     }
     wish.taken().add(HeldLock.begin(client, attempt, HoldTimes.ANY, token, revision));
     if (isLast) {
-      // One was taken away while the others were waited for.
+      // An earlier lock was lost while waiting for the rest.
       gone();
     } else if (asked.isEmpty()) {
       takeNext();

@@ -8,53 +8,60 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A hold of all mutexes of a {@link MultiLock}. It is lost as soon as one of them is; the others
- * are given back then, once this is closed or a safety margin later, so that whoever still works
- * has a moment to stop. Thread-safe; never becomes held again.
+ * A hold on all mutexes of a {@link MultiLock}. It is lost as soon as one of them is lost. The others are then released on close or after the safety margin, which gives the holder time to stop. Thread-safe.
  */
 public interface MultiHold extends AutoCloseable {
   /**
-   * The fencing token of each mutex by its name, in the order of {@link MultiLock#names}. Each fits
-   * only the resource that its own mutex protects.
-   */
+ * Returns the fencing tokens. Each is valid only for the resource that its mutex protects.
+ * @return the tokens by name, in the order of {@link MultiLock#names}
+ */
   Map<String, FencingToken> tokens();
 
   /**
-   * The fencing token of one of the mutexes; see {@link #tokens}.
-   *
-   * @throws io.holdfast.kv.InvalidArgumentException when {@code name} is not among them
-   */
+ * Returns the fencing token of one mutex.
+ * @param name the mutex name
+ * @return its token
+ * @throws io.holdfast.kv.InvalidArgumentException if the mutex is not part of this hold
+ */
   FencingToken token(String name);
 
-  /** Whether all are held, for all this process can know; see {@link Hold#held}. */
+  /**
+ * {@return whether all mutexes are held, as defined by {@link Hold#held}}
+ */
   boolean held();
 
-  /** How long all stay safely held if no further renewal is confirmed; zero when not held. */
+  /**
+ * {@return how long all mutexes remain held without a further renewal, or zero if any is not held}
+ */
   Duration safeFor();
 
   /**
-   * Calls {@code listener} once when the first of them is lost, at once if one already is; never
-   * after an orderly release. Listeners are called as {@link Hold} says.
-   */
+ * Registers a listener for the first loss of any mutex; see {@link Hold#onLost}.
+ * @param listener receives the reason for the loss
+ */
   void onLost(Consumer<LossReason> listener);
 
-  /** Completes when the first of them is lost; never after an orderly release. */
+  /**
+ * {@return a stage that completes when any mutex is lost, and never if they are released}
+ */
   CompletionStage<LossReason> lost();
 
   /**
-   * Releases all and waits until the store has confirmed it; at most until the lease has ended,
-   * which releases as well.
-   *
-   * @return {@link ReleaseOutcome#LOST} when any was lost before; otherwise {@link
-   *     ReleaseOutcome#HANDED_OVER} when any went to somebody who waited
-   * @throws InterruptedException when interrupted; the release goes on in the background
-   */
+ * Releases all mutexes and waits until the store confirms it or the lease ends.
+ * @return {@link ReleaseOutcome#LOST} if any was lost, otherwise {@link ReleaseOutcome#HANDED_OVER} if any was granted to a waiter, otherwise {@link ReleaseOutcome#RELEASED}
+ * @throws InterruptedException if interrupted while waiting; the release continues in the background
+ */
   ReleaseOutcome release() throws InterruptedException;
 
-  /** The twin of {@link #release}. {@link #held} is false when this returns. */
+  /**
+ * Releases all mutexes asynchronously. {@link #held} is false when this method returns.
+ * @return a future with the result of {@link #release}
+ */
   CompletableFuture<ReleaseOutcome> releaseAsync();
 
-  /** Releases all as {@link Hold#close} releases one. */
+  /**
+ * Releases all mutexes; see {@link Hold#close}.
+ */
   @Override
   void close();
 }

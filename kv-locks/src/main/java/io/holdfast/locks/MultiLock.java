@@ -6,62 +6,65 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Several mutexes that are taken all together or not at all. Thread-safe.
- *
- * <p>Where all are free they are taken in one step. Otherwise they are waited for one after the
- * other, in an order that is the same for everybody, so that no two multi-locks can wait for each
- * other for ever; what was taken already stays taken meanwhile. Whoever takes single mutexes in an
- * order of its own can still be part of a circle, which only time-outs end.
- *
- * <p>Each name is the mutex of that name, see {@link Locks#mutex}, with all that {@link Mutex}
- * promises for it.
+ * A group of {@linkplain Locks#mutex mutexes} that are acquired together or not at all. Thread-safe. <p>If all are free, they are acquired atomically. Otherwise they are acquired one by one in a global order, and stay held while waiting for the rest. Multi-locks therefore cannot deadlock with each other. They can deadlock, until a timeout, with code that acquires the same mutexes in another order.
  */
 public interface MultiLock {
-  /** The most names that can be taken together. */
+  /**
+ * The maximum number of mutexes in a group.
+ */
   int MAX_NAMES = 40;
 
-  /** The names, in the order in which they are waited for; each once. */
+  /**
+ * {@return the distinct mutex names, in acquisition order}
+ */
   List<String> names();
 
   /**
-   * Waits for all of them.
-   *
-   * @param timeout the longest wait for all together, positive
-   * @throws LockTimeoutException when they were not all granted in time; nothing is held then
-   * @throws io.holdfast.kv.InvalidArgumentException when {@code timeout} is not positive
-   * @throws io.holdfast.kv.UnavailableException when the {@link Locks} is closed
-   * @throws SelfDeadlockException when the calling thread holds one of them as its own
-   * @throws InterruptedException when interrupted; what was taken is given back in the background
-   */
+ * Acquires all mutexes, waiting if necessary.
+ * @param timeout the maximum total time to wait, positive
+ * @return the hold, which the caller must close
+ * @throws LockTimeoutException if the timeout expires; none of the mutexes is then held
+ * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
+ * @throws io.holdfast.kv.UnavailableException if the client is closed
+ * @throws SelfDeadlockException if this thread already owns one of the mutexes
+ * @throws InterruptedException if interrupted while waiting; acquired mutexes are released in the background
+ */
   MultiHold acquire(Duration timeout) throws InterruptedException;
 
   /**
-   * Takes them if all are free and nobody waits for any; does not queue. Waits only for the store's
-   * answer, a lease's time to live at most.
-   *
-   * @throws io.holdfast.kv.UnavailableException when the store could not be asked, so that it is
-   *     not known whether others hold them
-   */
+ * Acquires the mutexes only if all are free and have no waiters. Waits at most one lease TTL for the store's reply.
+ * @return the hold, or empty if any mutex is unavailable
+ * @throws io.holdfast.kv.UnavailableException if the store is unreachable
+ * @throws InterruptedException if interrupted while waiting
+ */
   Optional<MultiHold> tryAcquire() throws InterruptedException;
 
   /**
-   * Waits like {@link #acquire}; empty when others held any of them all that time.
-   *
-   * @throws io.holdfast.kv.UnavailableException when the time ran out and the store could not be
-   *     asked, so that it is not known whether others hold them
-   */
+ * Acquires the mutexes like {@link #acquire}, but returns empty on timeout.
+ * @param timeout the maximum time to wait, positive
+ * @return the hold, or empty if a mutex stayed unavailable
+ * @throws io.holdfast.kv.UnavailableException if the timeout expires while the store is unreachable
+ * @throws InterruptedException if interrupted while waiting
+ */
   Optional<MultiHold> tryAcquire(Duration timeout) throws InterruptedException;
 
   /**
-   * The twin of {@link #acquire}. Cancelling the future gives the attempt up; what was granted by
-   * then is given back in the background. Completes on the scheduler's threads, where blocking is
-   * allowed.
-   */
+ * Acquires the mutexes asynchronously. Cancelling the future withdraws the request and releases those already acquired. Dependent stages run on the scheduler's threads and may block.
+ * @param timeout the maximum time to wait, positive
+ * @return a future with the result or exception of {@link #acquire}
+ */
   CompletableFuture<MultiHold> acquireAsync(Duration timeout);
 
-  /** The twin of {@link #tryAcquire()}; cancelling works as in {@link #acquireAsync}. */
+  /**
+ * Tries to acquire the mutexes asynchronously, without queueing.
+ * @return a cancellable future with the result or exception of {@link #tryAcquire()}
+ */
   CompletableFuture<Optional<MultiHold>> tryAcquireAsync();
 
-  /** The twin of {@link #tryAcquire(Duration)}; cancelling works as in {@link #acquireAsync}. */
+  /**
+ * Tries to acquire the mutexes asynchronously.
+ * @param timeout the maximum time to wait, positive
+ * @return a cancellable future with the result or exception of {@link #tryAcquire(Duration)}
+ */
   CompletableFuture<Optional<MultiHold>> tryAcquireAsync(Duration timeout);
 }

@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * One caller's wish for several mutexes, and what it has of them. Confined to the session's mailbox
- * until the last one is granted, and then to whoever is told.
+ * A request for several mutexes, and those acquired so far. Confined to the session's mailbox until the last grant, and then to the thread that completes the call.
  */
 final class MultiWish implements Acquisition.Wish {
   private final LockClient client;
@@ -14,18 +13,16 @@ final class MultiWish implements Acquisition.Wish {
   private final boolean queueing;
   private final Asker asker;
 
-  /** What is held while the others are waited for. */
+  
   private final List<HeldLock> taken = new ArrayList<>();
 
   private LockKeys waitedFor;
 
   /**
-   * Nothing is asked yet.
-   *
-   * @param locks in the order in which to wait for them
-   * @param queueing whether to wait for them behind others
-   * @param asker who will have them
-   */
+ * Creates a request.
+ * @param locks the mutexes, in acquisition order
+ * @param queueing whether to wait for unavailable mutexes
+ */
   MultiWish(LockClient client, List<LockKeys> locks, boolean queueing, Asker asker) {
     this.client = client;
     this.locks = locks;
@@ -34,7 +31,9 @@ final class MultiWish implements Acquisition.Wish {
     this.waitedFor = locks.get(0);
   }
 
-  /** The acquisition ends with the last hold, which the caller sees together with the others. */
+  /**
+ * Returns an acquirer that combines the last grant with the earlier ones.
+ */
   Asking<MultiHold> asking() {
     return new Asking<>(client, this::withTaken, MultiWish::giveBack);
   }
@@ -64,7 +63,9 @@ final class MultiWish implements Acquisition.Wish {
     return taken;
   }
 
-  /** The next one to wait for, in the order that is the same for everybody. */
+  /**
+ * Advances to the next mutex in acquisition order.
+ */
   LockKeys next() {
     waitedFor = locks.get(taken.size());
     return waitedFor;

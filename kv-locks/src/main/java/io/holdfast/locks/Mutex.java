@@ -7,131 +7,105 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A named lock that at most one handle holds. Thread-safe.
- *
- * <p>What it promises (guarantee G27): at any revision the replicated state names at most one
- * holder; a grant is made only to a session alive in the same log entry; a holder that stalls, or
- * is cut off longer than its time to live, may still believe it holds: only the fencing token
- * protects the resource.
- *
- * <p>Waiters are served in the order in which their requests were committed (guarantee G30), unless
- * a holder {@linkplain MutexHandle#releaseToAsync names the next}. On a store without owned keys,
- * as a plain NATS server, that is only about the order: who asks at the moment of a release may
- * pass those who wait. The owner is the handle, not the thread or the process: any thread may
- * release it, and it is not re-entrant; a second {@code acquire} by the holder itself waits behind
- * it like anybody else's. If the lease is lost while waiting, the attempt goes on with a new lease
- * at the end of the queue.
- *
- * <p>A thread that would wait for itself is refused at once with {@link SelfDeadlockException}.
- * That can be told only where a hold belongs to a thread: inside {@link #whileHeld} and between
- * {@code lock} and {@code unlock} of {@link #asLock}, for a wait of that same thread for the same
- * lock of the same {@link Locks}, as long as the hold is neither lost nor released. It cannot be
- * told, and is a wait like any other, under a handle from {@link #acquire}, which another thread
- * may release meanwhile; of {@link #acquireAsync}, which does not keep the thread; and where the
- * thread waits for another thread or process that wants the lock.
- *
- * <p>Where a hold belongs to a thread, the logging context (MDC) of that thread has the lock's name
- * under {@code holdfast.lock} and the fencing token under {@code holdfast.token}.
- *
- * <p>Every wait has a bound. A store that cannot be reached is tried again until then; errors that
- * trying again cannot mend (unauthorised, a full bucket) end the attempt at once with that error.
+ * A distributed mutual exclusion lock. Thread-safe. <p>The store records at most one holder at any revision, and grants the lock only to a live lease (guarantee G27). A holder that is paused or disconnected for longer than its lease TTL may still be working after it has lost the lock. Only the {@linkplain Hold#token fencing token} protects the resource against such a holder. <p>Waiters are served in FIFO order (guarantee G30), unless the holder {@linkplain MutexHandle#releaseToAsync chooses a successor}. On plain NATS, a new caller can overtake waiters at the moment of a release. A waiter that loses its lease rejoins the end of the queue. <p>A hold belongs to its handle, so any thread may release it. It is not reentrant: if the holder calls {@link #acquire} again, the call blocks until the lock is released or the timeout expires. <p>With {@link #whileHeld} and {@link #asLock}, the hold belongs to the calling thread. If that thread blocks on the same mutex of the same client, it gets a {@link SelfDeadlockException}. Its logging context (MDC) has the lock name under {@code holdfast.lock} and the token under {@code holdfast.token}. <p>Requests to an unreachable store are retried until the timeout. Other errors, such as a missing permission or a full bucket, fail the call immediately.
  */
 public interface Mutex {
-  /** The lock's name. */
+  /**
+ * {@return the name of the lock}
+ */
   String name();
 
   /**
-   * Waits for the lock.
-   *
-   * @param timeout the maximum time to wait for others, positive. The first attempt completes even
-   *     if the timeout is shorter, within 3 seconds of the call.
-   * @throws io.holdfast.kv.OverloadedException if {@link Locks#MAX_WAITERS} or {@link
-   *     Locks#MAX_PENDING_CALLS} is reached
-   * @throws LockTimeoutException when it was not granted in time; nothing is left behind
-   * @throws io.holdfast.kv.InvalidArgumentException when {@code timeout} is not positive
-   * @throws UnavailableException when the {@link Locks} is closed
-   * @throws SelfDeadlockException when this thread holds the lock itself, see above
-   * @throws InterruptedException when interrupted; the attempt is given up and cleaned up in the
-   *     background
-   */
+ * Acquires the lock, waiting if necessary.
+ * @param timeout the maximum time to wait, positive. The first attempt may take up to 3 seconds even if the timeout is shorter.
+ * @return the hold, which the caller must close
+ * @throws io.holdfast.kv.OverloadedException if {@link Locks#MAX_WAITERS} or {@link Locks#MAX_PENDING_CALLS} is reached
+ * @throws LockTimeoutException if the timeout expires; the request is withdrawn
+ * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
+ * @throws UnavailableException if the client is closed
+ * @throws SelfDeadlockException if this thread already owns the lock
+ * @throws InterruptedException if interrupted while waiting; the request is withdrawn in the background
+ */
   MutexHandle acquire(Duration timeout) throws InterruptedException;
 
   /**
-   * Takes the lock if it is free and nobody waits for it; does not queue. Waits only for the
-   * store's answer, a lease's time to live at most.
-   *
-   * @throws UnavailableException when the store could not be asked, so that it is not known whether
-   *     others hold it
-   */
+ * Acquires the lock only if it is free and has no waiters. Waits at most one lease TTL for the store's reply.
+ * @return the hold, or empty if the lock is unavailable
+ * @throws UnavailableException if the store is unreachable
+ * @throws InterruptedException if interrupted while waiting
+ */
   Optional<MutexHandle> tryAcquire() throws InterruptedException;
 
   /**
-   * Waits for the lock like {@link #acquire}; empty when others held it all that time.
-   *
-   * @throws UnavailableException when the time ran out and the store could not be asked, so that it
-   *     is not known whether others hold it
-   */
+ * Acquires the lock like {@link #acquire}, but returns empty on timeout.
+ * @param timeout the maximum time to wait, positive
+ * @return the hold, or empty if the lock stayed unavailable
+ * @throws UnavailableException if the timeout expires while the store is unreachable
+ * @throws InterruptedException if interrupted while waiting
+ */
   Optional<MutexHandle> tryAcquire(Duration timeout) throws InterruptedException;
 
   /**
-   * The twin of {@link #acquire}. Cancelling the future gives the attempt up; should the lock have
-   * been granted at that moment, it is released in the background. Completes on the scheduler's
-   * threads, where blocking is allowed.
-   */
+ * Acquires the lock asynchronously. Cancelling the future withdraws the request and releases a concurrent grant. Dependent stages run on the scheduler's threads and may block.
+ * @param timeout the maximum time to wait, positive
+ * @return a future with the result or exception of {@link #acquire}
+ */
   CompletableFuture<MutexHandle> acquireAsync(Duration timeout);
 
-  /** The twin of {@link #tryAcquire()}; cancelling works as in {@link #acquireAsync}. */
+  /**
+ * Tries to acquire the lock asynchronously, without queueing.
+ * @return a cancellable future with the result or exception of {@link #tryAcquire()}
+ */
   CompletableFuture<Optional<MutexHandle>> tryAcquireAsync();
 
-  /** The twin of {@link #tryAcquire(Duration)}; cancelling works as in {@link #acquireAsync}. */
+  /**
+ * Tries to acquire the lock asynchronously.
+ * @param timeout the maximum time to wait, positive
+ * @return a cancellable future with the result or exception of {@link #tryAcquire(Duration)}
+ */
   CompletableFuture<Optional<MutexHandle>> tryAcquireAsync(Duration timeout);
 
   /**
-   * The same lock, whose holds made through it show {@code value} to others; see {@link
-   * LockStatus.Holder#value}.
-   */
+ * Returns a view of this lock whose holds publish a value.
+ * @param value the value that other clients see in {@link LockStatus.Holder#value}
+ * @return the view
+ */
   Mutex showing(Bytes value);
 
   /**
-   * The same lock, whose holds made through it end by themselves {@code longest} after this process
-   * learned of the grant: they are lost with {@link LossReason.TimeUp}. The lock goes to the next
-   * one as soon as the handle is closed, or a {@link LocksOptions#safetyMargin safety margin} later
-   * where it is not. A process that stalls keeps the lock until it goes on or its lease ends.
-   *
-   * @param longest 1 ms to 365 days, and no less than {@link #atLeast}
-   * @throws io.holdfast.kv.InvalidArgumentException when it is out of that range
-   */
+ * Returns a view of this lock with a maximum hold time, counted from when this process sees the grant. The hold is then lost with {@link LossReason.TimeUp}, and the lock is released when the handle is closed or after the {@linkplain LocksOptions#safetyMargin safety margin}. A paused process keeps the lock until it resumes or its lease expires.
+ * @param longest 1 ms to 365 days, and no less than {@link #atLeast}
+ * @return the view
+ * @throws io.holdfast.kv.InvalidArgumentException if the time is out of range
+ */
   Mutex atMost(Duration longest);
 
   /**
-   * The same lock, which stays taken for at least {@code shortest} after a grant made through it,
-   * also when it is released before, and also when the process ends after the release: a job that
-   * takes a moment does not run again on a machine that comes a moment late. A hold that is lost,
-   * or ends with its process or {@link Locks}, ends at once.
-   *
-   * @param shortest 1 ms to 365 days, and no more than {@link #atMost}
-   * @throws io.holdfast.kv.InvalidArgumentException when it is out of that range, or the store has
-   *     no owned keys, as a plain NATS server
-   */
+ * Returns a view of this lock with a minimum hold time. After an earlier release the lock stays unavailable for the rest of that time, even if the process exits. This keeps a short job from running again on a host that starts it slightly later. The minimum does not apply to a hold that is lost or ends with its client.
+ * @param shortest 1 ms to 365 days, and no more than {@link #atMost}
+ * @return the view
+ * @throws io.holdfast.kv.InvalidArgumentException if the time is out of range, or the store is plain NATS
+ */
   Mutex atLeast(Duration shortest);
 
   /**
-   * Acquires the lock, runs {@code task} on the calling thread and releases. When the lock is lost
-   * inside, the thread is interrupted; a task that still runs when others may be granted is
-   * reported in the log with its stack.
-   *
-   * @param timeout the longest wait for the lock
-   * @throws LockLostException when the lock was lost before the task had ended, whatever the task
-   *     did then; what it threw is attached as suppressed
-   * @throws LockTimeoutException when the lock was not granted in time
-   * @throws SelfDeadlockException when this thread holds the lock itself, see above
-   */
+ * Acquires the lock, runs a task on the calling thread, and releases the lock. If the lock is lost, the thread is interrupted. A task that is still running after the safety margin is logged with its stack trace.
+ * @param <T> the result type
+ * @param <X> the task's exception type
+ * @param timeout the maximum time to wait, positive
+ * @param task the task to run
+ * @return the task's result
+ * @throws X if the task throws it
+ * @throws LockLostException if the lock was lost before the task ended; an exception from the task is attached as suppressed
+ * @throws LockTimeoutException if the timeout expires
+ * @throws SelfDeadlockException if this thread already owns the lock
+ * @throws InterruptedException if interrupted while waiting
+ */
   <T, X extends Exception> T whileHeld(Duration timeout, GuardedTask<T, X> task)
       throws X, InterruptedException;
 
   /**
-   * The same lock for code that expects a {@link java.util.concurrent.locks.Lock}, owned by the
-   * thread that locks it, and re-entrant.
-   */
+ * {@return a reentrant, thread-owned view of this mutex as a {@link java.util.concurrent.locks.Lock}}
+ */
   ThreadOwnedLock asLock();
 }

@@ -7,13 +7,12 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 
 /**
- * One attempt to get one mutex: the steps of {@code docs/lock-protocol.md} under "Acquiring".
- * Confined to the session's mailbox.
+ * One attempt to acquire a mutex; see "Acquiring" in {@code docs/lock-protocol.md}. Confined to the session's mailbox.
  */
 final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
   /**
-   * Vain turns between taking at once and queueing behind a holder before it queues in any case.
-   */
+ * How often the attempt alternates between acquiring and queueing behind a holder before it queues unconditionally.
+ */
   private static final int MOST_TURNS = 2;
 
   private final LockKeys keys;
@@ -22,7 +21,9 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
   private final MutexWrites writes;
   private final Patience patience;
 
-  /** Whether a lease has ended that kept the lock, or the place before this one. */
+  /**
+ * Whether the lease of the holder or of the preceding waiter has ended.
+ */
   private boolean orphaned;
 
   private int turns;
@@ -59,7 +60,9 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
     patience.end();
   }
 
-  /** What takes the lock if it is free and nobody waits, for a write that takes others, too. */
+  /**
+ * Returns the transaction that acquires the free lock, for inclusion in a multi-lock write.
+ */
   Transaction takingAtOnce() {
     return writes.takeAtOnce();
   }
@@ -101,9 +104,8 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
   }
 
   /**
-   * Queues behind a holder. The lock is held when the ticket is written, so its release finds the
-   * ticket, and there is nothing to look for.
-   */
+ * Queues only if the lock is held. The holder's release will find the ticket, so no read is needed.
+ */
   private void queueBehind() {
     lease.tickets().add(ticketKey, this);
     enqueue(
@@ -123,10 +125,12 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
         this::queue);
   }
 
-  /** Queues, whoever holds the lock or does not. */
+  /**
+ * Queues regardless of the lock's state.
+ */
   private void queue() {
     lease.tickets().add(ticketKey, this);
-    // A refusal means that an earlier sending arrived.
+    // A refusal means that an earlier request was applied.
     enqueue(
         keys.queue(),
         writes.queue(),
@@ -219,7 +223,9 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
     }
   }
 
-  /** A ticket that is in the way, such as one written after an early sending took the lock. */
+  /**
+ * Removes a blocking ticket, such as one written after a delayed request acquired the lock.
+ */
   private void remove(Entry ticket) {
     requests.commit(
         MutexWrites.remove(ticket),
@@ -245,7 +251,9 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
     granted(committed.token(0), committed.firstRevision());
   }
 
-  /** The lock or the ticket before this one has changed. */
+  /**
+ * Handles a change of the lock or of the preceding ticket.
+ */
   private void event(Entry entry) {
     orphaned |= entry.isMarker() && entry.reason() == MarkerReason.LEASE_ENDED;
     if (entry.key().equals(keys.lock()) && !entry.isMarker()) {
@@ -257,7 +265,7 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
     } else if (entry.key().equals(keys.lock())) {
       takeAsFirst();
     } else if (LockRecord.grantBefore(entry) > 0) {
-      // The one before was granted the lock, so this one is the first in line now.
+      // The predecessor was granted the lock, so this waiter is now first.
       patience.waitFor(keys.lock(), entry.revision());
     } else {
       look();

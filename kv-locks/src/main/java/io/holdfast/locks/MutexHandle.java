@@ -7,23 +7,25 @@ import java.util.concurrent.CompletableFuture;
 /** A hold of a {@link Mutex}. Thread-safe. */
 public interface MutexHandle extends Hold {
   /**
-   * Changes the value that others see. The token stays.
-   *
-   * <p>Fails with {@link LockLostException} when the lock is not held.
-   */
+ * Updates the value that other clients see, without changing the token.
+ * @param value the new value
+ * @return a future that completes when it is stored; fails with {@link LockLostException} if the lock is not held
+ */
   CompletableFuture<Void> showAsync(Bytes value);
 
-  /** See {@link #showAsync}. */
+  /**
+ * Calls {@link #showAsync} and waits for the result.
+ * @param value the new value
+ * @throws InterruptedException if interrupted while waiting
+ */
   default void show(Bytes value) throws InterruptedException {
     Waiting.on(showAsync(value));
   }
 
   /**
-   * Releases the lock like {@link #releaseAsync}, but to {@code next}, found by {@link
-   * Locks#status}, who passes those that have waited longer. Where {@code next} does not wait any
-   * more, the lock is free for whoever waits first.
-   *
-   * @return {@link ReleaseOutcome#HANDED_OVER} when {@code next} holds it now
-   */
+ * Releases the lock to a chosen waiter, ahead of earlier ones. If that waiter has left, the first waiter acquires the lock.
+ * @param next a waiter returned by {@link Locks#status}
+ * @return a future with {@link ReleaseOutcome#HANDED_OVER} if {@code next} was granted the lock
+ */
   CompletableFuture<ReleaseOutcome> releaseToAsync(LockStatus.Waiter next);
 }

@@ -10,7 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 
-/** A mutex as a lock of threads. Immutable; who holds it is in {@link ThreadHolds}. */
+/**
+ * Adapts a mutex to the {@code Lock} interface. {@link ThreadHolds} tracks the owning thread.
+ */
 final class MutexLockView implements ThreadOwnedLock {
   private final QueuedMutex mutex;
   private final ThreadHolds holds;
@@ -54,7 +56,9 @@ final class MutexLockView implements ThreadOwnedLock {
         time <= 0 ? mutex.tryAcquire() : mutex.tryAcquire(Duration.ofNanos(unit.toNanos(time))));
   }
 
-  /** Whether this thread has the lock already. */
+  /**
+ * Re-enters the lock and returns true if this thread already owns it.
+ */
   private boolean entersAgain() {
     OwnHold own = holds.mine(mutex.name());
     if (own == null || own.way != Way.LOCK_VIEW) {
@@ -108,7 +112,9 @@ final class MutexLockView implements ThreadOwnedLock {
     }
   }
 
-  /** Somebody had taken it away by hand, and this process had not heard of it. */
+  /**
+ * Returns whether the release discovered an eviction that had not been noticed.
+ */
   private static boolean foundNothingToRelease(MutexHandle held) {
     return held.state() instanceof HoldState.Released
         && held.releaseAsync()

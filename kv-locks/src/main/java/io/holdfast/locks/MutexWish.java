@@ -3,12 +3,10 @@ package io.holdfast.locks;
 import io.holdfast.kv.Bytes;
 
 /**
- * A wish for a mutex. Immutable.
- *
- * @param value what others see while it is held
- * @param queueing whether to wait for it behind others
- * @param times how long the hold lasts at least and at most
- * @param asker who will have it
+ * A request for a mutex.
+ * @param value the value to publish while it is held
+ * @param queueing whether to wait if it is unavailable
+ * @param times the minimum and maximum hold times
  */
 record MutexWish(LockKeys keys, Bytes value, boolean queueing, HoldTimes times, Asker asker)
     implements Acquisition.Wish {

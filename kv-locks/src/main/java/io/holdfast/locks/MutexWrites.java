@@ -8,17 +8,19 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 
 /**
- * The transactions of one attempt to get a mutex, as {@code docs/lock-protocol.md} has them under
- * "Acquiring": each is void once the attempt was sealed. Immutable.
- *
- * @param record what the lock's key says once it is granted
- * @param ticket the key of this attempt's ticket
+ * The transactions of one mutex attempt; see "Acquiring" in {@code docs/lock-protocol.md}. They all fail once the attempt is sealed.
+ * @param record the contents of the ticket and the lock entry
+ * @param ticket the key of the attempt's ticket
  */
 record MutexWrites(LockKeys keys, LockRecord record, String ticket) {
-  /** The condition of {@link #takeAtOnce} that fails first where somebody holds the lock. */
+  /**
+ * The index of the condition in {@link #takeAtOnce} that fails if the lock is held.
+ */
   private static final int HELD = 1;
 
-  /** Takes a free lock for which nobody waits. */
+  /**
+ * Acquires the lock if it is free and has no waiters.
+ */
   Transaction takeAtOnce() {
     return Transaction.when(new Condition.KeyUntraced(ticket))
         .and(new Condition.KeyAbsent(keys.lock()))
@@ -27,7 +29,9 @@ record MutexWrites(LockKeys keys, LockRecord record, String ticket) {
         .build();
   }
 
-  /** Whether somebody held the lock that was not taken at once, rather than only waited for it. */
+  /**
+ * Returns whether the lock had a holder, rather than only waiters.
+ */
   static boolean wasHeld(Result.Refused why) {
     return why.conditionIndex() == HELD;
   }
@@ -40,17 +44,23 @@ record MutexWrites(LockKeys keys, LockRecord record, String ticket) {
         .build();
   }
 
-  /** Whether a ticket was refused because an earlier sending of it had arrived. */
+  /**
+ * Returns whether the ticket was refused because an earlier request had written it.
+ */
   static boolean isQueued(Result.Refused why) {
     return why.conditionIndex() == 0;
   }
 
-  /** Queues, whoever holds the lock or does not. */
+  /**
+ * Queues regardless of the lock's state.
+ */
   Transaction queue() {
     return Transaction.when(new Condition.KeyUntraced(ticket)).then(record.put(ticket)).build();
   }
 
-  /** Takes a free lock as the first in line, whose ticket is at {@code ticketRevision}. */
+  /**
+ * Acquires the free lock if the ticket at {@code ticketRevision} is the oldest.
+ */
   Transaction takeAsFirst(long ticketRevision) {
     return Transaction.when(new Condition.KeyAbsent(keys.lock()))
         .and(new Condition.OldestUnder(keys.queue(), ticketRevision))
@@ -59,7 +69,9 @@ record MutexWrites(LockKeys keys, LockRecord record, String ticket) {
         .build();
   }
 
-  /** Removes a ticket as it was found. */
+  /**
+ * Removes a ticket if it is unchanged.
+ */
   static Transaction remove(Entry found) {
     return Transaction.when(new Condition.KeyAt(found.key(), found.revision()))
         .then(new Operation.Delete(found.key(), Headers.NONE, MarkerTimes.SETTLING))

@@ -3,18 +3,14 @@ package io.holdfast.locks;
 import io.holdfast.kv.InvalidArgumentException;
 
 /**
- * A barrier as its callers name it, and its keys, as {@code docs/lock-protocol.md} lays them out.
- * Immutable.
- *
- * @param root what all keys begin with; ends in a dot
- * @param parties how many go on together
+ * The name, size and keys of a barrier.
+ * @param root the key prefix, ending in a dot
+ * @param parties the number of participants per round
  */
 record NamedBarrier(String name, String root, int parties) {
   /**
-   * Makes no call to the store.
-   *
-   * @throws InvalidArgumentException when the name or the number is out of range
-   */
+ * Validates the name and the number of parties.
+ */
   static NamedBarrier of(String name, int parties) {
     String root = "barrier." + LockKeys.token(name) + '.';
     if (parties < 1 || parties > CyclicBarrier.MAX_PARTIES) {
@@ -29,17 +25,21 @@ record NamedBarrier(String name, String root, int parties) {
     return new NamedBarrier(name, root, parties);
   }
 
-  /** The key that says how many have come. */
+  /**
+ * Returns the key that counts arrivals.
+ */
   String round() {
     return root + "round";
   }
 
-  /** The key of one that waits. */
+  /**
+ * Returns the key of a waiting participant.
+ */
   String waiting(String id) {
     return root + "waiting." + id;
   }
 
-  /** As error texts call it. */
+  
   @Override
   public String toString() {
     return "barrier '" + name + "'";

@@ -1,8 +1,12 @@
 package io.holdfast.locks;
 
-/** A running observation. Thread-safe. */
+/**
+ * A subscription to changes of a holder or leader. Thread-safe.
+ */
 public interface Observation extends AutoCloseable {
-  /** Ends it; a call under way is not waited for. Idempotent. */
+  /**
+ * Stops the observation without waiting for a running callback. Idempotent.
+ */
   @Override
   void close();
 }

@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Several mutexes on our core, in the order of their keys. Immutable. */
+/**
+ * A multi-lock that acquires its mutexes in key order.
+ */
 final class OrderedMultiLock implements MultiLock {
   private final LockClient client;
   private final List<LockKeys> locks;
@@ -40,7 +42,9 @@ final class OrderedMultiLock implements MultiLock {
     return new MultiWish(client, locks, false, asker);
   }
 
-  /** The wish of a thread that will do nothing but wait, unless it would wait for itself. */
+  /**
+ * Creates the request of a blocking call, after checking for self-deadlock.
+ */
   private MultiWish blocking() {
     locks.forEach(keys -> client.threadHolds().checkMayWait(keys.name()));
     return waiting(Asker.thisThread());

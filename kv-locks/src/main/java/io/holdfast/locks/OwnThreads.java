@@ -3,14 +3,15 @@ package io.holdfast.locks;
 import io.holdfast.kv.time.ThreadScheduler;
 import java.util.concurrent.Executors;
 
-/** The scheduler of a lock client that was given none. */
+/**
+ * Creates the default scheduler of a lock client.
+ */
 final class OwnThreads {
   private OwnThreads() {}
 
   /**
-   * A scheduler whose timer ends when it is closed, while its threads, all daemons, go by
-   * themselves when idle for a minute: what a closed client still has to answer is answered.
-   */
+ * Returns a scheduler whose daemon workers exit after a minute of idleness rather than on close, so a closed client can still complete its futures.
+ */
   static ThreadScheduler scheduler() {
     var plain = Executors.defaultThreadFactory();
     var pool =

@@ -13,14 +13,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry that the session's lease owns. It is given back at once, or, where its shortest time has
- * not passed, by letting it rest until then. Confined to the session's mailbox.
+ * A lock entry owned by the session's lease. A release within the minimum hold time replaces it with an entry that expires. Confined to the session's mailbox.
  */
 final class OwnedEntry implements HoldEntry {
   /**
-   * How much longer than needed the store keeps a lock that rests: time for this process to hand it
-   * over at the end, which wakes whoever waits. Without this process, waiters find the lock free.
-   */
+ * Extra TTL after the minimum hold time, so that this process can hand the lock to a waiter before the entry expires.
+ */
   private static final Duration GRACE = Duration.ofMillis(200);
 
   private final Session session;
@@ -33,7 +31,7 @@ final class OwnedEntry implements HoldEntry {
   private boolean mayRest = true;
   private boolean resting;
 
-  /** The entry that {@code granted} was granted with {@code token}, last written at revision. */
+  
   OwnedEntry(Attempt granted, FencingToken token, long revision, HoldSpan span) {
     this.session = granted.session;
     this.keys = granted.keys();
@@ -90,7 +88,9 @@ final class OwnedEntry implements HoldEntry {
         .begin();
   }
 
-  /** Asked before each try, as the rest may be over by then. */
+  /**
+ * Chooses the operation for each attempt, because the minimum time may have passed.
+ */
   private Operation step() {
     Duration rest = rest();
     resting = !rest.isZero();
@@ -102,14 +102,16 @@ final class OwnedEntry implements HoldEntry {
       done.accept(outcome);
       session.afterUnlessClosed(span.rest(), this::wake);
     } else if (resting && !span.rest().isZero() && !Release.wentSince(lease.term().ended())) {
-      // Had a rest arrived whose answer was lost, it would still be there.
+      // Had an unacknowledged write been applied, its entry would still exist.
       done.accept(ReleaseOutcome.LOST);
     } else {
       done.accept(outcome);
     }
   }
 
-  /** The rest is over. Whatever goes wrong here, the entry's own time to live ends it soon. */
+  /**
+ * Hands the lock over after the minimum time. If this fails, the entry expires soon anyway.
+ */
   private void wake() {
     session.ask(
         bucket -> bucket.getAsync(keys.lock()),

@@ -16,20 +16,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One participant in one round of a barrier: the steps of {@code docs/lock-protocol.md} under
- * "Barriers". What becomes of it is read from the marker under its own key and nowhere else.
- * Confined to the session's mailbox.
+ * One participant in a barrier round; see "Barriers" in {@code docs/lock-protocol.md}. Its outcome is read only from the marker under its own key. Confined to the session's mailbox.
  */
 final class Participant implements LeaseListener {
-  /** What becomes of it; exactly one is called. */
+  /**
+ * Receives the outcome. Exactly one method is called.
+ */
   interface Ending {
-    /** All have come; {@code place} is that in the order in which they came. */
+    /**
+ * Called with the arrival index when all parties have arrived.
+ */
     void passed(int place);
 
-    /** The round is broken. */
+    /**
+ * Called when the round is broken.
+ */
     void broken(String why);
 
-    /** The store refuses, or it cannot be told any more. */
+    /**
+ * Called on a permanent error or an unknown outcome.
+ */
     void failed(Throwable error);
   }
 
@@ -48,19 +54,27 @@ final class Participant implements LeaseListener {
   /** The revision of its entry, or 0 if that is not known. */
   private long arrival;
 
-  /** When it was last known not to have gone on; null: it has sent nothing yet. */
+  /**
+ * When it was last known not to have passed, or null before its first write.
+ */
   private @Nullable Moment known;
 
-  /** Whether it was ever seen to wait. */
+  /**
+ * Whether its entry was ever seen in the store.
+ */
   private boolean waited;
 
   /** Whether the marker with its outcome may have expired unseen. */
   private boolean untraceable;
 
-  /** Why it wants to leave. */
+  /**
+ * The reason for leaving, or null.
+ */
   private @Nullable String leaving;
 
-  /** Whether nobody waits for its end any more. */
+  /**
+ * Whether the caller has stopped waiting for the outcome.
+ */
   private boolean abandoned;
 
   Participant(Session session, Lease lease, NamedBarrier barrier, Ending ending) {
@@ -81,7 +95,9 @@ final class Participant implements LeaseListener {
     look();
   }
 
-  /** Breaks the round, unless all have come by then; either is told. */
+  /**
+ * Breaks the round unless it has completed, and reports either outcome.
+ */
   void leave(String why) {
     if (leaving == null && !requests.over()) {
       leaving = why;
@@ -89,7 +105,9 @@ final class Participant implements LeaseListener {
     }
   }
 
-  /** {@link #leave} in the background, or with the lease. */
+  /**
+ * Leaves in the background, retrying only while the lease is alive.
+ */
   void abandon(String why) {
     abandoned = true;
     leave(why);
@@ -176,7 +194,9 @@ final class Participant implements LeaseListener {
     }
   }
 
-  /** Whatever comes of it, the next look tells. */
+  /**
+ * Commits a transaction and then rereads the round, whatever the outcome.
+ */
   private void write(Transaction next) {
     requests.commit(
         next,
@@ -190,7 +210,9 @@ final class Participant implements LeaseListener {
         error -> requests.again(error, this::look));
   }
 
-  /** It does not wait (any more): the marker under its key, if any, tells why. */
+  /**
+ * Reads the marker under the participant's key to learn why it is not waiting.
+ */
   private void trace(BarrierRound round, Moment since) {
     session.ask(
         bucket -> bucket.historyAsync(key),
@@ -220,14 +242,18 @@ final class Participant implements LeaseListener {
         error -> requests.again(error, this::look));
   }
 
-  /** Also by the wall clock, as the other one may stand still while a machine is suspended. */
+  /**
+ * Checks both clocks, because the monotonic one may stop during a suspend.
+ */
   private boolean isTooOld(Moment since) {
     var now = Moment.now(session.clock);
     long age = Math.max(now.nanos() - since.nanos(), now.wallNanos() - since.wallNanos());
     return age > MarkerTimes.TRACEABLE.toNanos();
   }
 
-  /** Nothing has arrived yet: makes void what may be under way. */
+  /**
+ * Writes a marker so that an arrival still in flight fails.
+ */
   private void seal() {
     write(
         Transaction.when(new Condition.KeyUntraced(key))

@@ -10,8 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Room in a semaphore, by the size that the store last told. It checks once that the store agrees
- * with its caller; from then on it follows each change. Confined to the session's mailbox.
+ * Admits holders to a semaphore. Validates the caller's permit count once, and then follows resizes. Confined to the session's mailbox.
  */
 final class PermitRoom implements Room {
   /** On holds and tickets: the number their caller named. It outlasts a temporary size entry. */
@@ -21,7 +20,7 @@ final class PermitRoom implements Room {
   private final int told;
   private @Nullable SemaphoreSize size;
 
-  /** Room in a semaphore that its caller takes to have {@code told} permits. */
+  
   PermitRoom(SharedKeys keys, int told) {
     this.keys = keys;
     this.told = told;

@@ -13,12 +13,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to get one mutex where each write changes one key and no key belongs to a lease: the
- * steps of {@code docs/lock-protocol.md} under "On a plain NATS server". Confined to the session's
- * mailbox.
+ * One attempt to acquire a mutex without transactions or owned keys; see "On a plain NATS server" in {@code docs/lock-protocol.md}. Confined to the session's mailbox.
  */
 final class PlainAttempt implements Pursuit, LeaseListener {
-  /** One of so many grants without a ticket makes this client queue the next time. */
+  /**
+ * On average, the client queues after this many grants that bypassed the queue.
+ */
   private static final int GRANTS_PER_TICKET = 8;
 
   private final Session session;
@@ -33,10 +33,14 @@ final class PlainAttempt implements Pursuit, LeaseListener {
   private @Nullable Lease ticket;
   private @Nullable Lease lock;
 
-  /** Whether a creation of the lock is under way. */
+  /**
+ * Whether a create request for the lock is in flight.
+ */
   private boolean taking;
 
-  /** What to do once a creation that is under way turns out to be vain. */
+  /**
+ * The step to run if that request finds the lock held.
+ */
   private Runnable next = () -> {};
 
   private boolean over;
@@ -100,7 +104,9 @@ final class PlainAttempt implements Pursuit, LeaseListener {
     lease.whenReady(() -> confirm(taken), ending::hindered, this::notTaken);
   }
 
-  /** Reads the entry back, as only that tells in which life of the bucket it was written. */
+  /**
+ * Reads the entry back to learn the bucket incarnation, which is part of the token.
+ */
   private void confirm(Taken taken) {
     session.ask(
         bucket -> bucket.getAsync(keys.lock()),
@@ -120,12 +126,12 @@ final class PlainAttempt implements Pursuit, LeaseListener {
       return;
     }
     if (found.isEmpty() || taken.lease().term().ended() != null) {
-      // Learned of too late: it does not count (guarantee G29).
+      // A grant seen after the lease deadline is void (guarantee G29).
       gone();
       return;
     }
     if (ticket == null && session.options.random().nextInt(GRANTS_PER_TICKET) == 0) {
-      // One that comes back as soon as it has released would pass those who wait for ever.
+      // Otherwise a client that reacquires immediately would starve the waiters.
       session.busy.add(keys);
     }
     lock = null;
@@ -147,7 +153,7 @@ final class PlainAttempt implements Pursuit, LeaseListener {
       ending.hindered(error);
       later(this::take);
     } else {
-      // The store was silent, or whoever was in the way has just gone: the place is kept.
+      // The store was unreachable or the holder has just left, so keep the ticket.
       ending.hindered(error);
       look();
     }
@@ -195,7 +201,7 @@ final class PlainAttempt implements Pursuit, LeaseListener {
     var line = Line.byPlace(found, keys, ticketKey);
     Entry before = line.before();
     if (line.mine() == null) {
-      // Removed, or not seen yet: the ticket's lease tells.
+      // The ticket was removed or is not visible yet; verifying its lease decides.
       ready(ticket).verify();
       later(this::look);
       return;
@@ -216,7 +222,9 @@ final class PlainAttempt implements Pursuit, LeaseListener {
     }
   }
 
-  /** The key that is waited for has changed. */
+  /**
+ * Handles a change of the watched key.
+ */
   private void event(Entry entry) {
     if (!entry.key().equals(keys.lock())) {
       if (entry.isMarker()) {
@@ -254,7 +262,9 @@ final class PlainAttempt implements Pursuit, LeaseListener {
             });
   }
 
-  /** The ticket has expired or was removed: its place is lost. */
+  /**
+ * Restarts the attempt because its ticket expired or was removed.
+ */
   @Override
   public void lost(LossReason reason) {
     gone();

@@ -7,8 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry of a lock that is its own lease: a renewal shows a new value, and the end of the lease
- * frees the lock for whoever waits first. Confined to the session's mailbox.
+ * A lock entry on plain NATS, which is its own lease. A renewal publishes a new value, and ending the lease frees the lock. Confined to the session's mailbox.
  */
 record PlainEntry(Session session, PlainRecord record, Lease lease) implements HoldEntry {
   @Override
@@ -62,17 +61,21 @@ record PlainEntry(Session session, PlainRecord record, Lease lease) implements H
     lease.add(shown);
   }
 
-  /** Nobody can be preferred here: it is free for all. */
+  /**
+ * Does nothing, because plain NATS cannot choose a successor.
+ */
   @Override
   public void giveTo(LeaseRef session) {}
 
-  /** It never rests, see {@link QueuedMutex#atLeast}. */
+  /**
+ * Does nothing, because plain NATS has no minimum hold time.
+ */
   @Override
   public void withoutRest() {}
 
   @Override
   public void giveBack(Consumer<ReleaseOutcome> done, Consumer<Throwable> refused) {
-    // Nothing renews it any more, so it has ended by then, whether the store answers or not.
+    // Renewals have stopped, so the entry expires within one TTL even if the store does not reply.
     var latest = session.after(record.ttl(), () -> done.accept(ReleaseOutcome.RELEASED));
     var unused =
         lease

@@ -15,8 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A lock or a ticket that is its own lease, in a bucket whose time to live ends it. Confined to the
- * session's mailbox, but for {@link #end}.
+ * A lock or ticket on plain NATS, which is renewed directly and expires with the bucket's TTL. Confined to the session's mailbox, except for {@link #end}.
  */
 final class PlainRecord implements LeasedKey {
   private final String key;
@@ -25,20 +24,22 @@ final class PlainRecord implements LeasedKey {
   private final Duration ttl;
   private Bytes value;
 
-  /** The last value that the store has taken. */
+  /**
+ * The last value that the store accepted.
+ */
   private Bytes accepted;
 
   private Consumer<Throwable> onRefusal = error -> {};
 
-  /** Values to be shown, one after another: the first is under way. */
+  /**
+ * Pending value updates. The first is in progress.
+ */
   private final Queue<Runnable> shows = new ArrayDeque<>();
 
   /**
-   * One that has not been written.
-   *
-   * @param id that no other record has had: it tells an earlier sending of this one from the write
-   *     of an earlier lease, which expires sooner
-   */
+ * Creates an unwritten record.
+ * @param id a unique ID that distinguishes a retry of this write from an older record, which expires sooner
+ */
   PlainRecord(String key, String id, Bytes value, LocksOptions options) {
     this.key = key;
     this.id = id;
@@ -52,7 +53,9 @@ final class PlainRecord implements LeasedKey {
     return id;
   }
 
-  /** Runs {@code show} when every earlier one has come to its end, see {@link #shown}. */
+  /**
+ * Runs an update after all earlier ones have called {@link #shown}.
+ */
   void inTurn(Runnable show) {
     shows.add(show);
     if (shows.size() == 1) {
@@ -60,7 +63,9 @@ final class PlainRecord implements LeasedKey {
     }
   }
 
-  /** The one that was begun last has come to its end. */
+  /**
+ * Completes the current update and starts the next.
+ */
   void shown() {
     shows.remove();
     if (!shows.isEmpty()) {
@@ -68,18 +73,24 @@ final class PlainRecord implements LeasedKey {
     }
   }
 
-  /** Has the next renewals write {@code newValue}, unless the store refuses it. */
+  /**
+ * Sets the value that the following renewals write.
+ */
   void show(Bytes newValue, Consumer<Throwable> whenRefused) {
     value = newValue;
     onRefusal = whenRefused;
   }
 
-  /** The store has taken {@code shown}. */
+  /**
+ * Records that the store accepted a value.
+ */
   void accepted(Bytes shown) {
     accepted = shown;
   }
 
-  /** A value that the store does not take must not cost the lock: the last one stands again. */
+  /**
+ * Reverts to the last accepted value, so that a rejected value does not lose the lock.
+ */
   @Override
   public void refused(Bytes sent, Throwable error) {
     if (sent.equals(value) && !value.equals(accepted)) {
@@ -113,7 +124,9 @@ final class PlainRecord implements LeasedKey {
     return LockRecord.belongsTo(found, id);
   }
 
-  /** A renewal under way may come first, and move the revision. */
+  /**
+ * Retries on a conflict, because a renewal in flight may change the revision.
+ */
   @Override
   public CompletionStage<Boolean> end(Bucket bucket, LeaseRef instance, long revision) {
     return bucket

@@ -8,12 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What callers wait for without a deadline of their own. It ends with the client at the latest,
- * since the threads that would try again may end then. Thread-safe: whoever adds a promise looks
- * afterwards whether it came too late.
+ * Tracks futures that have no deadline and fails them when the client closes, because retries stop then. Thread-safe: a future is added before the closed flag is checked.
  */
 final class Promises {
-  /** Each under a key of its own, as futures are not compared. */
+  /**
+ * Keyed by identity, because futures do not define equality.
+ */
   private final Map<Object, CompletableFuture<?>> open = new ConcurrentHashMap<>();
 
   private volatile boolean ended;
@@ -30,9 +30,8 @@ final class Promises {
   }
 
   /**
-   * Keeps nobody waiting any more. What callers have chained runs on this thread and may block: to
-   * be called when nothing else waits for it.
-   */
+ * Fails all open futures. Dependent stages run on this thread and may block.
+ */
   void end() {
     ended = true;
     List.copyOf(open.values())

@@ -1,13 +1,16 @@
 package io.holdfast.locks;
 
 /**
- * What an acquisition has under way to get what its caller wants, by one lease. Tells its end to an
- * {@link AttemptEnding}. Confined to the session's mailbox.
+ * One attempt to acquire a lock under one lease. Reports to an {@link AttemptEnding}. Confined to the session's mailbox.
  */
 interface Pursuit {
-  /** The first step. */
+  /**
+ * Sends the first request.
+ */
   void start();
 
-  /** Ends it; whatever it was or will be granted is given back in the background. */
+  /**
+ * Cancels the attempt, and releases a concurrent grant in the background.
+ */
   void giveUp();
 }

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A mutex on our core: FIFO by tickets, see {@code docs/lock-protocol.md}. Immutable. */
+/**
+ * A mutex with a FIFO queue of tickets; see {@code docs/lock-protocol.md}.
+ */
 final class QueuedMutex implements Mutex {
   private final LockClient client;
   private final LockKeys keys;
@@ -50,7 +52,9 @@ final class QueuedMutex implements Mutex {
     return new MutexWish(keys, value, false, times, asker);
   }
 
-  /** The wish of a thread that will do nothing but wait, unless it would wait for itself. */
+  /**
+ * Creates the request of a blocking call, after checking for self-deadlock.
+ */
   private Acquisition.Wish blocking(Duration timeout) {
     var wish = waiting(Asker.thisThread());
     Asking.check(wish, timeout);
@@ -78,7 +82,9 @@ final class QueuedMutex implements Mutex {
     return asking.acquire(blocking(timeout), timeout);
   }
 
-  /** The beginning of {@link #acquire}, for a thread that does nothing but wait for its answer. */
+  /**
+ * Starts {@link #acquire} for a caller that will block on the future.
+ */
   CompletableFuture<MutexHandle> begin(Duration timeout) {
     return asking.begin(blocking(timeout), timeout);
   }
@@ -88,7 +94,9 @@ final class QueuedMutex implements Mutex {
     return asking.tryAcquire(trying(Asker.thisThread()));
   }
 
-  /** The beginning of {@link #tryAcquire()}; see {@link #begin}. */
+  /**
+ * Starts {@link #tryAcquire()} for a caller that will block on the future.
+ */
   CompletableFuture<Optional<MutexHandle>> beginTry() {
     return asking.beginTry(trying(Asker.thisThread()));
   }

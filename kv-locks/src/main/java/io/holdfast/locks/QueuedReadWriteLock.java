@@ -5,7 +5,9 @@ import io.holdfast.kv.UnavailableException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A read-write lock on our core, see {@code docs/lock-protocol.md}. Immutable. */
+/**
+ * A read-write lock with a queue of tickets; see {@code docs/lock-protocol.md}.
+ */
 final class QueuedReadWriteLock implements ReadWriteLock {
   private final LockClient client;
   private final SharedKeys keys;
@@ -20,7 +22,9 @@ final class QueuedReadWriteLock implements ReadWriteLock {
     this.writeLock = writeLock;
   }
 
-  /** One that serves readers and writers in the order in which they come. */
+  /**
+ * Creates a lock that serves readers and writers in FIFO order.
+ */
   static ReadWriteLock fair(LockClient client, SharedKeys keys) {
     return new QueuedReadWriteLock(
         client,
@@ -84,7 +88,9 @@ final class QueuedReadWriteLock implements ReadWriteLock {
     return downgraded;
   }
 
-  /** A release that the store refuses for now goes on in the background. */
+  /**
+ * Continues even if the store rejects the release, which is retried in the background.
+ */
   private static void release(Hold writer, Runnable then) {
     var unused = writer.releaseAsync().whenComplete((outcome, refusal) -> then.run());
   }
@@ -100,7 +106,9 @@ final class QueuedReadWriteLock implements ReadWriteLock {
     return Asking.await(downgradeAsync(writing), Asking::giveBack);
   }
 
-  /** Where the writer has not heard of its end yet, only the store has, somebody took it away. */
+  /**
+ * A write hold that looks held locally but is missing from the store was evicted.
+ */
   private static LockLostException lost(Hold writer) {
     HoldState known = writer.state();
     return new LockLostException(

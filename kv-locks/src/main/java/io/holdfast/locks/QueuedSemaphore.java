@@ -3,7 +3,9 @@ package io.holdfast.locks;
 import io.holdfast.kv.InvalidArgumentException;
 import java.util.concurrent.CompletableFuture;
 
-/** A semaphore on our core, see {@code docs/lock-protocol.md}. Immutable. */
+/**
+ * A semaphore with a FIFO queue of tickets; see {@code docs/lock-protocol.md}.
+ */
 final class QueuedSemaphore extends QueuedAccess implements Semaphore {
   private final Session session;
   private final SharedKeys keys;
@@ -16,7 +18,9 @@ final class QueuedSemaphore extends QueuedAccess implements Semaphore {
     this.told = told;
   }
 
-  /** A semaphore that its caller takes to have {@code told} permits. */
+  /**
+ * Creates a semaphore with the number of permits that the caller expects.
+ */
   static QueuedSemaphore of(LockClient client, SharedKeys keys, int told) {
     check(keys, told);
     return new QueuedSemaphore(client, keys, told, new PermitRoom(keys, told));

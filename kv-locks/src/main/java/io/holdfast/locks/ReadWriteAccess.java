@@ -1,8 +1,7 @@
 package io.holdfast.locks;
 
 /**
- * One side of a read-write lock. A thread that would wait for its own hold of the lock is refused.
- * Immutable.
+ * One side of a read-write lock, with self-deadlock detection.
  */
 final class ReadWriteAccess extends QueuedAccess {
   private final ReadWriteHolds holds;

@@ -5,13 +5,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The holds of read-write locks of one client, by the keys that name them, which begin alike where
- * one thread has asked for them. Thread-safe.
+ * Indexes a client's read and write holds by key. The holds of one thread share a key prefix. Thread-safe.
  */
 final class ReadWriteHolds {
   private final ConcurrentNavigableMap<String, HeldLock> holds = new ConcurrentSkipListMap<>();
 
-  /** Takes no notice of holds of other kinds. */
+  /**
+ * Adds a hold if it belongs to a read-write lock.
+ */
   void add(HeldLock held) {
     String key = held.keys().lock();
     if (SharedKeys.isOfReadWriteLock(key)) {
@@ -23,7 +24,9 @@ final class ReadWriteHolds {
     holds.remove(ended.keys().lock());
   }
 
-  /** What {@code asker} holds among {@code holders}; null: nothing. */
+  /**
+ * Returns the requester's active hold under the prefix {@code holders}, or null.
+ */
   @Nullable HeldLock held(String holders, Asker asker) {
     String own = holders + asker.digits();
     for (var held : holds.tailMap(own).entrySet()) {

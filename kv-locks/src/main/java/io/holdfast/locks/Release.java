@@ -15,8 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a hold back, where it is a lock to the oldest ticket; goes on until the outcome is known or
- * the lease has ended. Confined to the session's mailbox.
+ * Releases a hold, retrying until the outcome is known or the lease ends. Confined to the session's mailbox.
  */
 final class Release {
   private final Session session;
@@ -30,16 +29,16 @@ final class Release {
   private Supplier<Operation> step;
   private long revision;
 
-  /** Whether an earlier sending may have arrived. */
+  /**
+ * Whether an earlier request may have been applied.
+ */
   private boolean uncertain;
 
   /**
-   * A release of the hold of {@code attempt}, last known at {@code revision}.
-   *
-   * @param lease that owns the hold: where the bucket was deleted and begun anew, somebody else's
-   *     hold may stand at the same revision, but never with the same lease
-   * @param ended how the lease has ended, with which the hold goes; null while it has not
-   */
+ * Creates the release of a hold last seen at {@code revision}.
+ * @param lease the owner, checked because a recreated bucket may have another hold at the same revision
+ * @param ended supplies why the lease ended, or null while it is alive
+ */
   Release(
       Session session,
       HoldKeys keys,
@@ -59,22 +58,25 @@ final class Release {
     this.step = keys::release;
   }
 
-  /** What to do with the lock instead of handing it over; asked before each try. */
+  /**
+ * Replaces the release operation. The supplier is called before each attempt.
+ */
   Release by(Supplier<Operation> otherStep) {
     step = otherStep;
     return this;
   }
 
   /**
-   * Whom to tell when the store refuses for a reason that does not pass by itself. It goes on
-   * trying: the reason may be mended, and nothing else would free the lock while its lease lives.
-   */
+ * Sets the callback for errors that are not transient. Retries continue, because nothing else frees the lock while the lease is alive.
+ */
   Release whenRefused(Consumer<Throwable> told) {
     refused = told;
     return this;
   }
 
-  /** One write: it goes to whoever waits first, or is free. */
+  /**
+ * Sends one write that hands the lock to the first waiter or frees it.
+ */
   void begin() {
     session.windows.releases().submit(keys.name(), this::send);
   }
@@ -118,7 +120,9 @@ final class Release {
     session.ask(bucket -> bucket.getAsync(keys.lock()), this::decide, this::tryAgain);
   }
 
-  /** The lock is not where it was: rewritten, or an earlier sending arrived, or it was lost. */
+  /**
+ * Resolves a conflict: the entry was rewritten, already released, or lost.
+ */
   private void decide(Optional<Entry> lock) {
     boolean ours = lock.isPresent() && LockRecord.belongsTo(lock.get(), attempt);
     if (ours && LockRecord.isResting(lock.get())) {
@@ -138,9 +142,8 @@ final class Release {
   }
 
   /**
-   * Whether a hold that was given back went with its lease only after that: as far as this process
-   * knew it was held then, and nobody has ended the lease by hand.
-   */
+ * Returns whether the lease ended only after the release began, so that the hold counts as released.
+ */
   static boolean wentSince(@Nullable LossReason reason) {
     return reason instanceof LossReason.UnreachablePastDeadline
         || reason instanceof LossReason.Closed;

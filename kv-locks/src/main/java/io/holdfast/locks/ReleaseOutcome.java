@@ -1,19 +1,23 @@
 package io.holdfast.locks;
 
-/** What a release did. */
+/**
+ * The outcome of a release.
+ */
 public enum ReleaseOutcome {
   /**
-   * It was given back, and nobody got it by the same write: nobody waited, or those who wait take
-   * it by themselves, as read-write locks, permits, and everything on a plain NATS server.
-   */
+ * The hold was released without a direct hand-over. Either there was no waiter, or waiters acquire by themselves, as with read-write locks, semaphores and plain NATS.
+ */
   RELEASED,
   /**
-   * One that waited holds the lock now: the longest waiting one, or who was named in {@link
-   * MutexHandle#releaseToAsync}. Of several mutexes: at least one of them was handed over.
-   */
+ * The same write granted the lock to the first waiter, or to the one passed to {@link MutexHandle#releaseToAsync}. For a multi-lock, this applies to at least one mutex.
+ */
   HANDED_OVER,
-  /** Released before its shortest time had passed: the lock stays taken until then. */
+  /**
+ * The hold was released, but the lock stays unavailable until its minimum hold time has passed.
+ */
   RESTING,
-  /** There was nothing to give back: the hold had been lost before. */
+  /**
+ * The hold had already been lost.
+ */
   LOST
 }

@@ -7,8 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes the number of a semaphore's permits, however often others change it meanwhile. Confined
- * to the session's mailbox; the answer is given beside it.
+ * Resizes a semaphore with a compare-and-set loop. Confined to the session's mailbox.
  */
 final class Resizing {
   private final Session session;
@@ -18,10 +17,9 @@ final class Resizing {
   private final CompletableFuture<Void> resized;
 
   /**
-   * Nothing happens before {@link #begin}.
-   *
-   * @param told the number that the caller took it to have
-   */
+ * Creates the operation without starting it.
+ * @param told the number of permits that the caller expects
+ */
   Resizing(
       Session session, SharedKeys keys, int told, int permits, CompletableFuture<Void> resized) {
     this.session = session;
@@ -56,7 +54,9 @@ final class Resizing {
         this::failed);
   }
 
-  /** Callers may go on naming the number that this one knew, or else the one until now. */
+  /**
+ * Records the previous count, so that callers that still specify it keep working.
+ */
   private Transaction change(Entry found) {
     var size = SemaphoreSize.of(found);
     return size.change(keys.size(), permits, size.isCalled(told) ? told : size.permits());

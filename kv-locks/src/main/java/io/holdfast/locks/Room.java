@@ -8,19 +8,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When one more may hold something: as conditions of the write that admits it, and as a guess from
- * what was read, which spares a vain write. Confined to the session's mailbox.
+ * Decides when a shared lock admits another holder. It provides the transaction's conditions, and a local prediction that avoids writes that would fail. Confined to the session's mailbox.
  */
 interface Room {
-  /** Whether {@link #conditions} can be told without a look at the store. */
+  /**
+ * Returns whether {@link #conditions} is available without reading the store.
+ */
   default boolean isKnown() {
     return true;
   }
 
-  /** Why there may be none, for error texts. */
+  /**
+ * Explains why a waiter is blocked, for error messages.
+ */
   String obstacle();
 
-  /** What must be true for one more holder. */
+  /**
+ * Returns the conditions for admitting another holder.
+ */
   List<Condition> conditions();
 
   /** Returns the prefixes of the keys that can block admission. */
@@ -42,28 +47,33 @@ interface Room {
   }
 
   /**
-   * Learns how many may hold it.
-   *
-   * @return what has to be written before anybody is admitted; null: nothing
-   * @throws io.holdfast.kv.HoldfastException when the store says something else than the caller
-   */
+ * Updates the capacity from a snapshot.
+ * @return a transaction that must be committed before admission, or null
+ * @throws io.holdfast.kv.HoldfastException if the stored capacity differs from the caller's
+ */
   default @Nullable Transaction learn(SharedLine line) {
     return null;
   }
 
-  /** Room for a reader: nobody writes. */
+  /**
+ * Admits a reader while no writer holds the lock.
+ */
   static Room toRead(SharedKeys keys) {
     return new Exclusion(List.of(keys.writers()), "a writer holds it, or others wait before");
   }
 
-  /** Room for a reader that lets all writers pass who want that: none of them writes or waits. */
+  /**
+ * Admits a reader while no writer holds the lock and no preferred writer waits.
+ */
   static Room toReadAfterWriters(SharedKeys keys) {
     return new Exclusion(
         List.of(keys.writers(), keys.passing()),
         "a writer holds it or waits, or others wait before");
   }
 
-  /** Room for a writer: nobody reads or writes. */
+  /**
+ * Admits a writer while there are no holders.
+ */
   static Room toWrite(SharedKeys keys) {
     return new Exclusion(
         List.of(keys.held()),

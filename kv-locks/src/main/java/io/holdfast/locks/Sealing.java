@@ -11,9 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Seals an attempt, so that none of its transactions can succeed any more, then looks whether one
- * had: after that its outcome is known. Goes on until then or until the attempt's lease has ended.
- * Confined to the session's mailbox.
+ * Resolves an attempt's outcome: writes a marker that makes its delayed transactions fail, then reads whether one had succeeded. Retries until the lease ends. Confined to the session's mailbox.
  */
 final class Sealing {
   private final Session session;
@@ -23,7 +21,9 @@ final class Sealing {
   private final Consumer<Optional<Entry>> known;
   private final Backoff backoff;
 
-  /** {@code known} gets the lock's entry if the attempt holds it. */
+  /**
+ * Creates the operation. {@code known} receives the lock entry if the attempt holds it.
+ */
   Sealing(
       Session session,
       HoldKeys keys,
@@ -39,10 +39,9 @@ final class Sealing {
   }
 
   /**
-   * Seals an attempt that was given up, and releases what it may have been granted.
-   *
-   * @param sealed run when the ticket is gone or the lease has ended
-   */
+ * Seals a cancelled attempt and releases any grant.
+ * @param sealed run when the ticket is gone or the lease has ended
+ */
   static void giveUp(
       Session session, HoldKeys keys, LockRecord attempt, LeaseTerm term, Runnable sealed) {
     Consumer<Entry> release =
@@ -68,7 +67,9 @@ final class Sealing {
         .seal();
   }
 
-  /** By a marker that no bucket refuses, unlike a purge: a ticket left behind could be granted. */
+  /**
+ * Uses a delete, because a bucket may deny purges and a remaining ticket could be granted.
+ */
   void seal() {
     session.windows.cancellations().submit(keys.name(), this::send);
   }

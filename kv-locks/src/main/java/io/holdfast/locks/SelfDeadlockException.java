@@ -4,9 +4,7 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.HoldfastException;
 
 /**
- * A thread wanted to wait for a lock that it holds itself, further out on its own stack: it would
- * have waited for its own end. See {@link Mutex} and {@link ReadWriteLock} for the cases that can
- * be told.
+ * Thrown when a thread would wait for a lock that it already holds. See {@link Mutex} and {@link ReadWriteLock} for the cases that are detected.
  */
 public final class SelfDeadlockException extends HoldfastException {
   private static final long serialVersionUID = 1;
@@ -54,12 +52,16 @@ public final class SelfDeadlockException extends HoldfastException {
         token);
   }
 
-  /** The lock's name. */
+  /**
+ * {@return the name of the lock}
+ */
   public String lock() {
     return lock;
   }
 
-  /** The token of the hold that the thread has. */
+  /**
+ * {@return the token of the thread's existing hold}
+ */
   public FencingToken token() {
     return token;
   }

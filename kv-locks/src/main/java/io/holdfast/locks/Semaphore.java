@@ -4,35 +4,27 @@ import io.holdfast.kv.Waiting;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A number of permits under a name, each with a handle of its own. Thread-safe. A permit whose
- * holder's lease is lost is free again in the same moment.
- *
- * <p>It limits how many do something at once, and protects no data: permits are held beside each
- * other, so a resource cannot take a smaller fencing token for a late one.
- *
- * <p>All callers must name the same number of permits. While the semaphore is in use, a caller that
- * names another number fails with {@link io.holdfast.kv.InvalidArgumentException}. An unused
- * semaphore leaves nothing in the store, unless it was resized: {@link #resize} stores the new
- * number permanently, and callers may continue to name the previous one.
+ * A distributed counting semaphore. Each permit has its own handle, and is freed when its holder's lease ends. Thread-safe. <p>A semaphore limits concurrency but does not protect data: permits are held concurrently, so a lower fencing token is not necessarily stale. <p>All callers must specify the same number of permits. While the semaphore is in use, another number fails with {@link io.holdfast.kv.InvalidArgumentException}. An unused semaphore leaves nothing in the store unless it was resized: {@link #resize} stores the new number permanently, and callers may continue to specify the previous one.
  */
 public interface Semaphore extends Acquirable {
-  /** The most permits that a semaphore may have. */
+  /**
+ * The maximum number of permits.
+ */
   int MAX_PERMITS = 10_000;
 
   /**
-   * Changes the number of permits, for everybody and from now on. Permits that are held stay held:
-   * with fewer than before, nobody is admitted until enough of them are released.
-   *
-   * <p>Fails with {@link io.holdfast.kv.UnavailableException} or {@link
-   * io.holdfast.kv.IndeterminateException} when the store could not be asked; it may be tried
-   * again.
-   *
-   * @param permits 1 to {@value #MAX_PERMITS}
-   * @throws io.holdfast.kv.InvalidArgumentException when {@code permits} is out of range
-   */
+ * Changes the number of permits for all clients. Existing holds are kept, so after a reduction no waiter is admitted until enough are released. It is safe to retry after an {@link io.holdfast.kv.UnavailableException} or {@link io.holdfast.kv.IndeterminateException}.
+ * @param permits 1 to {@value #MAX_PERMITS}
+ * @return a future that completes when the number is stored
+ * @throws io.holdfast.kv.InvalidArgumentException if {@code permits} is out of range
+ */
   CompletableFuture<Void> resizeAsync(int permits);
 
-  /** See {@link #resizeAsync}. */
+  /**
+ * Calls {@link #resizeAsync} and waits for the result.
+ * @param permits the new number of permits
+ * @throws InterruptedException if interrupted while waiting
+ */
   default void resize(int permits) throws InterruptedException {
     Waiting.on(resizeAsync(permits));
   }

@@ -10,25 +10,25 @@ import io.holdfast.kv.WriteOptions;
 import java.time.Duration;
 
 /**
- * What the store says about the number of a semaphore's permits. Immutable.
- *
- * @param permits how many there are
- * @param named the number that callers may name besides
- * @param anyNumber whether callers may name any number, because the earlier one is not known
- * @param revision of the entry, or 0 if there is none
+ * The stored size of a semaphore.
+ * @param permits the number of permits
+ * @param named an earlier number that callers may also specify
+ * @param anyNumber whether any number is accepted, because the earlier one is unknown
+ * @param revision the revision of the entry, or 0 if there is none
  */
 record SemaphoreSize(int permits, int named, boolean anyNumber, long revision) {
-  /** The life of the entry of a semaphore that was never resized. */
+  /**
+ * The TTL of the entry of a semaphore that was never resized.
+ */
   private static final Duration TEMPORARY = Duration.ofSeconds(15);
 
   private static final String ANY_NUMBER = "Semaphore-Any-Number";
   private static final String NAMED = "Semaphore-Named";
 
   /**
-   * Reads {@code entry}.
-   *
-   * @throws InvalidArgumentException when it does not say a number
-   */
+ * Decodes an entry.
+ * @throws InvalidArgumentException if its value is not a number
+ */
   static SemaphoreSize of(Entry entry) {
     try {
       int permits = Integer.parseInt(entry.value().utf8());
@@ -58,7 +58,9 @@ record SemaphoreSize(int permits, int named, boolean anyNumber, long revision) {
         new Condition.KeyAbsent(key), key, permits, options(permits, false).ttl(TEMPORARY));
   }
 
-  /** Says that there are {@code permits} from now on; callers may name {@code known}, too. */
+  /**
+ * Sets the size to {@code permits}, and lets callers continue to specify {@code known}.
+ */
   Transaction change(String key, int permits, int known) {
     return write(new Condition.KeyAt(key, revision), key, permits, options(known, anyNumber));
   }

@@ -32,12 +32,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all attempts and holds of one lock client share: its mailbox, the bucket and the lease.
- * Requests, the leases, {@link #busy} and {@link #foreign} are confined to the mailbox, where
- * nothing blocks; any thread may use the rest.
+ * The mailbox, bucket and lease shared by all operations of one lock client. The mailbox is a serial executor whose tasks must not block. Requests, leases and queue state are confined to it.
  */
 final class Session {
-  /** As good as never: beyond every process's life, and still a number of nanoseconds. */
+  /**
+ * An effectively infinite duration that still fits in a {@code long} of nanoseconds.
+ */
   static final Duration NEVER = Duration.ofDays(36_500);
 
   /** How long a call waits for the store's first answer, even if its own timeout is shorter. */
@@ -61,10 +61,14 @@ final class Session {
   private @Nullable CompletionStage<Bucket> bucket;
   private @Nullable Lease lease;
 
-  /** All that were begun, until they are gone from the store. */
+  /**
+ * Leases that have not been deleted from the store yet.
+ */
   private final Set<Lease> leases = new LinkedHashSet<>();
 
-  /** Timers that end with the client. */
+  /**
+ * Timers to cancel on close.
+ */
   private final Set<Scheduler.Cancellation> untilClosed = new HashSet<>();
 
   private boolean closed;
@@ -84,28 +88,29 @@ final class Session {
   }
 
   /**
-   * Whether the store knows neither keys that a lease owns nor writes of several keys, as a plain
-   * NATS server: then each lock is its own lease.
-   */
+ * Returns whether the store lacks owned keys or transactions, as plain NATS does. Each lock is then its own lease.
+ */
   boolean plain() {
     return !capabilities.ownedKeys() || !capabilities.transactions();
   }
 
-  /** Refuses {@code what}, in the plural, where the store is {@link #plain}. */
+  /**
+ * Rejects a feature, named in the plural, if the store is {@link #plain}.
+ */
   void refuseWherePlain(String what) {
     capabilities.requireOwnedKeysAndTransactions(what);
   }
 
-  /** Runs {@code task} in the mailbox, on another thread than the caller's. */
+  /**
+ * Runs a task in the mailbox, on another thread.
+ */
   void post(Runnable task) {
     mailbox.execute(task);
   }
 
   /**
-   * Runs {@code task} in the mailbox, on the calling thread where nothing else runs there: for a
-   * thread that brings news, or has nothing to do but wait for what comes of it. A thread that was
-   * interrupted hands over, since sending may need a lock that it would not get.
-   */
+ * Runs a task in the mailbox, on the calling thread if the mailbox is idle. An interrupted thread only posts it, because sending may need an interruptible lock.
+ */
   void run(Runnable task) {
     if (Thread.currentThread().isInterrupted()) {
       mailbox.execute(task);
@@ -115,9 +120,8 @@ final class Session {
   }
 
   /**
-   * Runs {@code task} beside the mailbox, on another thread than the caller's; on the caller's once
-   * the scheduler is closed, since somebody may be waiting for it.
-   */
+ * Runs a task outside the mailbox. Falls back to the calling thread after the scheduler has closed, because a caller may be waiting.
+ */
   void beside(Runnable task) {
     try {
       scheduler.execute(task);
@@ -126,12 +130,16 @@ final class Session {
     }
   }
 
-  /** Runs {@code task} in the mailbox, {@code delay} from now, {@link #NEVER} at the latest. */
+  /**
+ * Runs a task in the mailbox after a delay.
+ */
   Scheduler.Cancellation after(Duration delay, Runnable task) {
     return scheduler.schedule(untilNever(delay), () -> mailbox.run(task));
   }
 
-  /** The same for what is of no use once the client is closed. In the mailbox. */
+  /**
+ * Schedules a task that is cancelled on close. Must be called in the mailbox.
+ */
   void afterUnlessClosed(Duration delay, Runnable task) {
     if (closed) {
       return;
@@ -147,7 +155,9 @@ final class Session {
     untilClosed.add(timer[0]);
   }
 
-  /** {@code time}, which callers may give as long as a duration gets, cut to {@link #NEVER}. */
+  /**
+ * Limits a duration to {@link #NEVER} to avoid overflow.
+ */
   static Duration untilNever(Duration time) {
     return time.compareTo(NEVER) < 0 ? time : NEVER;
   }
@@ -157,17 +167,23 @@ final class Session {
     return new Backoff(ttl.dividedBy(100), ttl.dividedBy(5), options.random());
   }
 
-  /** A fresh id of 128 random bits. */
+  /**
+ * Returns a random 128-bit ID.
+ */
   String newId() {
     return newId(Asker.UNKNOWN);
   }
 
-  /** A fresh id for an attempt of {@code asker}. */
+  /**
+ * Returns a new attempt ID for a requester.
+ */
   String newId(Asker asker) {
     return asker.newId(options.random());
   }
 
-  /** The present lease, a new one if the last was lost. */
+  /**
+ * Returns the current lease, creating one if necessary.
+ */
   Lease lease() {
     if (lease == null) {
       var record = new LeaseRecord(LockKeys.lease(newId()), options.owner(), options.leaseTtl());
@@ -176,7 +192,9 @@ final class Session {
     return lease;
   }
 
-  /** A lease of its own for {@code key}. */
+  /**
+ * Creates a separate lease for one key on plain NATS.
+ */
   Lease lease(PlainRecord key) {
     return begin(key);
   }
@@ -189,7 +207,9 @@ final class Session {
     return begun;
   }
 
-  /** What is held from now on is held by {@code begun}, unless that keeps a single key. */
+  /**
+ * Starts reporting a newly created lease if it is the session's own.
+ */
   void ready(Lease begun) {
     if (lease == begun) {
       reports.follow(begun);
@@ -202,7 +222,9 @@ final class Session {
     }
   }
 
-  /** Completes when every lease has ended in the store, as far as can be told. */
+  /**
+ * Closes all leases, and completes when they are deleted or left to expire.
+ */
   CompletableFuture<Void> close() {
     closed = true;
     untilClosed.forEach(Scheduler.Cancellation::cancel);
@@ -211,7 +233,7 @@ final class Session {
     for (var each : List.copyOf(leases)) {
       boolean lost = each.isLost();
       var gone = each.close();
-      // What is lost goes by itself in time: nobody waits for a store that may be away.
+      // A lost lease will expire, so do not wait for a store that may be down.
       if (!lost) {
         ending.add(gone);
       }
@@ -219,7 +241,9 @@ final class Session {
     return CompletableFuture.allOf(ending.toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Sends a request to the bucket; the answer comes back through the mailbox. */
+  /**
+ * Sends a request and handles the reply in the mailbox.
+ */
   <T> void ask(
       Function<Bucket, CompletionStage<T>> request,
       Consumer<T> onValue,
@@ -281,9 +305,8 @@ final class Session {
   }
 
   /**
-   * Why it is not known how things stand: {@code lastError}, or that the store has not answered for
-   * long; null where it has.
-   */
+ * Returns {@code lastError}, or an error if the store has stopped responding, or null.
+ */
   @Nullable Throwable trouble(@Nullable Throwable lastError) {
     return lastError == null ? silence.trouble() : lastError;
   }
@@ -315,7 +338,9 @@ final class Session {
     return bucket;
   }
 
-  /** Whether trying again may help, or tell what happened. */
+  /**
+ * Returns whether a retry may succeed or reveal the outcome.
+ */
   static boolean isPassing(Throwable error) {
     return error instanceof IndeterminateException
         || (error instanceof UnavailableException && !(error instanceof StoreClosedException))

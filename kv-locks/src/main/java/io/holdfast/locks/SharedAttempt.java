@@ -9,9 +9,7 @@ import io.holdfast.kv.Transaction.Result;
 import java.util.List;
 
 /**
- * One attempt to get a hold that others may have at the same time: the steps of {@code
- * docs/lock-protocol.md} under "Read-write locks and semaphores". Confined to the session's
- * mailbox.
+ * One attempt to acquire a shared hold; see "Read-write locks and semaphores" in {@code docs/lock-protocol.md}. Confined to the session's mailbox.
  */
 final class SharedAttempt extends Attempt {
   private final SharedKeys keys;
@@ -22,7 +20,9 @@ final class SharedAttempt extends Attempt {
   private final SharedWrites writes;
   private final Lookout lookout;
 
-  /** Whether a ticket was sent, whatever has become of it. */
+  /**
+ * Whether a ticket write was sent, regardless of its outcome.
+ */
   private boolean queued;
 
   private long ticketRevision;
@@ -101,10 +101,12 @@ final class SharedAttempt extends Attempt {
     }
   }
 
-  /** Goes on until the outcome is known, so that the ticket leaves a trace in any case. */
+  /**
+ * Retries until the outcome is known, so that the ticket key always has an entry or marker.
+ */
   private void queue() {
     queued = true;
-    // A refusal means that an earlier sending arrived.
+    // A refusal means that an earlier request was applied.
     enqueue(
         keys.queue(),
         writes.queue(room),
@@ -231,12 +233,16 @@ final class SharedAttempt extends Attempt {
         error -> requests.again(error, this::look));
   }
 
-  /** A ticket that is in the way, such as one written after an early sending was admitted. */
+  /**
+ * Removes a blocking ticket, such as one written after a delayed request was admitted.
+ */
   private void remove(Entry ticket) {
     write(MutexWrites.remove(ticket));
   }
 
-  /** Makes way, or finds that somebody else did; then looks again. */
+  /**
+ * Commits a prerequisite and then rereads the queue, whatever the outcome.
+ */
   private void write(Transaction needed) {
     requests.commit(
         needed,

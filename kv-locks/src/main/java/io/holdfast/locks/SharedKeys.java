@@ -5,13 +5,11 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Operation;
 
 /**
- * The keys of something that several may hold at once, as {@code docs/lock-protocol.md} lays them
- * out: all of them begin with {@code root}. Immutable.
- *
- * @param kind of thing, in words
- * @param name as its users know it
- * @param root ends in a dot, so that no name's keys are among another's
- * @param passes whether a writer who waits by these keys passes readers
+ * The keys of a read-write lock or semaphore; see {@code docs/lock-protocol.md}.
+ * @param kind the lock type, for messages
+ * @param name the unescaped name
+ * @param root the key prefix; it ends in a dot so that names cannot overlap
+ * @param passes whether writers that use these keys overtake readers
  */
 record SharedKeys(String kind, String name, String root, boolean passes) {
   private static final String READ_WRITE = "rw.";
@@ -24,7 +22,9 @@ record SharedKeys(String kind, String name, String root, boolean passes) {
     return new SharedKeys("semaphore", name, "semaphore." + LockKeys.token(name) + '.', false);
   }
 
-  /** The keys by which a writer waits who is to pass readers. */
+  /**
+ * Returns the keys for a writer that overtakes readers.
+ */
   SharedKeys passingReaders() {
     return new SharedKeys(kind, name, root, true);
   }
@@ -33,60 +33,77 @@ record SharedKeys(String kind, String name, String root, boolean passes) {
     return key.startsWith(READ_WRITE);
   }
 
-  /** What the keys of all holders begin with. */
+  /**
+ * Returns the prefix of all holders.
+ */
   String held() {
     return root + "held.";
   }
 
-  /** What the keys of readers begin with. */
+  /**
+ * Returns the prefix of read holds.
+ */
   String readers() {
     return held() + "reader.";
   }
 
-  /** What the keys of writers begin with. */
+  /**
+ * Returns the prefix of write holds.
+ */
   String writers() {
     return held() + "writer.";
   }
 
-  /** What the keys of tickets begin with. */
+  /**
+ * Returns the prefix of all tickets.
+ */
   String queue() {
     return root + "queue.";
   }
 
-  /** What the tickets of those begin with whose holds are to stand among {@code holders}. */
+  /**
+ * Returns the ticket prefix that corresponds to the holder prefix {@code holders}.
+ */
   String queue(String holders) {
     return queue() + holders.substring(held().length());
   }
 
-  /** What the tickets of writers begin with who pass readers. */
+  /**
+ * Returns the ticket prefix of preferred writers.
+ */
   String passing() {
     return queue(writers()) + "passing.";
   }
 
-  /** What the tickets begin with that are served before a younger one. */
+  /**
+ * Returns the prefix of the tickets that a new waiter must not overtake.
+ */
   String line() {
     return passes ? passing() : queue();
   }
 
-  /** The key that says how many may hold it. */
+  /**
+ * Returns the key that stores the number of permits.
+ */
   String size() {
     return root + "size";
   }
 
   /**
-   * The keys of {@code attempt}, whose hold is to stand among {@code holders}. Its ticket is called
-   * alike and is no shorter, so that a hold can take its place where the store is full.
-   */
+ * Returns the keys of an attempt. The ticket key is no shorter than the hold key, so a grant needs no extra space in a full store.
+ */
   HoldKeys of(String attempt, String holders) {
     return new Own(name, holders + attempt, (passes ? passing() : queue(holders)) + attempt);
   }
 
-  /** Gives back the hold of {@code key}; who waits first sees the marker, and takes its place. */
+  /**
+ * Removes a hold. The first waiter sees the marker and acquires.
+ */
   static Operation release(String key) {
     return new Operation.Purge(key, Headers.NONE, MarkerTimes.MARKER);
   }
 
-  /** As error texts call it. */
+  
   @Override
   public String toString() {
     return kind + " '" + name + "'";

@@ -1,15 +1,15 @@
 package io.holdfast.locks;
 
 /**
- * A wish for a hold that others may have at the same time. Immutable.
- *
- * @param holders what the holder's key is to begin with
- * @param queueing whether to wait for it behind others
- * @param asker who will have it
+ * A request for a read hold, write hold or permit.
+ * @param holders the prefix of the holder's key
+ * @param queueing whether to wait if it is unavailable
  */
 record SharedWish(SharedKeys keys, String holders, Room room, boolean queueing, Asker asker)
     implements Acquisition.Wish {
-  /** The same wish of {@code other}. */
+  /**
+ * Returns a copy for another requester.
+ */
   SharedWish of(Asker other) {
     return new SharedWish(keys, holders, room, queueing, other);
   }

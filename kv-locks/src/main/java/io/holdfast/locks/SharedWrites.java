@@ -5,15 +5,15 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 
 /**
- * The transactions of one attempt to get a hold that others may have at the same time, as {@code
- * docs/lock-protocol.md} has them: each is void once the attempt was sealed. Immutable.
- *
- * @param record what the holder's key says once it is admitted
- * @param holder the holder's key
- * @param ticket the key of this attempt's ticket
+ * The transactions of one attempt on a shared lock; see {@code docs/lock-protocol.md}. They all fail once the attempt is sealed.
+ * @param record the contents of the ticket and the hold
+ * @param holder the key of the hold
+ * @param ticket the key of the ticket
  */
 record SharedWrites(SharedKeys keys, LockRecord record, String holder, String ticket) {
-  /** Takes what there is {@code room} for, if nobody waits before. */
+  /**
+ * Acquires a hold if the rule admits it and there are no earlier waiters.
+ */
   Transaction takeAtOnce(Room room) {
     var take =
         Transaction.when(new Condition.KeyUntraced(ticket))
@@ -22,7 +22,9 @@ record SharedWrites(SharedKeys keys, LockRecord record, String holder, String ti
     return take.then(room.label(record.put(holder))).build();
   }
 
-  /** Takes what {@code holding} is live for, whoever waits. */
+  /**
+ * Acquires a hold, ahead of any waiters, if the key {@code holding} is live.
+ */
   Transaction takeBeside(String holding) {
     return Transaction.when(new Condition.KeyUntraced(ticket))
         .and(new Condition.KeyLive(holding))
@@ -30,21 +32,27 @@ record SharedWrites(SharedKeys keys, LockRecord record, String holder, String ti
         .build();
   }
 
-  /** Queues. */
+  /**
+ * Writes the ticket.
+ */
   Transaction queue(Room room) {
     return Transaction.when(new Condition.KeyUntraced(ticket))
         .then(room.label(record.put(ticket)))
         .build();
   }
 
-  /** Takes what there is {@code room} for, as the first in line, at {@code ticketRevision}. */
+  /**
+ * Acquires a hold if the rule admits it and the ticket at {@code ticketRevision} is the oldest.
+ */
   Transaction takeAsFirst(long ticketRevision, Room room) {
     var take = Transaction.when(new Condition.OldestUnder(keys.line(), ticketRevision));
     room.conditions().forEach(take::and);
     return take.then(room.label(record.put(holder))).then(LockRecord.removeGranted(ticket)).build();
   }
 
-  /** Whether {@code refused} tells nothing of the room, as its size is not what it was. */
+  /**
+ * Returns whether the transaction failed because the size entry changed.
+ */
   static boolean hasOtherSize(Transaction refused, Result.Refused why) {
     return refused.conditions().get(why.conditionIndex()) instanceof Condition.KeyAt;
   }

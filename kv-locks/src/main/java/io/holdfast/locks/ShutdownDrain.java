@@ -8,7 +8,9 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Drains a lock client when the JVM shuts down, and keeps the JVM no longer than it was told. */
+/**
+ * A shutdown hook that drains a lock client within a time limit.
+ */
 final class ShutdownDrain {
   private static final Logger log = LoggerFactory.getLogger(ShutdownDrain.class);
 
@@ -18,11 +20,10 @@ final class ShutdownDrain {
   private final Thread hook = new Thread(this::drain, "holdfast-locks-shutdown");
 
   /**
-   * Nothing happens before {@link #register}.
-   *
-   * @param longest for holds to be released
-   * @param closing for the store to confirm the end, after that
-   */
+ * Creates the hook without registering it.
+ * @param longest the time allowed for releases
+ * @param closing the further time allowed for deleting the lease
+ */
   ShutdownDrain(Locks locks, Duration longest, Duration closing) {
     this.locks = locks;
     this.longest = longest;
@@ -33,7 +34,9 @@ final class ShutdownDrain {
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
-  /** True if it was registered, and the JVM is not shutting down yet. */
+  /**
+ * Returns false if the hook was not registered or the JVM is shutting down.
+ */
   boolean unregister() {
     try {
       return Runtime.getRuntime().removeShutdownHook(hook);

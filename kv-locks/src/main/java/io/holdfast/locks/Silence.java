@@ -8,22 +8,26 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the store answers: why it did not answer the last request, and for how long it has
- * answered none, as a request fails only after its own time-out, and a caller's may be shorter.
- * Written in the session's mailbox; {@link #reason} may be read by any thread.
+ * Tracks whether the store is responding. A caller's timeout can expire before its request fails, so the time since the last reply counts too. Written in the session's mailbox; any thread may call {@link #reason}.
  */
 final class Silence {
-  /** A store that works answers sooner, so what is not known by then is not held by others. */
+  /**
+ * After this time without a reply, a timeout is attributed to the store rather than to contention.
+ */
   private static final Duration UNUSUAL = Duration.ofSeconds(1);
 
   private final Clock clock;
   private int waiting;
   private volatile long sinceNanos;
 
-  /** Whether anything was asked since the last answer. Written after {@link #sinceNanos}. */
+  /**
+ * Whether a reply is outstanding. Written after {@link #sinceNanos}.
+ */
   private volatile boolean asking;
 
-  /** Why the last request has no answer; null when it has. */
+  /**
+ * The error of the last request, or null if the store replied.
+ */
   private volatile @Nullable Throwable lastError;
 
   Silence(Clock clock) {
@@ -38,7 +42,9 @@ final class Silence {
     }
   }
 
-  /** A request is over, and the store has said something to it. */
+  /**
+ * Records a reply.
+ */
   void answered() {
     waiting--;
     lastError = null;
@@ -46,13 +52,17 @@ final class Silence {
     asking = waiting > 0;
   }
 
-  /** A request is over, and nobody knows what the store would have said. */
+  /**
+ * Records a request that failed without a reply.
+ */
   void unanswered(Throwable error) {
     waiting--;
     lastError = error;
   }
 
-  /** That it has been silent for unusually long; null when it has not. */
+  /**
+ * Returns an error if a reply is overdue, or null.
+ */
   @Nullable Throwable trouble() {
     if (!asking) {
       return null;
@@ -63,7 +73,9 @@ final class Silence {
         : null;
   }
 
-  /** Why it is not known what the store would say; empty when it answers. */
+  /**
+ * Returns why the store is unreachable, or empty if it responds.
+ */
   Optional<Throwable> reason() {
     Throwable error = lastError;
     return Optional.ofNullable(error == null ? trouble() : error);

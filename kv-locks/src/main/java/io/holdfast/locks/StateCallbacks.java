@@ -16,13 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * Tells listeners how a hold stands: each gets the state it finds, then every change, in order.
- * Listeners run in a mailbox of its own, so that one that blocks holds up only this hold's; where
- * there is none, nothing is handed over.
- *
- * <p>Thread-safe: the state and the listeners are guarded by the lock, under which calls are put in
- * order and none is made; the mailbox is asked to make them after that, since it calls at once
- * where the scheduler is closed.
+ * Delivers a hold's current state and each change to its listeners, in order. They run in a separate mailbox, so a blocking listener delays only this hold. <p>Thread-safe. Callbacks are queued under the lock but submitted outside it, because the mailbox runs them inline once the scheduler is closed.
  */
 final class StateCallbacks {
   private final Executor beside;
@@ -31,7 +25,9 @@ final class StateCallbacks {
   private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Added to under the lock, taken from in the mailbox. */
+  /**
+ * Appended to under the lock and drained in the mailbox.
+ */
   private final Queue<Runnable> due = new ConcurrentLinkedQueue<>();
 
   /** Guarded by the lock. */
@@ -41,27 +37,30 @@ final class StateCallbacks {
   private HoldState state = new HoldState.Held();
 
   /**
-   * For the hold of a lock.
-   *
-   * @param scheduler runs the mailbox
-   * @param beside runs what must not wait for a listener
-   */
+ * Creates the callbacks of one hold.
+ * @param scheduler runs the mailbox
+ * @param beside runs completions that must not wait for a listener
+ */
   StateCallbacks(String name, Scheduler scheduler, Executor beside) {
     this.beside = beside;
     this.calls = new ListenerCall("lock '" + name + "'", scheduler.clock());
     this.mailbox = new Mailbox(scheduler);
   }
 
-  /** The hold has moved on to {@code next}; nothing follows a final state. */
+  /**
+ * Publishes a state change. Changes after a final state are ignored.
+ */
   void moved(HoldState next) {
     if (next instanceof HoldState.Lost ended) {
-      // Beside the mailbox, so that a listener may wait for it.
+      // Complete outside the mailbox, because a listener may be waiting for it.
       beside.execute(() -> lost.complete(ended.reason()));
     }
     make(noted(next));
   }
 
-  /** Puts the calls in order that tell of {@code next}; returns how many. */
+  /**
+ * Queues the callbacks for a state change and returns their number.
+ */
   private int noted(HoldState next) {
     lock.lock();
     try {

@@ -5,16 +5,16 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The holds that belong to a thread: those of guarded sections and of {@link ThreadOwnedLock}s.
- *
- * <p>Thread-safe, since each thread reads and writes only what is its own.
+ * Tracks the holds of {@code whileHeld} and {@link ThreadOwnedLock} by thread. Each thread accesses only its own entries.
  */
 final class ThreadHolds {
   private final ConcurrentMap<Place, OwnHold> holds = new ConcurrentHashMap<>();
 
   private record Place(Thread thread, String lock) {}
 
-  /** How a thread came to its hold. */
+  /**
+ * The API through which the thread acquired its hold.
+ */
   enum Way {
     GUARDED_SECTION,
     LOCK_VIEW
@@ -26,7 +26,9 @@ final class ThreadHolds {
     final Way way;
     private final LoggedHold logged;
 
-    /** One of the same lock that was lost, and whose end this thread has not reached yet. */
+    /**
+ * An enclosing hold of the same lock that has ended but was not exited yet.
+ */
     private @Nullable OwnHold outer;
 
     private int entries = 1;
@@ -38,7 +40,9 @@ final class ThreadHolds {
       this.outer = outer;
     }
 
-    /** Whether the thread still stands inside, but the lock is nobody's for its sake. */
+    /**
+ * Returns whether the hold was released or lost.
+ */
     boolean isOver() {
       HoldState now = held.state();
       return now instanceof HoldState.Released || now instanceof HoldState.Lost;
@@ -48,12 +52,16 @@ final class ThreadHolds {
       entries++;
     }
 
-    /** True for the one that came first. */
+    /**
+ * Returns true for the outermost exit.
+ */
     boolean exit() {
       return --entries == 0;
     }
 
-    /** What this thread has of the lock from here outwards, but for {@code left}. */
+    /**
+ * Returns this chain of holds without {@code left}.
+ */
     private @Nullable OwnHold without(OwnHold left) {
       if (this == left) {
         return outer;
@@ -63,25 +71,33 @@ final class ThreadHolds {
     }
   }
 
-  /** The calling thread's innermost hold of {@code lock}. */
+  /**
+ * Returns the calling thread's innermost hold of {@code lock}, or null.
+ */
   @Nullable OwnHold mine(String lock) {
     return holds.get(here(lock));
   }
 
-  /** From now on {@code held} belongs to the calling thread. */
+  /**
+ * Assigns a hold to the calling thread.
+ */
   OwnHold enter(MutexHandle held, Way way) {
     var own = new OwnHold(held, way, mine(held.name()));
     holds.put(here(held.name()), own);
     return own;
   }
 
-  /** The calling thread is done with {@code left}, mostly its innermost hold of that lock. */
+  /**
+ * Removes one of the calling thread's holds, not necessarily the innermost.
+ */
   void leave(OwnHold left) {
     left.logged.end();
     holds.computeIfPresent(here(left.held.name()), (place, inner) -> inner.without(left));
   }
 
-  /** Refuses a wait of the calling thread for itself. */
+  /**
+ * Throws if the calling thread would wait for its own hold.
+ */
   void checkMayWait(String lock) {
     OwnHold own = mine(lock);
     if (own != null && !own.isOver()) {

@@ -6,66 +6,55 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A {@link Mutex} for code that expects a {@link Lock}: the thread that locked it owns it, may lock
- * it again, and has to unlock it as often. Thread-safe.
- *
- * <p>All views of one name that come from one {@link Locks} are one lock, so a thread that holds it
- * by one view enters it again by any other. Unlike a lock within one process it can be lost; see
- * {@link #unlock} for how that shows, and give {@link #currentToken} to the resource that the lock
- * protects.
+ * A reentrant {@link Lock} backed by a {@link Mutex} and owned by the locking thread. Thread-safe. <p>All views with the same name from one {@link Locks} client share their hold count. Unlike an in-process lock, this lock can be lost; see {@link #unlock}. Pass {@link #currentToken} to the protected resource.
  */
 public interface ThreadOwnedLock extends Lock {
   /**
-   * Waits without any bound, also while the store cannot be reached. An interruption does not end
-   * the wait; the thread is interrupted again when this returns or throws.
-   *
-   * @throws LockLostException when this thread has locked it before and it was lost since: what
-   *     surrounds this call is not protected any more
-   * @throws SelfDeadlockException when this thread is inside {@link Mutex#whileHeld} of the same
-   *     lock
-   * @throws io.holdfast.kv.UnavailableException when the {@link Locks} is closed
-   */
+ * Acquires the lock, waiting indefinitely, even while the store is unreachable. An interrupt does not end the wait, but the interrupt status is preserved.
+ * @throws LockLostException if this is a reentrant call and the lock has been lost
+ * @throws SelfDeadlockException if called inside {@link Mutex#whileHeld} of the same mutex
+ * @throws io.holdfast.kv.UnavailableException if the client is closed
+ */
   @Override
   void lock();
 
-  /** Like {@link #lock}, but an interruption ends the wait. */
+  /**
+ * Acquires the lock like {@link #lock}, unless the thread is interrupted.
+ */
   @Override
   void lockInterruptibly() throws InterruptedException;
 
   /**
-   * Takes the lock if it is free and nobody waits for it. Waits only for the store's answer, a
-   * lease's time to live at most, and also when interrupted.
-   *
-   * @throws LockLostException as in {@link #lock}
-   * @throws io.holdfast.kv.UnavailableException when the store could not be asked
-   */
+ * Acquires the lock only if it is free and has no waiters. Waits uninterruptibly for the store's reply, for at most one lease TTL.
+ * @throws LockLostException if this is a reentrant call and the lock has been lost
+ * @throws io.holdfast.kv.UnavailableException if the store is unreachable
+ */
   @Override
   boolean tryLock();
 
   /**
-   * Like {@link #lockInterruptibly}, no longer than {@code time}; zero or less: {@link #tryLock()}.
-   */
+ * Acquires the lock if it becomes available in time. Does not queue if {@code time} is zero or less.
+ */
   @Override
   boolean tryLock(long time, TimeUnit unit) throws InterruptedException;
 
   /**
-   * Unlocks; the last one releases the lock and waits for that as {@link Hold#close} does.
-   *
-   * @throws LockOwnershipException when another thread has locked it or nobody has; or when it was
-   *     lost before this call, so that others may have held it meanwhile. It counts as unlocked
-   *     then, too.
-   */
+ * Decrements the hold count, and at zero releases the lock as {@link Hold#close} does.
+ * @throws LockOwnershipException if this thread has not locked it, or if the lock was lost; after a loss the count is still decremented
+ */
   @Override
   void unlock();
 
   /**
-   * The fencing token of this thread's hold, also when that was lost meanwhile.
-   *
-   * @throws LockOwnershipException when this thread has not locked it
-   */
+ * Returns the fencing token of this thread's hold, even if the hold has been lost.
+ * @return the token
+ * @throws LockOwnershipException if this thread has not locked it
+ */
   FencingToken currentToken();
 
-  /** Whether this thread has locked it, and it is {@link Hold#held still held}. */
+  /**
+ * {@return whether this thread has locked it and the lock is {@linkplain Hold#held still held}}
+ */
   boolean isHeldByCurrentThread();
 
   /**

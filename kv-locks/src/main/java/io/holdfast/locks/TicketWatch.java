@@ -11,20 +11,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells attempts what becomes of their tickets: one watch for all tickets of a lease, opened when
- * the first is written and kept until the lease ends. So a grant costs the client one event,
- * whatever the number of its waiters and locks (guarantee G30). Confined to the session's mailbox.
+ * Watches all mutex tickets of one lease, from the first ticket until the lease ends. A grant therefore costs one event, regardless of the number of waiters and locks (guarantee G30). Confined to the session's mailbox.
  */
 final class TicketWatch {
   /** An attempt that has a ticket. */
   interface Waiter {
-    /** It was granted the lock, as written at {@code revision}. */
+    /**
+ * Called when the lock was granted at {@code revision}.
+ */
     void granted(FencingToken token, long revision);
 
-    /** The ticket has gone without a grant. */
+    /**
+ * Called when the ticket was removed without a grant.
+ */
     void look();
 
-    /** Events may have been missed. */
+    /**
+ * Called when events may have been missed.
+ */
     void resync();
   }
 
@@ -42,7 +46,9 @@ final class TicketWatch {
     this.backoff = session.backoff();
   }
 
-  /** Tells {@code waiter} of {@code ticket} from now on; before the ticket is written. */
+  /**
+ * Registers a waiter. Must be called before its ticket is written.
+ */
   void add(String ticket, Waiter waiter) {
     waiters.put(ticket, waiter);
     if (watch == null) {
@@ -61,7 +67,7 @@ final class TicketWatch {
 
   private void open() {
     if (!closed) {
-      // Writes that this client makes from now on are seen, also before the server has answered.
+      // The watch sees this client's later writes, even those sent before it is confirmed.
       var own = WatchOptions.matching(LockKeys.ticketsOf(lease)).from(WatchOptions.Start.UPDATES);
       watch = LockWatch.open(session, own, this::event, this::opened, this::gap);
     }

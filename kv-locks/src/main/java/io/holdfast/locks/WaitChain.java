@@ -4,22 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Why a mutex is not free: who holds it, for which mutex that one waits, who holds that, and so on,
- * as of one revision. Immutable.
- *
- * <p>A holder's own wait is known where one thread took the one lock and waits for the other by
- * calls that wait, such as {@link Mutex#acquire} or {@link Mutex#whileHeld}; not for {@link
- * Mutex#acquireAsync}, behind which there is no thread, and not where a thread waits for another
- * one.
- *
- * @param links the lock that was asked about, and behind each lock the one that its holder waits
- *     for
- * @param deadlock the lock among {@code links} that the holder of the last one waits for: none of
- *     those from there on goes on before somebody runs out of time, unless another thread releases
- *     what one of them has. Empty: the last holder waits for no mutex
+ * The chain of holders that keeps a mutex unavailable, at one revision. <p>A link is visible only if one thread acquired a mutex and waits for the next through blocking calls, such as {@link Mutex#acquire} or {@link Mutex#whileHeld}. Asynchronous calls and waits for other threads are not tracked.
+ * @param links the requested mutex, followed by the mutex that each holder waits for
+ * @param deadlock the mutex in {@code links} that the last holder waits for, which closes a cycle; empty if there is no deadlock
  */
 public record WaitChain(List<LockStatus> links, Optional<String> deadlock) {
-  /** Copies the list. */
+  /**
+ * Creates a chain with an immutable copy of the list.
+ */
   public WaitChain {
     links = List.copyOf(links);
   }

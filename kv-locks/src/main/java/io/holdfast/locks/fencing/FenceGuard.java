@@ -6,46 +6,46 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The fence of one resource in this process: refuses every token lower than the highest it has
- * seen. Thread-safe. It knows nothing of earlier runs: the first token after a start is admitted.
+ * Protects an in-process resource by rejecting tokens lower than the highest seen. The state is not persistent, so any token is accepted after a restart. Thread-safe.
  */
 public final class FenceGuard {
   private final String resource;
   private final AtomicReference<FencingToken> newest =
       new AtomicReference<>(new FencingToken(0, 0));
 
-  /** Held by the section that runs. */
+  /**
+ * Serializes sections.
+ */
   private final ReentrantLock section = new ReentrantLock();
 
   /**
-   * A guard that has seen no token yet.
-   *
-   * @param resource what it guards, for messages
-   */
+ * Creates a guard that has seen no token.
+ * @param resource the resource name, for error messages
+ */
   public FenceGuard(String resource) {
     this.resource = resource;
   }
 
   /**
-   * What is done to the resource in one step with the check.
-   *
-   * @param <T> its result
-   * @param <X> what it may throw
-   */
+ * An action that runs atomically with the token check.
+ * @param <T> the result type
+ * @param <X> the exception type
+ */
   @FunctionalInterface
   public interface Section<T, X extends Exception> {
-    /** Does it. */
+    /**
+ * Runs the action.
+ * @return the result
+ * @throws X if the action fails
+ */
     T run() throws X;
   }
 
   /**
-   * Admits {@code token} and remembers it. Never waits.
-   *
-   * <p>What the caller does afterwards may still come after what a later holder does: use this to
-   * refuse early or to announce a new holder, and {@link #call} to write.
-   *
-   * @throws StaleTokenException when a higher one was seen
-   */
+ * Checks and records a token without blocking. A newer holder can still overtake the caller afterwards, so use this to reject early or announce a holder, and use {@link #call} to write.
+ * @param token the caller's token
+ * @throws StaleTokenException if a higher token was seen
+ */
   public void admit(FencingToken token) {
     var seen = newest.accumulateAndGet(token, FenceGuard::later);
     if (seen.isAfter(token)) {
@@ -54,13 +54,16 @@ public final class FenceGuard {
   }
 
   /**
-   * Admits {@code token} and runs {@code work} before any other section of this guard can begin; so
-   * nothing is written with an older token after something was with a newer one. Waits for the
-   * section that runs; keep them short.
-   *
-   * @throws StaleTokenException when a higher one was seen; the section did not run
-   * @throws InterruptedException when interrupted while it waits; the section did not run
-   */
+ * Checks a token and runs an action, excluding other calls of this method. An older holder therefore never writes after a newer one. Keep actions short.
+ * @param <T> the result type
+ * @param <X> the action's exception type
+ * @param token the caller's token
+ * @param work the action
+ * @return the action's result
+ * @throws X if the action throws it
+ * @throws StaleTokenException if a higher token was seen; the action does not run
+ * @throws InterruptedException if interrupted while waiting; the action does not run
+ */
   public <T, X extends Exception> T call(FencingToken token, Section<T, X> work)
       throws X, InterruptedException {
     section.lockInterruptibly();
@@ -72,7 +75,9 @@ public final class FenceGuard {
     }
   }
 
-  /** The highest token seen; {@code 0.0} before the first. */
+  /**
+ * {@return the highest token seen, or {@code 0.0} if there was none}
+ */
   public FencingToken newest() {
     return Objects.requireNonNull(newest.get());
   }

@@ -8,8 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries a fencing token in a header: of an HTTP request, of a message, or of an entry in a
- * bucket. Works with whatever has headers, by their own methods:
+ * Reads and writes the fencing token header of an HTTP request, a message or an entry:
  *
  * <pre>
  * FenceHeaders.write(held.token(), httpRequestBuilder::header);
@@ -17,39 +16,51 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class FenceHeaders {
-  /** The header's name, the same everywhere. */
+  /**
+ * The name of the header.
+ */
   public static final String NAME = "Fencing-Token";
 
-  /** As much of a value that is no token as a message shows. */
+  /**
+ * The number of characters of an invalid value that an error quotes.
+ */
   private static final int SHOWN = 60;
 
   private FenceHeaders() {}
 
-  /** Gives name and value to {@code header}. */
+  /**
+ * Writes a token as a header.
+ * @param token the token
+ * @param header receives the header name and value
+ */
   public static void write(FencingToken token, BiConsumer<String, String> header) {
     header.accept(NAME, token.toString());
   }
 
   /**
-   * The token that {@code headers} has under {@link #NAME}; empty when it answers null.
-   *
-   * @throws InvalidArgumentException when there is a value that is no token
-   */
+ * Reads the token header.
+ * @param headers looks up a header by name, returning null if it is absent
+ * @return the token, or empty if the header is absent
+ * @throws InvalidArgumentException if the value is not a token
+ */
   public static Optional<FencingToken> read(Function<String, @Nullable String> headers) {
     String value = headers.apply(NAME);
     return value == null ? Optional.empty() : Optional.of(parse(value.strip()));
   }
 
   /**
-   * The token that {@code headers} has under {@link #NAME}.
-   *
-   * @throws InvalidArgumentException when there is none, or a value that is no token
-   */
+ * Reads a mandatory token header.
+ * @param headers looks up a header by name, returning null if it is absent
+ * @return the token
+ * @throws InvalidArgumentException if the header is absent or invalid
+ */
   public static FencingToken require(Function<String, @Nullable String> headers) {
     return read(headers).orElseThrow(FenceHeaders::missing);
   }
 
-  /** What to tell whoever sent no token. */
+  /**
+ * {@return the exception for a request without a token}
+ */
   public static InvalidArgumentException missing() {
     return new InvalidArgumentException(
         "header '" + NAME + "' is missing: send the fencing token of the lock in it");

@@ -7,14 +7,7 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /**
- * The fence of resources that have no column for a token, in a table of its own in the same
- * database: of several tables, say, or of rows that come and go. Thread-safe, each thread with a
- * connection of its own.
- *
- * <p>A transaction first admits its token and then does what it likes. The fence's row stays locked
- * until the transaction ends, so others of the same resource wait, and are checked when their turn
- * has come. Several resources are admitted in one order everywhere, or two transactions may wait
- * for each other.
+ * Fences database transactions through a separate table. Use it for resources without a token column, such as several tables or rows that can be deleted. Thread-safe if each thread has its own connection. <p>Call {@link #admit} at the start of a transaction. The fence row stays locked until the transaction ends, so transactions on one resource run one at a time. To avoid deadlocks, always admit several resources in the same order.
  */
 public final class FenceTable {
   /** The statement that creates the table, for a migration. */
@@ -28,16 +21,14 @@ public final class FenceTable {
   private FenceTable() {}
 
   /**
-   * Admits {@code token} for the rest of the transaction. Call it before reading what the
-   * transaction will write.
-   *
-   * @param resource what the lock protects, up to 200 characters; the lock's name will do. Some
-   *     databases, as MySQL, take names that differ in case only for the same
-   * @throws StaleTokenException when the resource has seen a newer token; roll back
-   * @throws InvalidArgumentException when the connection is in auto-commit mode, where the fence
-   *     would end with this very call
-   * @throws SQLException as {@link JdbcFence#update} does
-   */
+ * Checks a token and locks the resource for the rest of the transaction. Call this before reading the data to be changed.
+ * @param connection the transaction's connection
+ * @param resource up to 200 characters, typically the lock name; some databases, such as MySQL, ignore case
+ * @param token the caller's token
+ * @throws StaleTokenException if the resource has seen a newer token; roll the transaction back
+ * @throws InvalidArgumentException if the connection is in auto-commit mode
+ * @throws SQLException if the database reports an error; see {@link JdbcFence#update}
+ */
   public static void admit(Connection connection, String resource, FencingToken token)
       throws SQLException {
     if (connection.getAutoCommit()) {

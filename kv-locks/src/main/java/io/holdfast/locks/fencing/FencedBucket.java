@@ -15,58 +15,68 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Writes to a bucket whose entries each carry, in the header {@link FenceHeaders#NAME}, the fencing
- * token they were written with. Thread-safe.
- *
- * <p>The lock may be in any other bucket or store, also in one that knows no transactions. So this
- * is a fence and no more: a holder that has lost its lock is refused from the first write of a
- * later holder on, key by key; until then it may still write, and the later holder finds that when
- * it writes. For data in the bucket of the lock itself, {@link io.holdfast.locks.GuardedBucket}
- * promises more.
- *
- * <p>Whoever writes such a key otherwise takes its fence away, and so does a delete: write an empty
- * value instead.
+ * Fences writes to a bucket by storing the token in each entry's {@link FenceHeaders#NAME} header. Thread-safe. <p>The lock may be in any bucket or store. A former holder is rejected for a key only after a newer holder has written that key. For data in the lock's own bucket, {@link io.holdfast.locks.GuardedBucket} rejects it immediately. <p>An unfenced write or a delete removes the key's token. Write an empty value instead of deleting.
  */
 public final class FencedBucket {
-  /** Each further try means that somebody else's write came first. */
+  /**
+ * The maximum number of compare-and-set attempts.
+ */
   private static final int TRIES = 16;
 
   private final Bucket bucket;
 
-  /** Fenced writes to {@code bucket}. */
+  /**
+ * Creates a fenced view of a bucket.
+ * @param bucket the bucket to write to
+ */
   public FencedBucket(Bucket bucket) {
     this.bucket = bucket;
   }
 
   /**
-   * Writes what {@code change} makes of the live entry of {@code key}, in one step: if another
-   * write comes between, {@code change} is called again with what that one wrote.
-   *
-   * <p>Fails with {@link StaleTokenException} when the entry carries a newer token than {@code
-   * token}, with {@link WrongRevisionException} or {@link AlreadyExistsException} when others were
-   * faster {@value #TRIES} times, and as {@link Bucket} does; only an {@link
-   * io.holdfast.kv.IndeterminateException} leaves open whether it was written.
-   *
-   * @param change called on a callback thread of the store, and must not block
-   * @return the revision written
-   */
+ * Atomically updates a key, calling {@code change} again after each conflict. <p>Fails with {@link StaleTokenException} if the entry has a newer token, with {@link WrongRevisionException} or {@link AlreadyExistsException} after {@value #TRIES} conflicts, or with any {@link Bucket} error. Only an {@link io.holdfast.kv.IndeterminateException} leaves the outcome unknown.
+ * @param key the key
+ * @param token the caller's token
+ * @param change computes the new value from the current entry; must not block
+ * @return the new revision
+ */
   public CompletionStage<Long> updateAsync(
       String key, FencingToken token, Function<Optional<Entry>, Bytes> change) {
     return attempt(key, token, change, TRIES);
   }
 
-  /** See {@link #updateAsync}. */
+  /**
+ * Calls {@link #updateAsync} and waits for the result.
+ * @param key the key
+ * @param token the caller's token
+ * @param change computes the new value from the current entry
+ * @return the new revision
+ * @throws InterruptedException if interrupted while waiting
+ */
   public long update(String key, FencingToken token, Function<Optional<Entry>, Bytes> change)
       throws InterruptedException {
     return Waiting.on(updateAsync(key, token, change));
   }
 
-  /** {@link #updateAsync} with {@code value}, whatever was there. */
+  /**
+ * Writes a value unless the entry has a newer token. Fails as {@link #updateAsync} does.
+ * @param key the key
+ * @param token the caller's token
+ * @param value the new value
+ * @return the new revision
+ */
   public CompletionStage<Long> putAsync(String key, FencingToken token, Bytes value) {
     return updateAsync(key, token, old -> value);
   }
 
-  /** See {@link #putAsync}. */
+  /**
+ * Calls {@link #putAsync} and waits for the result.
+ * @param key the key
+ * @param token the caller's token
+ * @param value the new value
+ * @return the new revision
+ * @throws InterruptedException if interrupted while waiting
+ */
   public long put(String key, FencingToken token, Bytes value) throws InterruptedException {
     return Waiting.on(putAsync(key, token, value));
   }

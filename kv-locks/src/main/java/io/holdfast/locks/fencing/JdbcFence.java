@@ -10,26 +10,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes to the rows of one table in a foreign database, each of which remembers the newest fencing
- * token it was written with. The check is a condition of the very statement that writes, so it
- * holds with and without a transaction. Immutable; threads may share it, each with a connection of
- * its own.
- *
- * <p>The token is kept as its text, in a column of at least {@value #TOKEN_LENGTH} characters, such
- * as {@code fence VARCHAR(39)}, which may be null. The text always has that length and sorts like
- * the token under every collation, so one plain comparison does in every dialect.
- *
- * <p>A row that is deleted forgets its token: mark it instead, or use a {@link FenceTable}.
- *
- * <p>Tested on PostgreSQL, MariaDB by the driver of MySQL, and H2. Needs a database that knows
- * {@code SELECT … FOR UPDATE}, and a driver that counts the rows found, not those that differ now;
- * that is the default of MySQL's.
+ * Fences writes to a database table whose rows each store their latest token. The check is part of the writing statement, so it needs no transaction. Thread-safe if each thread has its own connection. <p>The token is stored in a nullable text column of at least {@value #TOKEN_LENGTH} characters, such as {@code fence VARCHAR(39)}. The text has a fixed length and sorts in token order under every collation. <p>Deleting a row discards its token. Mark the row as deleted instead, or use {@link FenceTable}. <p>Tested on PostgreSQL, H2, and MariaDB with the MySQL driver. Requires {@code SELECT … FOR UPDATE} and a driver that reports matched rather than changed rows, as the MySQL driver does by default.
  */
 public final class JdbcFence {
-  /** Characters of a token's text. */
+  /**
+ * The length of a token's text form.
+ */
   public static final int TOKEN_LENGTH = 39;
 
-  /** Each further try means that somebody else changed the row between two statements. */
+  /**
+ * A retry is needed only if the row changes between two statements.
+ */
   private static final int TRIES = 4;
 
   private static final Pattern NAME =
@@ -42,13 +33,12 @@ public final class JdbcFence {
   final String fence;
 
   /**
-   * The rows of {@code table}.
-   *
-   * @param table its name, as SQL has it
-   * @param id the column that names a row: its primary key, or another without duplicates
-   * @param fence the column that has the token
-   * @throws InvalidArgumentException when one of them is no name
-   */
+ * Creates a fence for a table.
+ * @param table the table's SQL name
+ * @param id the primary key or another unique column
+ * @param fence the column that stores the token
+ * @throws InvalidArgumentException if a name is not an SQL identifier
+ */
   public JdbcFence(String table, String id, String fence) {
     this.table = checkName(table);
     this.id = checkName(id);
@@ -56,16 +46,15 @@ public final class JdbcFence {
   }
 
   /**
-   * Changes columns of a row. In a transaction the row stays locked until its end, also where
-   * {@code values} is empty: what the transaction reads and writes after that is fenced as well.
-   *
-   * @param row the value of the id column
-   * @param values by the names of their columns; may be empty, and have nulls
-   * @return false when there is no such row
-   * @throws StaleTokenException when the row has seen a newer token; nothing was written
-   * @throws SQLException what the database reports; with SQL state 40001 the transaction is worth
-   *     another try
-   */
+ * Updates a row unless it has a newer token. In a transaction the row stays locked, even if {@code values} is empty, so the rest of the transaction is fenced too.
+ * @param connection the connection
+ * @param row the value of the ID column
+ * @param token the caller's token
+ * @param values the new values by column name; may be empty or contain nulls
+ * @return false if the row does not exist
+ * @throws StaleTokenException if the row has a newer token; nothing is written
+ * @throws SQLException if the database reports an error; retry the transaction on SQL state 40001
+ */
   public boolean update(
       Connection connection,
       Object row,
@@ -76,10 +65,14 @@ public final class JdbcFence {
   }
 
   /**
-   * Changes columns of a row like {@link #update}, or inserts it with them where there is none.
-   *
-   * @throws StaleTokenException when the row has seen a newer token; nothing was written
-   */
+ * Updates a row like {@link #update}, or inserts it if it does not exist.
+ * @param connection the connection
+ * @param row the value of the ID column
+ * @param token the caller's token
+ * @param values the new values by column name
+ * @throws StaleTokenException if the row has a newer token; nothing is written
+ * @throws SQLException if the database reports an error
+ */
   public void put(
       Connection connection,
       Object row,
@@ -110,7 +103,9 @@ public final class JdbcFence {
         "40001");
   }
 
-  /** Names go into the statement as they are, so they must be names and nothing else. */
+  /**
+ * Validates an identifier, because identifiers are inserted into SQL unescaped.
+ */
   static String checkName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new InvalidArgumentException(

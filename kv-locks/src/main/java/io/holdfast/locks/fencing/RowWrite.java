@@ -13,11 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The statements that one fenced write to one row may take. Used by one thread. */
+/**
+ * The SQL statements of one fenced write. Not thread-safe.
+ */
 final class RowWrite {
   private static final FencingToken NONE = new FencingToken(0, 0);
 
-  /** How the SQL state of every violated constraint begins. */
+  /**
+ * The SQL state class of constraint violations.
+ */
   private static final String CONSTRAINT = "23";
 
   private final Connection connection;
@@ -26,7 +30,9 @@ final class RowWrite {
   private final FencingToken token;
   private final List<String> columns = new ArrayList<>();
 
-  /** Those of {@link #columns}, then the token, then the row: as both statements take them. */
+  /**
+ * The column values, token and row ID, in the order that both statements use.
+ */
   private final List<@Nullable Object> parameters = new ArrayList<>();
 
   RowWrite(
@@ -57,7 +63,9 @@ final class RowWrite {
     return names.table + " " + row;
   }
 
-  /** Writes where the row is there and has seen no newer token. */
+  /**
+ * Updates the row if it exists and has no newer token.
+ */
   boolean update() throws SQLException {
     String sql =
         "UPDATE %s SET %s = ? WHERE %s = ? AND (%s IS NULL OR %s <= ?)"
@@ -69,9 +77,8 @@ final class RowWrite {
   }
 
   /**
-   * Inserts the row; false when somebody else was faster. That would end the whole transaction on
-   * some databases, so it has a savepoint.
-   */
+ * Inserts the row, or returns false if it was inserted concurrently. Uses a savepoint because a conflict aborts the transaction on some databases.
+ */
   boolean insert() throws SQLException {
     String sql =
         "INSERT INTO %s (%s, %s) VALUES (?%s)"
@@ -84,7 +91,7 @@ final class RowWrite {
     } catch (SQLException e) {
       String state = e.getSQLState();
       if (state == null || !state.startsWith(CONSTRAINT)) {
-        // After a deadlock, say, the savepoint is gone with the transaction.
+        // Errors such as a deadlock roll back the transaction, including the savepoint.
         throw e;
       }
       if (before != null) {
@@ -98,10 +105,8 @@ final class RowWrite {
   }
 
   /**
-   * The newest token that the row has seen; empty when there is no row. It locks the row, since a
-   * plain read in a transaction may show it as it was before the write that was in the way; on
-   * MySQL it would also have all later reads of the transaction show that time.
-   */
+ * Returns the row's token, or empty if there is no row. A locking read is needed: a snapshot read could miss the conflicting write, and on MySQL would pin the snapshot for later reads.
+ */
   Optional<FencingToken> newestToken() throws SQLException {
     String sql =
         "SELECT %s FROM %s WHERE %s = ? FOR UPDATE".formatted(names.fence, names.table, names.id);

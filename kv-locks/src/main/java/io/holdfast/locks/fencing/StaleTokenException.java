@@ -4,8 +4,7 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.HoldfastException;
 
 /**
- * A resource has seen a later fencing token than the one it was given, so the lock has been granted
- * to another since. Nothing was done. The same token will never be accepted again.
+ * Thrown when a resource has already seen a newer fencing token, which means that the lock was granted again. The operation had no effect, and the token will never be accepted.
  */
 public final class StaleTokenException extends HoldfastException {
   private static final long serialVersionUID = 1;
@@ -14,7 +13,12 @@ public final class StaleTokenException extends HoldfastException {
   private final FencingToken token;
   private final FencingToken newest;
 
-  /** The resource that refused, the token it was given and the newest it has seen. */
+  /**
+ * Creates the exception.
+ * @param resource the name of the resource
+ * @param token the rejected token
+ * @param newest the newest token that the resource has seen
+ */
   public StaleTokenException(String resource, FencingToken token, FencingToken newest) {
     super(
         "'"
@@ -29,17 +33,23 @@ public final class StaleTokenException extends HoldfastException {
     this.newest = newest;
   }
 
-  /** What refused. */
+  /**
+ * {@return the name of the resource}
+ */
   public String resource() {
     return resource;
   }
 
-  /** The token that was refused. */
+  /**
+ * {@return the rejected token}
+ */
   public FencingToken token() {
     return token;
   }
 
-  /** The newest token that the resource has seen. */
+  /**
+ * {@return the newest token that the resource has seen}
+ */
   public FencingToken newest() {
     return newest;
   }

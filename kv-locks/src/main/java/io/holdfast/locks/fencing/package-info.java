@@ -1,9 +1,5 @@
 /**
- * The fence in practice: how the token of a {@link io.holdfast.locks.Hold} reaches the data that a
- * lock protects, and what refuses it there once a later one has been seen.
- *
- * <p>The data decides. A guard that sits before it, as in a filter, refuses early and spares work;
- * only a check made in one step with the write protects it.
+ * Helpers that pass the token of a {@link io.holdfast.locks.Hold} to a resource and reject stale tokens there. <p>Only a check that is atomic with the write protects data. An earlier check, such as a servlet filter, only saves work.
  */
 @NullMarked
 package io.holdfast.locks.fencing;

@@ -18,19 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses requests whose fencing token is stale, with a sentence that says why. Thread-safe.
- *
- * <table>
- * <caption>What is refused</caption>
- * <tr><td>412</td><td>a newer token was seen, here or, by a {@link StaleTokenException}, by what
- *     the request reached: acquire the lock again</td></tr>
- * <tr><td>428</td><td>there is no token; reading (GET, HEAD, OPTIONS) goes without</td></tr>
- * <tr><td>400</td><td>the header has something else</td></tr>
- * </table>
- *
- * <p>It refuses early. A request that was admitted may be overtaken by a later holder's before it
- * writes, and another instance of the service has a guard of its own: what is written in the end
- * has to check the token as well.
+ * Rejects HTTP requests that have a stale fencing token. Thread-safe. <table><caption>Error responses</caption> <tr><td>412</td><td>The filter has seen a newer token, or the handler threw {@link StaleTokenException}</td></tr> <tr><td>428</td><td>The token is missing; GET, HEAD and OPTIONS need none</td></tr> <tr><td>400</td><td>The token is malformed</td></tr> </table> <p>The final write must check the token too. An admitted request can be overtaken by a newer holder, and each service instance has its own guard.
  */
 public final class FenceFilter implements Filter {
   private static final int PRECONDITION_REQUIRED = 428;
@@ -39,23 +27,32 @@ public final class FenceFilter implements Filter {
 
   private final Admission admission;
 
-  /** Decides which tokens may pass; called by many threads at once. */
+  /**
+ * Checks the token of a request. Must be thread-safe.
+ */
   @FunctionalInterface
   public interface Admission {
     /**
-     * Lets {@code request} pass.
-     *
-     * @throws StaleTokenException when it must not
-     */
+ * Accepts or rejects a request.
+ * @param request the request
+ * @param token its token
+ * @throws StaleTokenException if the token is stale
+ */
     void admit(HttpServletRequest request, FencingToken token);
   }
 
-  /** A filter before one resource. */
+  /**
+ * Creates a filter for one resource.
+ * @param guard the resource's guard
+ */
   public FenceFilter(FenceGuard guard) {
     this((request, token) -> guard.admit(token));
   }
 
-  /** A filter before several resources, which {@code admission} tells apart by the request. */
+  /**
+ * Creates a filter for several resources.
+ * @param admission selects the resource and checks the token
+ */
   public FenceFilter(Admission admission) {
     this.admission = admission;
   }
@@ -88,7 +85,7 @@ public final class FenceFilter implements Filter {
       token.ifPresent(shown -> admission.admit(request, shown));
       chain.doFilter(request, response);
     } catch (RuntimeException | ServletException e) {
-      // Frameworks wrap what their handlers throw, and futures what they failed with.
+      // Frameworks and futures wrap the handler's exception.
       StaleTokenException stale = staleIn(e);
       if (stale == null) {
         throw e;

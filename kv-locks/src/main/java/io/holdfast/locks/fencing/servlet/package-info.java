@@ -1,4 +1,6 @@
-/** The fence as a filter of servlets. Needs the servlet API 6, which every container brings. */
+/**
+ * A servlet filter that checks fencing tokens. Requires Servlet API 6 from the container.
+ */
 @NullMarked
 package io.holdfast.locks.fencing.servlet;
 

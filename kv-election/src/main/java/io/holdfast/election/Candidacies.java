@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The open candidacies of one client. Thread-safe: a candidacy is added before the closed flag is read, and closing sets the flag before it reads the set.
+ * The open candidacies of one client. Thread-safe: a candidacy is added before the closed flag is
+ * read, and closing sets the flag before it reads the set.
  */
 final class Candidacies {
   private final LocksOptions options;
@@ -33,15 +34,13 @@ final class Candidacies {
     if (closed) {
       open.remove(candidacy);
       throw new UnavailableException(
-          "cannot stand in election '" + election.name() + "': the elections are closed");
+          "cannot campaign in election '" + election.name() + "': the election client is closed");
     }
     candidacy.begin();
     return candidacy;
   }
 
-  /**
- * Closes all candidacies, and completes when each has released its leadership. Idempotent.
- */
+  /** Closes all candidacies, and completes when each has released its leadership. Idempotent. */
   CompletableFuture<Void> closeAsync() {
     closed = true;
     return CompletableFuture.allOf(

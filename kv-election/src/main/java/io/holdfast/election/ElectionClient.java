@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements each election as a mutex whose holder is the leader and whose token is the epoch. Thread-safe.
+ * Implements each election as a mutex whose holder is the leader and whose token is the epoch.
+ * Thread-safe.
  */
 final class ElectionClient implements Elections {
   private static final Logger log = LoggerFactory.getLogger(ElectionClient.class);
@@ -28,7 +29,6 @@ final class ElectionClient implements Elections {
   private final Function<String, ElectionListener> listening;
   private final Map<String, ElectionListener> listeners = new ConcurrentHashMap<>();
 
-  
   ElectionClient(Locks locks, LocksOptions options) {
     this.locks = locks;
     this.closeTimeout = options.closeTimeout();
@@ -49,7 +49,7 @@ final class ElectionClient implements Elections {
   public CompletableFuture<Boolean> drainAsync(Duration longest) {
     if (longest.isNegative()) {
       throw new InvalidArgumentException(
-          "time for leaders to resign must be zero or more, got " + DurationText.of(longest));
+          "drain timeout must be zero or more, got " + DurationText.of(longest));
     }
     var unused = candidacies.closeAsync();
     return locks.drainAsync(longest).thenApply(DrainReport::isComplete);
@@ -64,7 +64,8 @@ final class ElectionClient implements Elections {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      log.warn("The listener of a term has not returned yet; its office is given up all the same");
+      log.warn(
+          "A term listener did not return within the close timeout; releasing leadership anyway");
     }
     locks.close();
     listeners.values().forEach(ElectionListener::closed);

@@ -7,47 +7,34 @@ import org.jspecify.annotations.Nullable;
  * Receives the events of one election for metrics. Must be thread-safe and must not block or throw.
  */
 interface ElectionListener {
-  /**
- * Ignores all events.
- */
+  /** Ignores all events. */
   ElectionListener NONE = new ElectionListener() {};
 
-  /**
- * A campaign in progress.
- */
+  /** A campaign in progress. */
   interface Campaign {
-    /**
- * A campaign that records nothing.
- */
+    /** A campaign that records nothing. */
     Campaign NONE = (office, error) -> {};
 
     /**
- * Called once, before the campaign's caller is notified. Both arguments are null on timeout.
- * @param office the leader's hold, or null if not elected
- * @param error the failure, or null
- */
+     * Called once, before the campaign's caller is notified. Both arguments are null on timeout.
+     *
+     * @param office the leader's hold, or null if not elected
+     * @param error the failure, or null
+     */
     void ended(@Nullable MutexHandle office, @Nullable Throwable error);
   }
 
-  /**
- * Called when a campaign starts.
- */
+  /** Called when a campaign starts. */
   default Campaign campaigning() {
     return Campaign.NONE;
   }
 
-  /**
- * Called when a candidacy starts.
- */
+  /** Called when a candidacy starts. */
   default void stands(TermLoop candidacy) {}
 
-  /**
- * Called, possibly more than once, when a candidacy closes.
- */
+  /** Called, possibly more than once, when a candidacy closes. */
   default void standsNoMore(TermLoop candidacy) {}
 
-  /**
- * Called when the client closes.
- */
+  /** Called when the client closes. */
   default void closed() {}
 }

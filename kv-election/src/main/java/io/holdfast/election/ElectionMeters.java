@@ -25,15 +25,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers and updates the meters of one election. Its name is a tag, because applications have few elections. Thread-safe.
+ * Registers and updates the meters of one election. Its name is a tag, because applications have
+ * few elections. Thread-safe.
  */
 final class ElectionMeters implements ElectionListener {
   private static final List<String> LOSSES =
       List.of("expired", "taken_over", "forced", "unreachable");
 
-  /**
- * The tag value of each state. Closed candidacies are not counted.
- */
+  /** The tag value of each state. Closed candidacies are not counted. */
   private static final Map<Class<? extends CandidacyState>, String> STANDING =
       Map.of(
           CandidacyState.Campaigning.class, "campaigning",
@@ -47,13 +46,9 @@ final class ElectionMeters implements ElectionListener {
   private enum Ending {
     ELECTED,
     TIMED_OUT,
-    /**
- * The campaign was cancelled.
- */
+    /** The campaign was cancelled. */
     WITHDRAWN,
-    /**
- * The client was closed, or the store returned a permanent error.
- */
+    /** The client was closed, or the store returned a permanent error. */
     FAILED;
 
     static Ending of(@Nullable MutexHandle office, @Nullable Throwable error) {
@@ -87,7 +82,7 @@ final class ElectionMeters implements ElectionListener {
       campaigns.put(
           ending,
           Timer.builder("holdfast.election.campaign")
-              .description("Campaigns, from their begin to their end")
+              .description("Duration of campaigns")
               .tags("election", election, "outcome", ending.name().toLowerCase(Locale.ROOT))
               .register(registry));
     }
@@ -101,7 +96,7 @@ final class ElectionMeters implements ElectionListener {
     }
     leading =
         LongTaskTimer.builder("holdfast.election.leading")
-            .description("Terms of this process under way, and for how long")
+            .description("Active terms of this process")
             .tag("election", election)
             .register(registry);
     gauges.add(
@@ -113,14 +108,12 @@ final class ElectionMeters implements ElectionListener {
         (type, state) ->
             gauges.add(
                 Gauge.builder("holdfast.election.candidacies", candidacies, all -> in(type, all))
-                    .description("Candidacies of this process by where they stand")
+                    .description("Candidacies of this process by state")
                     .tags("election", election, "state", state)
                     .register(registry)));
   }
 
-  /**
- * Creates the meters in the registry of {@code options}, which must have one.
- */
+  /** Creates the meters in the registry of {@code options}, which must have one. */
   static ElectionListener of(LocksOptions options, String name) {
     return new ElectionMeters(options.meters().orElseThrow(), options.scheduler().clock(), name);
   }
@@ -169,9 +162,7 @@ final class ElectionMeters implements ElectionListener {
     }
   }
 
-  /**
- * Returns the tag value, or an empty string for a close, which is not counted.
- */
+  /** Returns the tag value, or an empty string for a close, which is not counted. */
   private static String tag(LossReason reason) {
     if (reason instanceof LossReason.Expired) {
       return "expired";

@@ -12,29 +12,30 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
 /**
- * The entry point for leader elections. Create one per process and close it at shutdown. Thread-safe.
+ * The entry point for leader elections. Create one per process and close it at shutdown.
+ * Thread-safe.
  */
 public interface Elections extends AutoCloseable {
-  /**
- * The default bucket name.
- */
+  /** The default bucket name. */
   String BUCKET = "elections";
 
   /**
- * Creates a client with default options and its own scheduler.
- * @param store the store that keeps the elections
- * @return a client, which the caller must close
- */
+   * Creates a client with default options and its own scheduler.
+   *
+   * @param store the store that keeps the elections
+   * @return a client, which the caller must close
+   */
   static Elections on(KeyValueStore store) {
     return on(store, options -> options);
   }
 
   /**
- * Creates a client with its own scheduler.
- * @param store the store that keeps the elections
- * @param adjust customizes the default options, as in {@code options -> options.owner("host-1")}
- * @return a client, which the caller must close
- */
+   * Creates a client with its own scheduler.
+   *
+   * @param store the store that keeps the elections
+   * @param adjust customizes the default options, as in {@code options -> options.owner("host-1")}
+   * @return a client, which the caller must close
+   */
   static Elections on(KeyValueStore store, UnaryOperator<LocksOptions> adjust) {
     var options = new AtomicReference<LocksOptions>();
     var locks =
@@ -49,45 +50,50 @@ public interface Elections extends AutoCloseable {
   }
 
   /**
- * Creates a client that uses the scheduler of {@code options}. If metrics are enabled, elections are reported by name and also count in the lock meters.
- * @param store the store that keeps the elections
- * @param options the client's options; the bucket defaults to {@link #BUCKET} and must not be the lock bucket
- * @return a client, which the caller must close
- */
+   * Creates a client that uses the scheduler of {@code options}. If metrics are enabled, elections
+   * are reported by name and also count in the lock meters.
+   *
+   * @param store the store that keeps the elections
+   * @param options the client's options; the bucket defaults to {@link #BUCKET} and must not be the
+   *     lock bucket
+   * @return a client, which the caller must close
+   */
   static Elections on(KeyValueStore store, LocksOptions options) {
     var ours = options.bucketUnlessSet(BUCKET);
     return new ElectionClient(Locks.on(store, ours), ours);
   }
 
   /**
- * Returns an election, without contacting the store.
- * @param name a name as for {@link Locks#mutex}
- * @return the election
- * @throws io.holdfast.kv.InvalidArgumentException if the name is empty or too long
- */
+   * Returns an election, without contacting the store.
+   *
+   * @param name a name as for {@link Locks#mutex}
+   * @return the election
+   * @throws io.holdfast.kv.InvalidArgumentException if the name is empty or too long
+   */
   Election election(String name);
 
   /**
- * Shuts down gracefully: ends all campaigns, waits for leaders to resign, and closes the client.
- * @param longest the maximum time to wait for resignations
- * @return a future with whether all leaders resigned in time
- * @throws io.holdfast.kv.InvalidArgumentException if {@code longest} is negative; the client stays open
- */
+   * Shuts down gracefully: ends all campaigns, waits for leaders to resign, and closes the client.
+   *
+   * @param longest the maximum time to wait for resignations
+   * @return a future with whether all leaders resigned in time
+   * @throws io.holdfast.kv.InvalidArgumentException if {@code longest} is negative; the client
+   *     stays open
+   */
   CompletableFuture<Boolean> drainAsync(Duration longest);
 
   /**
- * Calls {@link #drainAsync} and waits for the result.
- * @param longest the maximum time to wait for resignations
- * @return whether all leaders resigned in time
- * @throws InterruptedException if interrupted while waiting
- */
+   * Calls {@link #drainAsync} and waits for the result.
+   *
+   * @param longest the maximum time to wait for resignations
+   * @return whether all leaders resigned in time
+   * @throws InterruptedException if interrupted while waiting
+   */
   default boolean drain(Duration longest) throws InterruptedException {
     return Waiting.on(drainAsync(longest));
   }
 
-  /**
- * Ends all campaigns, terms and observations, waiting a bounded time. Idempotent.
- */
+  /** Ends all campaigns, terms and observations, waiting a bounded time. Idempotent. */
   @Override
   void close();
 }

@@ -14,9 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A leadership term backed by a mutex hold. Thread-safe.
- */
+/** A leadership term backed by a mutex hold. Thread-safe. */
 final class HeldOffice implements Leadership {
   private final MutexHandle held;
   private volatile boolean steppingDown;
@@ -36,16 +34,12 @@ final class HeldOffice implements Leadership {
     return held.token();
   }
 
-  /**
- * Stops leading locally but keeps the mutex, so that no successor starts yet.
- */
+  /** Stops leading locally but keeps the mutex, so that no successor starts yet. */
   void stepDown() {
     steppingDown = true;
   }
 
-  /**
- * Selects the successor for a later resignation.
- */
+  /** Selects the successor for a later resignation. */
   void prefer(LockStatus.Waiter next) {
     successor = next;
   }

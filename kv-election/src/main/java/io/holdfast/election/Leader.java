@@ -5,6 +5,7 @@ import io.holdfast.kv.FencingToken;
 
 /**
  * The leader recorded in the store.
+ *
  * @param epoch the fencing token of its term
  * @param value the value that it publishes
  * @param owner its owner label

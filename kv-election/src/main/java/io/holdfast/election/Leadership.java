@@ -13,86 +13,88 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One term as leader, from election to resignation or loss. A term that has ended never resumes. Thread-safe.
+ * One term as leader, from election to resignation or loss. A term that has ended never resumes.
+ * Thread-safe.
  */
 public interface Leadership extends AutoCloseable {
-  /**
- * {@return the name of the election}
- */
+  /** {@return the name of the election} */
   String election();
 
-  /**
- * {@return the fencing token of this term, which is greater than that of every earlier term}
- */
+  /** {@return the fencing token of this term, which is greater than that of every earlier term} */
   FencingToken epoch();
 
   /**
- * Checks locally whether this process still leads; see {@link io.holdfast.locks.Hold#held}. Becomes false as soon as a {@link Candidacy} gives up the term, before its listener is called.
- * @return whether this process is the leader, as far as it knows
- */
+   * Checks locally whether this process still leads; see {@link io.holdfast.locks.Hold#held}.
+   * Becomes false as soon as a {@link Candidacy} gives up the term, before its listener is called.
+   *
+   * @return whether this process is the leader, as far as it knows
+   */
   boolean isLeader();
 
-  /**
- * {@return how long this process remains leader without a further lease renewal}
- */
+  /** {@return how long this process remains leader without a further lease renewal} */
   Duration safeFor();
 
   /**
- * Returns a view whose transactions commit only while the store records this term's leader.
- * @param bucket the election bucket
- * @return the guarded view
- */
+   * Returns a view whose transactions commit only while the store records this term's leader.
+   *
+   * @param bucket the election bucket
+   * @return the guarded view
+   */
   GuardedBucket guard(Bucket bucket);
 
-  /**
- * {@return the state of the term: held, at risk, released or lost}
- */
+  /** {@return the state of the term: held, at risk, released or lost} */
   HoldState state();
 
   /**
- * Registers a listener that is called once when leadership is lost, or immediately if it is already lost. It is not called after {@link #resign}.
- * @param listener receives the reason for the loss
- */
+   * Registers a listener that is called once when leadership is lost, or immediately if it is
+   * already lost. It is not called after {@link #resign}.
+   *
+   * @param listener receives the reason for the loss
+   */
   void onLost(Consumer<LossReason> listener);
 
   /**
- * Registers a listener for state changes.
- * @param listener receives the current state and then each change, in order
- */
+   * Registers a listener for state changes.
+   *
+   * @param listener receives the current state and then each change, in order
+   */
   void onState(Consumer<HoldState> listener);
 
   /**
- * Publishes a new value to observers, without changing the epoch.
- * @param value the new value
- * @return a future that completes when it is stored; fails with {@code LockLostException} if the term has ended
- */
+   * Publishes a new value to observers, without changing the epoch.
+   *
+   * @param value the new value
+   * @return a future that completes when it is stored; fails with {@code LockLostException} if the
+   *     term has ended
+   */
   CompletableFuture<Void> proclaimAsync(Bytes value);
 
   /**
- * Calls {@link #proclaimAsync} and waits for the result.
- * @param value the new value
- * @throws InterruptedException if interrupted while waiting
- */
+   * Calls {@link #proclaimAsync} and waits for the result.
+   *
+   * @param value the new value
+   * @throws InterruptedException if interrupted while waiting
+   */
   default void proclaim(Bytes value) throws InterruptedException {
     Waiting.on(proclaimAsync(value));
   }
 
   /**
- * Resigns. If a candidate is waiting, the same write elects it.
- * @return a future with the outcome
- */
+   * Resigns. If a candidate is waiting, the same write elects it.
+   *
+   * @return a future with the outcome
+   */
   CompletableFuture<ReleaseOutcome> resignAsync();
 
   /**
- * Resigns and waits for the store's confirmation.
- * @return the outcome
- * @throws InterruptedException if interrupted while waiting
- */
+   * Resigns and waits for the store's confirmation.
+   *
+   * @return the outcome
+   * @throws InterruptedException if interrupted while waiting
+   */
   ReleaseOutcome resign() throws InterruptedException;
 
-  /**
- * Resigns without throwing, waiting a bounded time.
- */
+  /** Resigns without throwing, waiting a bounded time. */
   @Override
   void close();
 }

@@ -12,13 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/**
- * An election backed by a mutex.
- */
+/** An election backed by a mutex. */
 final class LockElection implements Election {
-  /**
- * An effectively infinite timeout.
- */
+  /** An effectively infinite timeout. */
   private static final Duration UNTIL_ELECTED = Duration.ofDays(36_500);
 
   private final Locks locks;
@@ -57,9 +53,7 @@ final class LockElection implements Election {
     return elect(value, HeldOffice::new);
   }
 
-  /**
- * Campaigns on behalf of a candidacy.
- */
+  /** Campaigns on behalf of a candidacy. */
   CompletableFuture<HeldOffice> elect(Bytes value) {
     return elect(value, HeldOffice::new);
   }
@@ -102,9 +96,7 @@ final class LockElection implements Election {
     }
   }
 
-  /**
- * Finds the first waiting candidate with the given owner label.
- */
+  /** Finds the first waiting candidate with the given owner label. */
   CompletableFuture<Optional<LockStatus.Waiter>> waiting(String owner) {
     return locks
         .statusAsync(name())
@@ -113,9 +105,7 @@ final class LockElection implements Election {
                 status.waiters().stream().filter(next -> next.owner().equals(owner)).findFirst());
   }
 
-  /**
- * Returns why the store is unreachable, or empty if it responds.
- */
+  /** Returns why the store is unreachable, or empty if it responds. */
   Optional<Throwable> silence() {
     return locks.silence();
   }
@@ -148,9 +138,7 @@ final class LockElection implements Election {
         });
   }
 
-  /**
- * A foreign entry blocks the election but is not a leader.
- */
+  /** A foreign entry blocks the election but is not a leader. */
   private static boolean leads(LockStatus.Holder holder) {
     return holder.grip() == LockStatus.Grip.HELD;
   }

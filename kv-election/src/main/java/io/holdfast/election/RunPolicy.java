@@ -8,29 +8,22 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Immutable options for running a {@link LeaderTask}. Start with {@link #DEFAULT}. <p>If the task keeps ending quickly, the delay before the next run or campaign grows from 1% of the lease TTL to the full TTL.
+ * Immutable options for running a {@link LeaderTask}. Start with {@link #DEFAULT}.
+ *
+ * <p>If the task keeps ending quickly, the delay before the next run or campaign grows from 1% of
+ * the lease TTL to the full TTL.
  */
 public final class RunPolicy {
-  /**
- * Runs the task on the scheduler's threads, and resigns when it returns or fails.
- */
+  /** Runs the task on the scheduler's threads, and resigns when it returns or fails. */
   public static final RunPolicy DEFAULT = new RunPolicy(Then.RESIGN, Then.RESIGN, null, null);
 
-  /**
- * The action to take when a task ends while its process still leads.
- */
+  /** The action to take when a task ends while its process still leads. */
   public enum Then {
-    /**
- * Resigns and rejoins the end of the queue.
- */
+    /** Resigns and rejoins the end of the queue. */
     RESIGN,
-    /**
- * Runs the task again in the same term.
- */
+    /** Runs the task again in the same term. */
     RUN_AGAIN,
-    /**
- * Closes the candidacy.
- */
+    /** Closes the candidacy. */
     CLOSE
   }
 
@@ -48,59 +41,68 @@ public final class RunPolicy {
   }
 
   /**
- * Sets the action for a task that returns. Defaults to {@link Then#RESIGN}.
- * @param next the action
- * @return the updated policy
- */
+   * Sets the action for a task that returns. Defaults to {@link Then#RESIGN}.
+   *
+   * @param next the action
+   * @return the updated policy
+   */
   public RunPolicy whenReturned(Then next) {
     return new RunPolicy(next, whenFailed, grace, threads);
   }
 
   /**
- * Sets the action for a task that throws. Defaults to {@link Then#RESIGN}.
- * @param next the action
- * @return the updated policy
- */
+   * Sets the action for a task that throws. Defaults to {@link Then#RESIGN}.
+   *
+   * @param next the action
+   * @return the updated policy
+   */
   public RunPolicy whenFailed(Then next) {
     return new RunPolicy(whenReturned, next, grace, threads);
   }
 
   /**
- * Sets how long an interrupted task may keep running before its stack trace is logged. Defaults to the lease's safety margin.
- * @param longest the grace period
- * @return the updated policy
- * @throws InvalidArgumentException if {@code longest} is negative
- */
+   * Sets how long an interrupted task may keep running before its stack trace is logged. Defaults
+   * to the lease's safety margin.
+   *
+   * @param longest the grace period
+   * @return the updated policy
+   * @throws InvalidArgumentException if {@code longest} is negative
+   */
   public RunPolicy grace(Duration longest) {
     if (longest.isNegative()) {
       throw new InvalidArgumentException(
-          "grace of a leader's task must be zero or more, got " + DurationText.of(longest));
+          "grace period of a leader task must be zero or more, got " + DurationText.of(longest));
     }
     return new RunPolicy(whenReturned, whenFailed, longest, threads);
   }
 
   /**
- * Sets the executor for the task. By default the task occupies one of the scheduler's threads.
- * @param executor an executor that never runs tasks on the submitting thread
- * @return the updated policy
- */
+   * Sets the executor for the task. By default the task occupies one of the scheduler's threads.
+   *
+   * @param executor an executor that never runs tasks on the submitting thread
+   * @return the updated policy
+   */
   public RunPolicy threads(Executor executor) {
     return new RunPolicy(whenReturned, whenFailed, grace, executor);
   }
 
-  Then whenReturned() {
+  /** {@return the action for a task that returns} */
+  public Then whenReturned() {
     return whenReturned;
   }
 
-  Then whenFailed() {
+  /** {@return the action for a task that throws} */
+  public Then whenFailed() {
     return whenFailed;
   }
 
-  Optional<Duration> grace() {
+  /** {@return the grace period, or empty for the lease's safety margin} */
+  public Optional<Duration> grace() {
     return Optional.ofNullable(grace);
   }
 
-  Optional<Executor> threads() {
+  /** {@return the executor, or empty for the scheduler} */
+  public Optional<Executor> threads() {
     return Optional.ofNullable(threads);
   }
 }

@@ -5,13 +5,11 @@ import io.holdfast.kv.time.Clock;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 
-/**
- * Delays the next attempt after campaigns, terms or tasks that end quickly. Not thread-safe.
- */
+/** Delays the next attempt after campaigns, terms or tasks that end quickly. Not thread-safe. */
 final class Setbacks {
   /**
- * The number of TTLs after which a run counts as stable; longer than it takes to lose a lease.
- */
+   * The number of TTLs after which a run counts as stable; longer than it takes to lose a lease.
+   */
   private static final int LASTING = 3;
 
   private final LocksOptions options;
@@ -31,16 +29,15 @@ final class Setbacks {
     return new Backoff(ttl.dividedBy(100), ttl, options.random());
   }
 
-  /**
- * Records the start of a run.
- */
+  /** Records the start of a run. */
   void begin() {
     began = clock.nanos();
   }
 
   /**
- * Records the end of a run and returns the delay before the next, which is zero after a stable run.
- */
+   * Records the end of a run and returns the delay before the next, which is zero after a stable
+   * run.
+   */
   Duration end() {
     if (clock.nanos() - began >= options.leaseTtl().toNanos() * LASTING) {
       inARow = 0;
@@ -51,9 +48,7 @@ final class Setbacks {
     return pauses.next();
   }
 
-  /**
- * Returns the number of consecutive short runs.
- */
+  /** Returns the number of consecutive short runs. */
   int inARow() {
     return inARow;
   }

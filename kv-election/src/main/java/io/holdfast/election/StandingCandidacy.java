@@ -15,9 +15,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The caller's handle to a {@link TermLoop}.
- */
+/** The caller's handle to a {@link TermLoop}. */
 final class StandingCandidacy implements Candidacy {
   private static final Logger log = LoggerFactory.getLogger(StandingCandidacy.class);
 
@@ -26,7 +24,6 @@ final class StandingCandidacy implements Candidacy {
   private final Duration closeTimeout;
   private final TermLoop loop;
 
-  
   StandingCandidacy(
       LockElection election,
       Bytes value,
@@ -104,11 +101,11 @@ final class StandingCandidacy implements Candidacy {
     if (terms.isWorker()) {
       throw new IllegalStateException(
           method
-              + "() waits for the leader's work in election '"
+              + "() would deadlock when called by the leader's task or listener in election '"
               + election()
-              + "' to end, and that work calls it: call "
+              + "': call "
               + method
-              + "Async() there");
+              + "Async() instead");
     }
   }
 
@@ -133,7 +130,7 @@ final class StandingCandidacy implements Candidacy {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException e) {
-      log.warn("The end of a candidacy in election '{}' goes on in the background", election());
+      log.warn("Closing the candidacy in election '{}' continues in the background", election());
     } catch (ExecutionException e) {
       throw new IllegalStateException("closing cannot fail", e);
     }

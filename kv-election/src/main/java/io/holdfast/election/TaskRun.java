@@ -1,5 +1,7 @@
 package io.holdfast.election;
 
+import io.holdfast.kv.internal.InterruptibleTask;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Offer;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LocksOptions;
@@ -11,7 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a leader task during one term, repeating it if the policy says so. No run starts after revocation. The backoff needs no lock because runs are sequential.
+ * Runs a leader task during one term, repeating it if the policy says so. No run starts after
+ * revocation. The backoff needs no lock because runs are sequential.
  */
 final class TaskRun {
   private static final Logger log = LoggerFactory.getLogger(TaskRun.class);
@@ -25,10 +28,8 @@ final class TaskRun {
   private final Leadership term;
   private final Setbacks setbacks;
 
-  private @Nullable Thread worker;
-  private boolean revoked;
-  private Runnable afterwards = () -> {};
-  private Scheduler.Cancellation report = () -> {};
+  private final InterruptibleTask execution;
+  private volatile Runnable afterwards = () -> {};
 
   TaskRun(LeaderTask task, RunPolicy policy, LocksOptions options, TermLoop loop, Leadership term) {
     this.task = task;
@@ -40,6 +41,7 @@ final class TaskRun {
             .grace()
             .orElse(
                 Duration.ofNanos((long) (options.leaseTtl().toNanos() * options.safetyMargin())));
+    this.execution = new InterruptibleTask(scheduler, grace, this::logOverrun);
     this.loop = loop;
     this.term = term;
     this.setbacks = new Setbacks(options);
@@ -55,7 +57,7 @@ final class TaskRun {
   }
 
   private void run() {
-    if (!enter()) {
+    if (!execution.tryEnter()) {
       return;
     }
     Throwable failure = null;
@@ -64,7 +66,7 @@ final class TaskRun {
     } catch (Throwable thrown) {
       failure = thrown;
     }
-    if (leave()) {
+    if (execution.exit()) {
       noteEnd(failure);
       afterwards.run();
     } else {
@@ -72,37 +74,18 @@ final class TaskRun {
     }
   }
 
-  /** False when the term is over. */
-  private synchronized boolean enter() {
-    if (!revoked) {
-      worker = Thread.currentThread();
-    }
-    return !revoked;
-  }
-
-  /** Whether the term is over. */
-  private synchronized boolean leave() {
-    worker = null;
-    report.cancel();
-    if (revoked) {
-      // Our own interruption has done its work; the thread is given back without it.
-      Thread.interrupted();
-    }
-    return revoked;
-  }
-
   private void noteEnd(@Nullable Throwable failure) {
     if (failure != null && !(failure instanceof InterruptedException)) {
-      log.warn("The leader's task in election '{}' failed at its end", term.election(), failure);
+      log.warn(
+          "The leader's task in election '{}' failed while stopping", term.election(), failure);
     }
   }
 
-  /**
- * Applies the policy after the task ended by itself or could not start.
- */
+  /** Applies the policy after the task ended by itself or could not start. */
   private void goOn(@Nullable Throwable failure) {
     if (!term.isLeader()) {
-      // The task saw that it was not leading. After a wall-clock jump a renewal would revive the term with no task running, so resign.
+      // The task saw that it was not leading. After a wall-clock jump a renewal would revive the
+      // term with no task running, so resign.
       noteEnd(failure);
       var unused = term.resignAsync();
       return;
@@ -110,7 +93,7 @@ final class TaskRun {
     var next = failure == null ? policy.whenReturned() : policy.whenFailed();
     if (failure != null) {
       log.error(
-          "The leader's task in election '{}' failed in epoch {}; what follows: {}",
+          "The leader's task in election '{}' failed in epoch {}; next action: {}",
           term.election(),
           term.epoch(),
           next,
@@ -123,41 +106,24 @@ final class TaskRun {
     }
   }
 
-  /**
- * Interrupts the task, and runs {@code whenEnded} once it has stopped.
- */
+  /** Interrupts the task, and runs {@code whenEnded} once it has stopped. */
   void revoke(Runnable whenEnded) {
-    if (!interrupted(whenEnded)) {
+    afterwards = whenEnded;
+    if (!execution.stop()) {
       whenEnded.run();
     }
   }
 
-  private synchronized boolean interrupted(Runnable whenEnded) {
-    revoked = true;
-    afterwards = whenEnded;
-    Thread running = worker;
-    if (running != null) {
-      running.interrupt();
-      report = scheduler.schedule(grace, this::reportIfRunning);
-    }
-    return running != null;
+  private void logOverrun(Throwable stack) {
+    log.error(
+        "The leader's task in election '{}' is still running {} after being interrupted; only epoch {} protects its writes",
+        term.election(),
+        DurationText.display(grace),
+        term.epoch(),
+        stack);
   }
 
-  private synchronized void reportIfRunning() {
-    Thread running = worker;
-    if (running != null) {
-      var stack = new Throwable("the task is here");
-      stack.setStackTrace(running.getStackTrace());
-      log.error(
-          "The leader's task in election '{}' still runs {} ms after its interruption; only epoch {} protects what it does",
-          term.election(),
-          grace.toMillis(),
-          term.epoch(),
-          stack);
-    }
-  }
-
-  synchronized boolean isWorker() {
-    return Thread.currentThread() == worker;
+  boolean isWorker() {
+    return execution.isCurrentThread();
   }
 }

@@ -6,7 +6,8 @@ import io.holdfast.kv.time.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a candidacy's listener in order in its own mailbox, so that a blocking listener delays only the next term. Thread-safe.
+ * Calls a candidacy's listener in order in its own mailbox, so that a blocking listener delays only
+ * the next term. Thread-safe.
  */
 final class TermCalls implements Terms {
   private final TermListener listener;

@@ -2,6 +2,7 @@ package io.holdfast.election;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.HoldState;
@@ -16,14 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cycle of a candidacy: campaign, lead, stop the work, release, repeat. A request to pause or close ends the current step, and {@link #settle} then applies it. <p>Thread-safe: all but the volatile fields are confined to its mailbox.
+ * The cycle of a candidacy: campaign, lead, stop the work, release, repeat. A request to pause or
+ * close ends the current step, and {@link #settle} then applies it.
+ *
+ * <p>Thread-safe: all but the volatile fields are confined to its mailbox.
  */
 final class TermLoop {
   private static final Logger log = LoggerFactory.getLogger(TermLoop.class);
 
-  /**
- * The state that the application requested.
- */
+  /** The state that the application requested. */
   private enum Wish {
     STAND,
     STAND_BACK,
@@ -46,7 +48,6 @@ final class TermLoop {
   private volatile CandidacyState state = new CandidacyState.Campaigning();
   private volatile @Nullable HeldOffice term;
 
-  
   TermLoop(
       LockElection election, Bytes value, Terms terms, LocksOptions options, Runnable whenClosed) {
     this.election = election;
@@ -58,9 +59,7 @@ final class TermLoop {
     this.setbacks = new Setbacks(options);
   }
 
-  /**
- * Returns the state. A campaign is reported as hindered while the store is unreachable.
- */
+  /** Returns the state. A campaign is reported as hindered while the store is unreachable. */
   CandidacyState state() {
     CandidacyState now = state;
     return now instanceof CandidacyState.Campaigning
@@ -71,9 +70,7 @@ final class TermLoop {
         : now;
   }
 
-  /**
- * Returns the current term, or null.
- */
+  /** Returns the current term, or null. */
   @Nullable HeldOffice term() {
     return term;
   }
@@ -109,9 +106,9 @@ final class TermLoop {
     // Log only at powers of two, so that a long outage does not flood the log.
     if (Integer.bitCount(setbacks.inARow()) <= 1) {
       log.warn(
-          "A campaign in election '{}' failed; the next one begins in {} ms",
+          "A campaign in election '{}' failed; retrying in {}",
           election.name(),
-          pause.toMillis(),
+          DurationText.display(pause),
           error);
     }
     campaignIn(pause, new CandidacyState.Hindered(error, setbacks.inARow()));
@@ -158,16 +155,12 @@ final class TermLoop {
     }
   }
 
-  /**
- * Releases leadership. After a loss this completes immediately.
- */
+  /** Releases leadership. After a loss this completes immediately. */
   private void giveBack(HeldOffice office, Runnable next) {
     var unused = office.resignAsync().whenComplete((outcome, refused) -> mailbox.run(next));
   }
 
-  /**
- * Backs off after a short term, so that other candidates can lead.
- */
+  /** Backs off after a short term, so that other candidates can lead. */
   private void over() {
     Duration pause = setbacks.end();
     if (wish == Wish.STAND && !pause.isZero()) {
@@ -178,9 +171,7 @@ final class TermLoop {
     }
   }
 
-  /**
- * Moves to the requested state once no step is in progress.
- */
+  /** Moves to the requested state once no step is in progress. */
   private void settle() {
     switch (wish) {
       case STAND -> campaign();
@@ -199,16 +190,12 @@ final class TermLoop {
     settling.clear();
   }
 
-  /**
- * Completes on another thread, because dependent stages may block.
- */
+  /** Completes on another thread, because dependent stages may block. */
   private void complete(CompletableFuture<Void> settled) {
     new Mailbox(scheduler).execute(() -> settled.complete(null));
   }
 
-  /**
- * Ends the current step, after which {@link #settle} runs.
- */
+  /** Ends the current step, after which {@link #settle} runs. */
   private void interrupt(Revocation reason) {
     HeldOffice leading = term;
     if (leading != null) {

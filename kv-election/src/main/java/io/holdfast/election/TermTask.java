@@ -3,9 +3,7 @@ package io.holdfast.election;
 import io.holdfast.locks.LocksOptions;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs a task in each term of a candidacy. Called in the loop's mailbox.
- */
+/** Runs a task in each term of a candidacy. Called in the loop's mailbox. */
 final class TermTask implements Terms {
   private final LeaderTask task;
   private final RunPolicy policy;

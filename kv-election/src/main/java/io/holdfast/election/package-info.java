@@ -1,6 +1,4 @@
-/**
- * Leader election. Start with {@link io.holdfast.election.Elections}.
- */
+/** Leader election. Start with {@link io.holdfast.election.Elections}. */
 @NullMarked
 package io.holdfast.election;
 

@@ -252,7 +252,7 @@ class RunWhileLeaderTest {
 
       var closed = candidacy.closeAsync();
 
-      Eventually.until(TTL, "nothing was said", () -> log.lines("still runs") == 1);
+      Eventually.until(TTL, "nothing was said", () -> log.lines("is still running") == 1);
       assertFalse(closed.isDone());
       mayEnd.countDown();
       closed.get();

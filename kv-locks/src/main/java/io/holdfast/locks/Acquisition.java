@@ -2,52 +2,42 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.StoreClosedException;
-import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
-import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One acquire call. Makes consecutive attempts until the lock is granted or the deadline passes. Confined to the session's mailbox.
+ * One acquire call. Makes consecutive attempts until the lock is granted or the deadline passes.
+ * Confined to the session's mailbox.
+ *
  * @param <T> the result type
  */
-final class Acquisition<T> implements AttemptEnding, PendingCall {
-  /**
- * Converts the outcome to the caller's result.
- */
+final class Acquisition<T> extends PendingCall<T> implements AttemptEnding {
+  /** Converts the outcome to the caller's result. */
   interface Answer<T> {
     T granted(MutexHandle held);
 
     /**
- * Handles a lock that was not granted. A non-null {@code lastError} means that the store was unreachable, so the state of the lock is unknown.
- */
+     * Handles a lock that was not granted. A non-null {@code lastError} means that the store was
+     * unreachable, so the state of the lock is unknown.
+     */
     T notGranted(@Nullable Throwable lastError);
   }
 
-  /**
- * Describes the lock to acquire.
- */
+  /** Describes the lock to acquire. */
   interface Wish {
-    
+
     String name();
 
-    /**
- * Describes the lock for error messages.
- */
+    /** Describes the lock for error messages. */
     default String what() {
       return "lock '" + name() + "'";
     }
 
-    /**
- * Explains why a waiter timed out although the store was reachable.
- */
+    /** Explains why a waiter timed out although the store was reachable. */
     default String obstacle() {
-      return "others hold it or wait before";
+      return "it is held by another owner or has earlier waiters";
     }
 
     /** Distinguishes the ways to request one lock, such as reading and writing. */
@@ -55,29 +45,20 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
       return "";
     }
 
-    /**
- * Returns the minimum and maximum hold times.
- */
+    /** Returns the minimum and maximum hold times. */
     default HoldTimes times() {
       return HoldTimes.ANY;
     }
 
-    /**
- * Creates an attempt without starting it.
- */
+    /** Creates an attempt without starting it. */
     Pursuit attempt(Session session, AttemptEnding ending);
   }
 
-  private final LockClient client;
-  private final Session session;
+  private final HoldRegistry registry;
+
   private final Wish wish;
   private final Answer<T> answer;
-  private final Executor teller;
-  private final CompletableFuture<T> result = new CompletableFuture<>();
   private final Backoff backoff;
-  private final long began;
-
-  private boolean over;
   private LockListener.Span wait = LockListener.Span.NONE;
   private @Nullable Pursuit attempt;
   private FairLimiter.@Nullable Permit window;
@@ -85,73 +66,24 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
   /** Whether the store has shown that others hold the lock or wait ahead of this caller. */
   private boolean contended;
 
-  /** Whether the timeout has expired and only the result of the first attempt is awaited. */
-  private boolean overdue;
-
   private @Nullable Throwable lastError;
-  private Scheduler.Cancellation deadline = () -> {};
 
-  private Acquisition(LockClient client, Wish wish, Answer<T> answer, Executor teller) {
-    this.client = client;
-    this.session = client.session();
+  Acquisition(HoldRegistry registry, Wish wish, Answer<T> answer, Duration timeout) {
+    super(registry.session(), timeout);
+    this.registry = registry;
     this.wish = wish;
     this.answer = answer;
-    this.teller = teller;
     this.backoff = session.backoff();
-    this.began = session.clock.nanos();
   }
 
-  /**
- * Starts an asynchronous call. The future completes outside the mailbox because dependent stages may block.
- */
-  static <T> CompletableFuture<T> start(
-      LockClient client, Wish wish, Answer<T> answer, Duration timeout) {
-    var begun =
-        new Acquisition<>(
-            client,
-            wish,
-            answer,
-            client.session().options.context().running(client.session()::beside));
-    client.session().post(() -> begun.begin(timeout));
-    return begun.result();
+  @Override
+  protected String what() {
+    return wish.what();
   }
 
-  /**
- * Starts a blocking call. To save thread switches, it starts on the caller's thread and completes in the mailbox, so dependent stages must not block.
- */
-  static <T> CompletableFuture<T> startAndWait(
-      LockClient client, Wish wish, Answer<T> answer, Duration timeout) {
-    var begun = new Acquisition<>(client, wish, answer, Runnable::run);
-    client.session().run(() -> begun.begin(timeout));
-    return begun.result();
-  }
-
-  private CompletableFuture<T> result() {
-    var unused =
-        result.whenComplete(
-            (value, error) -> {
-              if (result.isCancelled()) {
-                session.post(() -> giveUp(LockListener.Ending.CANCELLED));
-              }
-            });
-    return result;
-  }
-
-  private void begin(Duration timeout) {
-    if (over) {
-      return;
-    }
-    if (!client.register(this)) {
-      closed();
-      return;
-    }
-    var overload = client.overload(wish.what());
-    if (overload != null) {
-      failed(overload);
-      return;
-    }
+  @Override
+  protected void begin() {
     wait = session.events.waiting();
-    deadline = session.after(timeout, this::deadlinePassed);
     next();
   }
 
@@ -160,13 +92,13 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
   }
 
   private void startAttempt(FairLimiter.Permit permit) {
-    if (over) {
+    if (over()) {
       return;
     }
     window = permit;
-    if (overdue && session.contention.since(request(), began)) {
+    if (isOverdue() && session.contention.since(request(), startNanos)) {
       contended = true;
-      timedOut();
+      expire();
       return;
     }
     var started = wish.attempt(session, this);
@@ -187,7 +119,7 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
     session.after(
         backoff.next(),
         () -> {
-          if (!over) {
+          if (!over()) {
             next();
           }
         });
@@ -196,7 +128,7 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
   @Override
   public void granted(Granted granted, FencingToken token, long revision) {
     end(LockListener.Ending.GRANTED);
-    var held = HeldLock.begin(client, granted, wish.times(), token, revision);
+    var held = HeldLock.begin(registry, granted, wish.times(), token, revision);
     deliver(() -> answer.granted(held), held::releaseUnclaimed);
   }
 
@@ -222,19 +154,14 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
   }
 
   private void endIfOverdue() {
-    if (overdue) {
-      session.run(this::timedOut);
+    if (isOverdue()) {
+      session.run(this::expire);
     }
   }
 
   @Override
   public void failed(Throwable error) {
-    end(LockListener.Ending.FAILED);
-    deliver(
-        () -> {
-          throw told(error);
-        },
-        () -> {});
+    fail(told(error));
   }
 
   private RuntimeException told(Throwable error) {
@@ -246,27 +173,10 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
   }
 
   @Override
-  public void closed() {
-    if (!over) {
-      giveUp(LockListener.Ending.CLOSED);
-      deliver(
-          () -> {
-            throw new UnavailableException(
-                wish.what() + " cannot be acquired: the lock client is closed");
-          },
-          () -> {});
-    }
-  }
-
-  /** A short timeout must not report a free lock as taken, so the first attempt may finish. */
-  private void deadlinePassed() {
-    contended |= attempt == null && session.contention.since(request(), began);
-    Duration left = Session.FIRST_ANSWER.minus(elapsed());
-    if (over || contended || lastError != null || left.compareTo(Duration.ZERO) <= 0) {
-      timedOut();
-    } else {
-      overdue = true;
-      deadline = session.after(left, this::timedOut);
+  protected void timedOut() {
+    contended |= attempt == null && session.contention.since(request(), startNanos);
+    if (contended || lastError != null || !awaitFirstReply()) {
+      expire();
     }
   }
 
@@ -275,48 +185,25 @@ final class Acquisition<T> implements AttemptEnding, PendingCall {
     return wish.what() + wish.mode();
   }
 
-  private Duration elapsed() {
-    return Duration.ofNanos(session.clock.nanos() - began);
-  }
-
-  private void timedOut() {
-    if (!over) {
+  private void expire() {
+    if (!over()) {
       var error = contended ? session.trouble(lastError) : session.unanswered(lastError, elapsed());
-      giveUp(LockListener.Ending.TIMED_OUT);
+      end(LockListener.Ending.TIMED_OUT);
       deliver(() -> answer.notGranted(error), () -> {});
     }
   }
 
-  private void giveUp(LockListener.Ending ending) {
-    if (!over) {
-      end(ending);
-      if (attempt != null) {
-        attempt.giveUp();
-      }
-    }
-  }
-
-  private void end(LockListener.Ending ending) {
-    over = true;
+  @Override
+  protected void ended(LockListener.Ending outcome) {
     wait.end();
-    session.events.acquired(ending, elapsed());
+    session.events.acquired(outcome, elapsed());
     leaveWindow();
-    deadline.cancel();
-    client.unregister(this);
-  }
-
-  private void deliver(Supplier<T> given, Runnable otherwise) {
-    teller.execute(
-        () -> {
-          boolean taken;
-          try {
-            taken = result.complete(given.get());
-          } catch (RuntimeException e) {
-            taken = result.completeExceptionally(e);
-          }
-          if (!taken) {
-            otherwise.run();
-          }
-        });
+    boolean abandoned =
+        outcome == LockListener.Ending.CANCELLED
+            || outcome == LockListener.Ending.CLOSED
+            || outcome == LockListener.Ending.TIMED_OUT;
+    if (abandoned && attempt != null) {
+      attempt.giveUp();
+    }
   }
 }

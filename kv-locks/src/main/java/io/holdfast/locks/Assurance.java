@@ -7,9 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The pending {@code ensure} calls of one hold. Confined to the session's mailbox.
- */
+/** The pending {@code ensure} calls of one hold. Confined to the session's mailbox. */
 final class Assurance {
   private final Session session;
   private final HeldLock held;
@@ -25,8 +23,9 @@ final class Assurance {
   }
 
   /**
- * Completes {@code ensured} when the hold is safe for {@code least}, or fails it when the hold ends.
- */
+   * Completes {@code ensured} when the hold is safe for {@code least}, or fails it when the hold
+   * ends.
+   */
   void ensure(Duration least, CompletableFuture<Void> ensured) {
     if (held.isOver()) {
       session.beside(() -> ensured.completeExceptionally(held.notHeld()));
@@ -46,12 +45,10 @@ final class Assurance {
             + held.name()
             + "' cannot be ensured for "
             + DurationText.of(least)
-            + ": its longest time is up before");
+            + ": its maximum hold time ends earlier");
   }
 
-  /**
- * Rechecks the pending calls after a renewal or the end of the hold.
- */
+  /** Rechecks the pending calls after a renewal or the end of the hold. */
   void lookAgain() {
     var looking = List.copyOf(waiting);
     waiting.clear();

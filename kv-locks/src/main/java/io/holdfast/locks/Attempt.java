@@ -12,7 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt with one ID under the session's lease. Implements the queueing, cancellation and cleanup steps shared by all lock types. Confined to the session's mailbox.
+ * An attempt with one ID under the session's lease. Implements the queueing, cancellation and
+ * cleanup steps shared by all lock types. Confined to the session's mailbox.
  */
 abstract class Attempt implements Pursuit, Granted, LeaseListener {
   final Session session;
@@ -22,7 +23,6 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
   final AttemptRequests requests;
   private LocalQueues.@Nullable Place place;
 
-  
   Attempt(Session session, Lease lease, Asker asker, Bytes value, AttemptEnding ending) {
     this.session = session;
     this.lease = lease;
@@ -31,14 +31,10 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
     this.requests = new AttemptRequests(session, lease, ending::hindered, this::failed);
   }
 
-  /**
- * Sends the first request.
- */
+  /** Sends the first request. */
   abstract void begin();
 
-  /**
- * Cancels this attempt's watches and timers.
- */
+  /** Cancels this attempt's watches and timers. */
   abstract void stopWaiting();
 
   /** Registers the ticket among those of this lease, unless that was done before. */
@@ -130,9 +126,7 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
     }
   }
 
-  /**
- * Resolves an unknown outcome by sealing the attempt and then reading the lock.
- */
+  /** Resolves an unknown outcome by sealing the attempt and then reading the lock. */
   final void sealAndTell() {
     new Sealing(
             session,
@@ -152,8 +146,9 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
   }
 
   /**
- * Restarts after finding neither hold nor ticket. A ticket may still be in flight, so the attempt is sealed.
- */
+   * Restarts after finding neither hold nor ticket. A ticket may still be in flight, so the attempt
+   * is sealed.
+   */
   final void vanished() {
     lease.verify();
     giveUp();
@@ -168,9 +163,7 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
     }
   }
 
-  /**
- * Completes the attempt with the grant written at {@code revision}.
- */
+  /** Completes the attempt with the grant written at {@code revision}. */
   public final void granted(FencingToken token, long revision) {
     if (requests.over()) {
       return;
@@ -185,9 +178,7 @@ abstract class Attempt implements Pursuit, Granted, LeaseListener {
     leaveLocalQueue(revision);
   }
 
-  /**
- * Ends an attempt that found the lock unavailable and must not queue.
- */
+  /** Ends an attempt that found the lock unavailable and must not queue. */
   final void busy() {
     finish();
     ending.busy();

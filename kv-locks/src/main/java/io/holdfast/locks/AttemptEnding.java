@@ -3,36 +3,25 @@ package io.holdfast.locks;
 import io.holdfast.kv.FencingToken;
 
 /**
- * Receives the progress of an attempt. Unless the attempt is cancelled, it ends with exactly one call to one of the first four methods.
+ * Receives the progress of an attempt. Unless the attempt is cancelled, it ends with exactly one
+ * call to one of the first four methods.
  */
 interface AttemptEnding {
-  /**
- * Called when the lock was granted at {@code revision}.
- */
+  /** Called when the lock was granted at {@code revision}. */
   void granted(Granted attempt, FencingToken token, long revision);
 
-  /**
- * Called when the lock is unavailable and the attempt must not queue.
- */
+  /** Called when the lock is unavailable and the attempt must not queue. */
   void busy();
 
-  /**
- * Called when the attempt lost its ticket or lease. A new attempt may succeed.
- */
+  /** Called when the attempt lost its ticket or lease. A new attempt may succeed. */
   void gone();
 
-  /**
- * Called on an error that is not retryable.
- */
+  /** Called on an error that is not retryable. */
   void failed(Throwable error);
 
-  /**
- * Called on a retryable error. The attempt continues.
- */
+  /** Called on a retryable error. The attempt continues. */
   void hindered(Throwable error);
 
-  /**
- * Called when the attempt waits behind a holder or another waiter.
- */
+  /** Called when the attempt waits behind a holder or another waiter. */
   void queued();
 }

@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Sends the requests of one attempt, retries them with backoff, and ignores replies after the attempt has ended. Confined to the session's mailbox.
+ * Sends the requests of one attempt, retries them with backoff, and ignores replies after the
+ * attempt has ended. Confined to the session's mailbox.
  */
 final class AttemptRequests {
   private final Session session;
@@ -22,10 +23,11 @@ final class AttemptRequests {
   private Scheduler.Cancellation pause = () -> {};
 
   /**
- * Creates the sender for an attempt under {@code lease}.
- * @param hindered called on each retryable error
- * @param failed called on an error that is not retryable
- */
+   * Creates the sender for an attempt under {@code lease}.
+   *
+   * @param hindered called on each retryable error
+   * @param failed called on an error that is not retryable
+   */
   AttemptRequests(
       Session session, Lease lease, Consumer<Throwable> hindered, Consumer<Throwable> failed) {
     this.session = session;
@@ -45,10 +47,11 @@ final class AttemptRequests {
   }
 
   /**
- * Commits a transaction.
- * @param refused called if a condition fails
- * @param step retried, after verifying the lease, if the store rejects the lease as owner
- */
+   * Commits a transaction.
+   *
+   * @param refused called if a condition fails
+   * @param step retried, after verifying the lease, if the store rejects the lease as owner
+   */
   void commit(
       Transaction transaction,
       Consumer<Result.Committed> committed,
@@ -77,9 +80,7 @@ final class AttemptRequests {
         });
   }
 
-  /**
- * Retries {@code step} if the error is retryable, and fails the attempt otherwise.
- */
+  /** Retries {@code step} if the error is retryable, and fails the attempt otherwise. */
   void again(Throwable error, Runnable step) {
     if (over) {
       return;
@@ -95,9 +96,7 @@ final class AttemptRequests {
     }
   }
 
-  /**
- * Runs {@code step} after a backoff, replacing any pending retry.
- */
+  /** Runs {@code step} after a backoff, replacing any pending retry. */
   void later(Runnable step) {
     after(backoff.next(), step);
   }
@@ -119,7 +118,6 @@ final class AttemptRequests {
             });
   }
 
-  
   void goOn() {
     pause.cancel();
   }

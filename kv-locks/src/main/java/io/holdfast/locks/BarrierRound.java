@@ -17,7 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a barrier round, and the transactions that can follow it; see {@code docs/lock-protocol.md}.
+ * A snapshot of a barrier round, and the transactions that can follow it; see {@code
+ * docs/lock-protocol.md}.
+ *
  * @param count the entry that counts arrivals, or null if there are none
  * @param mine the entry of the participant that read the round, or null
  * @param previous the participant that arrived before it, or null
@@ -79,33 +81,27 @@ record BarrierRound(
     return previous == null ? barrier.round() : previous.key();
   }
 
-  /**
- * Returns whether every participant that arrived is still waiting.
- */
+  /** Returns whether every participant that arrived is still waiting. */
   boolean isWhole() {
     return present == number(ARRIVED, 0);
   }
 
-  /**
- * Returns whether the next arrival completes the round.
- */
+  /** Returns whether the next arrival completes the round. */
   boolean lacksOne() {
     return present == barrier.parties() - 1;
   }
 
-  /**
- * Rejects a round that was started with a different number of parties.
- */
+  /** Rejects a round that was started with a different number of parties. */
   void checkParties() {
     int theirs = number(PARTIES, barrier.parties());
     if (theirs != barrier.parties()) {
       throw new InvalidArgumentException(
           barrier
-              + " is for "
+              + " was requested with "
               + barrier.parties()
-              + " participants here, but others wait there for "
+              + " parties, but its waiters specified "
               + theirs
-              + ": name the same number everywhere");
+              + ": use the same number everywhere");
     }
   }
 
@@ -119,9 +115,7 @@ record BarrierRound(
     }
   }
 
-  /**
- * Adds a waiting participant under {@code key}.
- */
+  /** Adds a waiting participant under {@code key}. */
   Transaction arrive(String key, LockRecord record) {
     var headers =
         Headers.of(
@@ -137,9 +131,7 @@ record BarrierRound(
         .build();
   }
 
-  /**
- * Adds the last participant and releases all of them.
- */
+  /** Adds the last participant and releases all of them. */
   Transaction pass(String key, LockRecord record) {
     var all = asFound().and(new Condition.KeyUntraced(key));
     all.and(new Condition.LeaseAlive(record.lease()));
@@ -147,9 +139,7 @@ record BarrierRound(
     return all.then(marker(key, PASSED, Integer.toString(waiting.size()))).build();
   }
 
-  /**
- * Breaks the round and notifies the waiters of the reason.
- */
+  /** Breaks the round and notifies the waiters of the reason. */
   Transaction breakUp(String why) {
     var all = asFound();
     dismiss(all, BROKEN, LockKeys.encode(why));
@@ -164,8 +154,9 @@ record BarrierRound(
   }
 
   /**
- * Replaces each participant's entry with a marker that carries {@code text}, or its arrival index if {@code text} is null.
- */
+   * Replaces each participant's entry with a marker that carries {@code text}, or its arrival index
+   * if {@code text} is null.
+   */
   private void dismiss(Transaction.Builder all, String header, @Nullable String text) {
     for (int i = 0; i < waiting.size(); i++) {
       var one = waiting.get(i);
@@ -181,16 +172,12 @@ record BarrierRound(
     return new Operation.Delete(key, Headers.of(header, text), MarkerTimes.SETTLING);
   }
 
-  /**
- * Returns the arrival index in the marker of a participant that passed.
- */
+  /** Returns the arrival index in the marker of a participant that passed. */
   static Optional<Integer> place(Entry marker) {
     return marker.headers().first(PASSED).map(Integer::parseInt);
   }
 
-  /**
- * Returns the reason in the marker of a broken round.
- */
+  /** Returns the reason in the marker of a broken round. */
   static Optional<String> whyBroken(Entry marker) {
     return marker.headers().first(BROKEN).map(LockKeys::decode);
   }

@@ -7,23 +7,21 @@ import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One {@code await} call on a barrier. Confined to the session's mailbox.
- */
-final class BarrierWait extends TimedCall<Integer> implements Participant.Ending {
+/** One {@code await} call on a barrier. Confined to the session's mailbox. */
+final class BarrierWait extends PendingCall<Integer> implements Participant.Ending {
   private final NamedBarrier barrier;
   private final Backoff backoff;
   private @Nullable Participant participant;
   private @Nullable Throwable lastError;
 
-  BarrierWait(LockClient client, NamedBarrier barrier, Duration timeout) {
-    super(client, barrier.toString(), timeout);
+  BarrierWait(Session session, NamedBarrier barrier, Duration timeout) {
+    super(session, timeout);
     this.barrier = barrier;
     this.backoff = session.backoff();
   }
 
   @Override
-  void begin() {
+  protected void begin() {
     if (over()) {
       return;
     }
@@ -49,22 +47,20 @@ final class BarrierWait extends TimedCall<Integer> implements Participant.Ending
     }
   }
 
-  /**
- * Breaks the round unless it has completed meanwhile.
- */
+  /** Breaks the round unless it has completed meanwhile. */
   @Override
-  void timedOut() {
+  protected void timedOut() {
     if (participant == null) {
       fail(
           new UnavailableException(
-              "there was no lease to come to "
+              "cannot join "
                   + barrier
-                  + " with, for "
+                  + ": no lease could be created within "
                   + DurationText.of(timeout)
                   + (lastError == null ? "" : ", last error: " + lastError.getMessage())));
     } else {
       participant.leave(
-          session.options.owner() + " has waited for " + DurationText.of(timeout) + " in vain");
+          session.options.owner() + " timed out after " + DurationText.display(timeout));
       session.after(session.options.leaseTtl(), this::unknown);
     }
   }
@@ -72,19 +68,19 @@ final class BarrierWait extends TimedCall<Integer> implements Participant.Ending
   private void unknown() {
     fail(
         new IndeterminateException(
-            "it is not known whether all have come to " + barrier + ": the store is out of reach"));
+            "the outcome of " + barrier + " is unknown: the store is unreachable"));
   }
 
   @Override
-  void ended() {
+  protected void ended(LockListener.Ending outcome) {
     if (participant != null) {
-      participant.abandon(session.options.owner() + " has given up");
+      participant.abandon(session.options.owner() + " cancelled its wait");
     }
   }
 
   @Override
   public void passed(int place) {
-    answer(place);
+    complete(place);
   }
 
   @Override
@@ -99,5 +95,10 @@ final class BarrierWait extends TimedCall<Integer> implements Participant.Ending
 
   private void hindered(Throwable error) {
     lastError = error;
+  }
+
+  @Override
+  protected String what() {
+    return barrier.toString();
   }
 }

@@ -4,7 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * An LRU set of the locks that were last seen contended, used to skip an immediate acquire that would fail. All writes are conditional, so a stale hint costs only one request. Confined to the session's mailbox.
+ * An LRU set of the locks that were last seen contended, used to skip an immediate acquire that
+ * would fail. All writes are conditional, so a stale hint costs only one request. Confined to the
+ * session's mailbox.
  */
 final class BusyLocks {
   private static final int MAX_LOCKS = 1024;

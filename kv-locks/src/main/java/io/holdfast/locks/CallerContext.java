@@ -12,19 +12,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Propagates the calling thread's context to callbacks.
+ *
  * @param wrapper see {@link LocksOptions#context}
  */
 record CallerContext(UnaryOperator<Runnable> wrapper) {
   private static final Logger log = LoggerFactory.getLogger(CallerContext.class);
 
-  /**
- * Propagates nothing.
- */
+  /** Propagates nothing. */
   static final CallerContext NONE = new CallerContext(task -> task);
 
-  /**
- * Wraps a consumer, which must not be called concurrently.
- */
+  /** Wraps a consumer, which must not be called concurrently. */
   <T> Consumer<T> around(Consumer<T> receiver) {
     if (equals(NONE)) {
       return receiver;
@@ -47,15 +44,14 @@ record CallerContext(UnaryOperator<Runnable> wrapper) {
           throw e;
         }
         // The callback must run even if the wrapper fails.
-        log.warn("What follows on a call runs without its caller's context", e);
+        log.warn(
+            "The context wrapper failed; running the callback without the caller's context", e);
         receiver.accept(value);
       }
     };
   }
 
-  /**
- * Wraps an executor that receives one task at a time.
- */
+  /** Wraps an executor that receives one task at a time. */
   Executor running(Executor executor) {
     if (equals(NONE)) {
       return executor;
@@ -64,16 +60,12 @@ record CallerContext(UnaryOperator<Runnable> wrapper) {
     return task -> executor.execute(() -> running.accept(task));
   }
 
-  /**
- * Wraps the dependents of a stage.
- */
+  /** Wraps the dependents of a stage. */
   <T> CompletionStage<T> around(CompletionStage<T> stage) {
     return equals(NONE) ? stage : around(stage.toCompletableFuture()).minimalCompletionStage();
   }
 
-  /**
- * Wraps the dependents of a future. Cancellation is not propagated.
- */
+  /** Wraps the dependents of a future. Cancellation is not propagated. */
   <T> CompletableFuture<T> around(CompletableFuture<T> future) {
     if (equals(NONE) || future.isDone()) {
       return future;

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Counts down one part of a latch with a compare-and-set loop, so a retried or delayed request counts only once. Confined to the session's mailbox.
+ * Counts down one part of a latch with a compare-and-set loop, so a retried or delayed request
+ * counts only once. Confined to the session's mailbox.
  */
 final class CountDown {
   private final Session session;
@@ -24,14 +25,10 @@ final class CountDown {
   private final ConflictBackoff conflicts;
   private final long began;
 
-  /**
- * Whether an earlier request may have been applied.
- */
+  /** Whether an earlier request may have been applied. */
   private boolean uncertain;
 
-  /**
- * Creates the operation for an escaped {@code part}.
- */
+  /** Creates the operation for an escaped {@code part}. */
   CountDown(Session session, NamedLatch latch, String part, CompletableFuture<Void> counted) {
     this.session = session;
     this.latch = latch;
@@ -94,7 +91,7 @@ final class CountDown {
     } else if (uncertain) {
       fail(
           new IndeterminateException(
-              "it is not known whether " + latch + " was counted down: look at its count", error));
+              "it is not known whether " + latch + " was counted down: check its count", error));
     } else {
       fail(new UnavailableException(latch + " was not counted down: " + error.getMessage(), error));
     }

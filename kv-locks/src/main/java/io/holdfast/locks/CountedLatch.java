@@ -8,17 +8,15 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A latch stored in one key; see {@code docs/lock-protocol.md}.
- */
+/** A latch stored in one key; see {@code docs/lock-protocol.md}. */
 final class CountedLatch implements Latch {
   private static final int LONGEST_PART = 100;
 
-  private final LockClient client;
+  private final Session session;
   private final NamedLatch latch;
 
-  CountedLatch(LockClient client, NamedLatch latch) {
-    this.client = client;
+  CountedLatch(Session session, NamedLatch latch) {
+    this.session = session;
     this.latch = latch;
   }
 
@@ -29,7 +27,7 @@ final class CountedLatch implements Latch {
 
   @Override
   public CompletableFuture<Integer> countAsync() {
-    return client.askAsync(
+    return session.askAsync(
         bucket -> bucket.getAsync(latch.key()),
         found -> LatchState.of(latch, found.orElse(null)).left());
   }
@@ -47,11 +45,10 @@ final class CountedLatch implements Latch {
   @Override
   public CompletableFuture<Void> countDownAsync() {
     // No escaped part name has this form.
-    return count("=" + client.session().newId());
+    return count("=" + session.newId());
   }
 
   private CompletableFuture<Void> count(String part) {
-    var session = client.session();
     CompletableFuture<Void> counted = session.promises.make();
     session.post(() -> new CountDown(session, latch, part, counted).look());
     return counted;
@@ -59,7 +56,7 @@ final class CountedLatch implements Latch {
 
   @Override
   public CompletableFuture<Boolean> awaitAsync(Duration timeout) {
-    return new LatchWait(client, latch, timeout).start();
+    return new LatchWait(session, latch, timeout).start();
   }
 
   @Override
@@ -73,7 +70,7 @@ final class CountedLatch implements Latch {
         Transaction.always()
             .then(new Operation.Purge(latch.key(), Headers.NONE, MarkerTimes.MARKER))
             .build();
-    return client
+    return session
         .askAsync(bucket -> bucket.commitAsync(delete), result -> result)
         .thenAccept(deleted -> {});
   }

@@ -5,7 +5,8 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.LeaseRef;
 
 /**
- * Acquires a read hold while the same owner still has the write hold, so that no other writer can intervene. Confined to the session's mailbox.
+ * Acquires a read hold while the same owner still has the write hold, so that no other writer can
+ * intervene. Confined to the session's mailbox.
  */
 final class Downgrade extends Attempt {
   private final HoldKeys own;
@@ -23,13 +24,9 @@ final class Downgrade extends Attempt {
     this.owner = wish.owner();
   }
 
-  /**
- * A request to downgrade the write hold {@code writer} of the lease {@code owner}.
- */
+  /** A request to downgrade the write hold {@code writer} of the lease {@code owner}. */
   record Wish(SharedKeys keys, HoldKeys writer, LeaseRef owner) implements Acquisition.Wish {
-    /**
- * Returns the requester of the write hold, which also owns the read hold.
- */
+    /** Returns the requester of the write hold, which also owns the read hold. */
     Asker asker() {
       return Asker.of(writer.lock().substring(keys.writers().length()));
     }

@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forcibly removes the lock entry that has a given token. Retries for at most one lease TTL. Confined to the session's mailbox.
+ * Forcibly removes the lock entry that has a given token. Retries for at most one lease TTL.
+ * Confined to the session's mailbox.
  */
 final class Eviction {
   private static final Logger log = LoggerFactory.getLogger(Eviction.class);
@@ -32,9 +33,7 @@ final class Eviction {
   private final Backoff backoff;
   private final long began;
 
-  /**
- * Whether an earlier request may have been applied.
- */
+  /** Whether an earlier request may have been applied. */
   private boolean uncertain;
 
   private Eviction(
@@ -53,16 +52,17 @@ final class Eviction {
   }
 
   /**
- * Starts an eviction.
- * @param where a filter that matches the entry
- * @param release creates the operation that releases it
- * @return a future with whether an entry was removed
- */
+   * Starts an eviction.
+   *
+   * @param where a filter that matches the entry
+   * @param release creates the operation that releases it
+   * @return a future with whether an entry was removed
+   */
   static CompletableFuture<Boolean> begin(
       Session session, String where, Function<Entry, Operation> release, FencingToken token) {
     CompletableFuture<Boolean> evicted = session.promises.make();
     session.post(() -> new Eviction(session, where, release, token, evicted).look());
-    return session.options.context().around(evicted);
+    return session.context.around(evicted);
   }
 
   private void look() {
@@ -81,7 +81,7 @@ final class Eviction {
         bucket -> session.plain() ? purge(bucket, lock) : handOver(bucket, lock),
         taken -> {
           if (taken) {
-            log.info("Took {} away from {}", lock.key(), LockRecord.label(lock));
+            log.info("Evicted the holder of {}: {}", lock.key(), LockRecord.label(lock));
             done(true);
           } else {
             session.after(backoff.next(), this::look);
@@ -106,9 +106,7 @@ final class Eviction {
         .thenApply(Result.Committed.class::isInstance);
   }
 
-  /**
- * Frees the lock on a store without transactions.
- */
+  /** Frees the lock on a store without transactions. */
   private CompletionStage<Boolean> purge(Bucket bucket, Entry lock) {
     return bucket
         .purgeAsync(lock.key(), lock.revision())
@@ -128,7 +126,7 @@ final class Eviction {
       var told =
           uncertain
               ? new IndeterminateException(
-                  "it is not known whether the lock was taken away: look who holds it", error)
+                  "the outcome of the eviction is unknown: check the lock's holder", error)
               : error;
       session.beside(() -> evicted.completeExceptionally(told));
     }

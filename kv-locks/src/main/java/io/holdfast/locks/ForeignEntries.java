@@ -9,12 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects lock entries that no lock client wrote. They have no lease, so they block the lock until {@link Locks#evictAsync} removes them. They are logged but not removed automatically, because their writer may rely on them. Confined to the session's mailbox.
+ * Detects lock entries that no lock client wrote. They have no lease, so they block the lock until
+ * {@link Locks#evictAsync} removes them. They are logged but not removed automatically, because
+ * their writer may rely on them. Confined to the session's mailbox.
  */
 final class ForeignEntries {
-  /**
- * The maps are cleared at this size, which at worst repeats a warning.
- */
+  /** The maps are cleared at this size, which at worst repeats a warning. */
   private static final int MOST = 1024;
 
   private static final int TICKETS_PER_CHECK = 8;
@@ -23,23 +23,17 @@ final class ForeignEntries {
 
   private final Session session;
 
-  /**
- * The last reported revision, by lock key.
- */
+  /** The last reported revision, by lock key. */
   private final Map<String, Long> reported = new HashMap<>();
 
-  /**
- * The time of the last check, by lock key or queue prefix.
- */
+  /** The time of the last check, by lock key or queue prefix. */
   private final Map<String, Long> looked = new HashMap<>();
 
   ForeignEntries(Session session) {
     this.session = session;
   }
 
-  /**
- * Logs {@code lock} if it is a foreign entry, and returns whether this is the first report.
- */
+  /** Logs {@code lock} if it is a foreign entry, and returns whether this is the first report. */
   boolean check(LockKeys keys, Entry lock) {
     if (!LockRecord.isForeign(lock)) {
       return false;
@@ -49,17 +43,15 @@ final class ForeignEntries {
       return false;
     }
     log.warn(
-        "Lock '{}' is blocked by a value that no lock client wrote (key {}, revision {}): it stays"
-            + " taken until that is evicted or deleted",
+        "Lock '{}' is blocked by a value that no lock client wrote (key {}, revision {}): evict"
+            + " it or delete the key",
         keys.name(),
         keys.lock(),
         lock.revision());
     return true;
   }
 
-  /**
- * Checks a lock that {@code tryAcquire} found busy, at most once per TTL.
- */
+  /** Checks a lock that {@code tryAcquire} found busy, at most once per TTL. */
   void suspect(LockKeys keys) {
     if (isDue(keys.lock())) {
       session.ask(
@@ -69,9 +61,7 @@ final class ForeignEntries {
     }
   }
 
-  /**
- * Checks the tickets under the prefix {@code queue}, at most once per TTL.
- */
+  /** Checks the tickets under the prefix {@code queue}, at most once per TTL. */
   void suspect(String queue) {
     if (isDue(queue)) {
       clear(queue);
@@ -88,9 +78,7 @@ final class ForeignEntries {
     return due;
   }
 
-  /**
- * Removes tickets without a lease, which would block the queue forever.
- */
+  /** Removes tickets without a lease, which would block the queue forever. */
   private void clear(String queue) {
     session.ask(
         bucket -> bucket.rangesAsync(List.of(KeyRange.oldest(queue, TICKETS_PER_CHECK))),

@@ -7,12 +7,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks, with at most two reads, whether the holder's lease is about to expire. A live holder renews every third of the TTL. Confined to the session's mailbox. <p>The check compares store timestamps, which can jump. It affects only how soon the waiter opens its watch.
+ * Checks, with at most two reads, whether the holder's lease is about to expire. A live holder
+ * renews every third of the TTL. Confined to the session's mailbox.
+ *
+ * <p>The check compares store timestamps, which can jump. It affects only how soon the waiter opens
+ * its watch.
  */
 final class Glance {
-  /**
- * Shorter waits are not probed.
- */
+  /** Shorter waits are not probed. */
   static final Duration AFTER = Duration.ofMillis(150);
 
   private final Session session;
@@ -26,8 +28,9 @@ final class Glance {
   }
 
   /**
- * Runs {@code hurry} if the holder has no lease, or one that may expire within {@code wait} of the ticket's creation.
- */
+   * Runs {@code hurry} if the holder has no lease, or one that may expire within {@code wait} of
+   * the ticket's creation.
+   */
   void atHolder(Duration wait, Runnable hurry) {
     session.ask(
         bucket -> bucket.entriesAsync(keys.lock(), ticket),

@@ -13,12 +13,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Commits transactions only while a given mutex is held. The store checks the holder atomically with the write, so a former holder is rejected even before its successor has written anything. Thread-safe. <p>A transaction covers one bucket, so the data must be in the lock bucket ({@link LocksOptions#bucket}), which keeps no history. Avoid the key prefixes reserved in {@code docs/lock-protocol.md}. For other buckets, use {@link io.holdfast.locks.fencing.FencedBucket}.
+ * Commits transactions only while a given mutex is held. The store checks the holder atomically
+ * with the write, so a former holder is rejected even before its successor has written anything.
+ * Thread-safe.
+ *
+ * <p>A transaction covers one bucket, so the data must be in the lock bucket ({@link
+ * LocksOptions#bucket}), which keeps no history. Avoid the key prefixes reserved in {@code
+ * docs/lock-protocol.md}. For other buckets, use {@link io.holdfast.locks.fencing.FencedBucket}.
  */
 public final class GuardedBucket {
-  /**
- * A retry is needed only if the holder changes its value concurrently.
- */
+  /** A retry is needed only if the holder changes its value concurrently. */
   private static final int TRIES = 8;
 
   private final Bucket bucket;
@@ -26,10 +30,11 @@ public final class GuardedBucket {
   private final LockKeys keys;
 
   /**
- * Creates a view of the lock bucket that is guarded by a hold.
- * @param bucket the bucket that contains the lock
- * @param held the hold that each transaction requires
- */
+   * Creates a view of the lock bucket that is guarded by a hold.
+   *
+   * @param bucket the bucket that contains the lock
+   * @param held the hold that each transaction requires
+   */
   public GuardedBucket(Bucket bucket, MutexHandle held) {
     this.bucket = bucket;
     this.held = held;
@@ -37,20 +42,27 @@ public final class GuardedBucket {
   }
 
   /**
- * Commits a transaction if the lock is still held. <p>Fails with {@link LockLostException} if the hold has ended, or with {@link WrongRevisionException} if the holder changed its value during each of {@value #TRIES} attempts. Nothing is written in either case.
- * @param transaction the transaction; two of the {@value Transaction#MAX_OPERATIONS} allowed conditions are reserved for the guard
- * @return the result, as for {@link Bucket#commitAsync}
- */
+   * Commits a transaction if the lock is still held.
+   *
+   * <p>Fails with {@link LockLostException} if the hold has ended, or with {@link
+   * WrongRevisionException} if the holder changed its value during each of {@value #TRIES}
+   * attempts. Nothing is written in either case.
+   *
+   * @param transaction the transaction; two of the {@value Transaction#MAX_OPERATIONS} allowed
+   *     conditions are reserved for the guard
+   * @return the result, as for {@link Bucket#commitAsync}
+   */
   public CompletionStage<Result> commitAsync(Transaction transaction) {
     return attempt(transaction, TRIES);
   }
 
   /**
- * Calls {@link #commitAsync} and waits for the result.
- * @param transaction the transaction to commit
- * @return the result of the transaction
- * @throws InterruptedException if interrupted while waiting
- */
+   * Calls {@link #commitAsync} and waits for the result.
+   *
+   * @param transaction the transaction to commit
+   * @return the result of the transaction
+   * @throws InterruptedException if interrupted while waiting
+   */
   public Result commit(Transaction transaction) throws InterruptedException {
     return Waiting.on(commitAsync(transaction));
   }
@@ -84,8 +96,9 @@ public final class GuardedBucket {
   }
 
   /**
- * Checks the lease as well as the revision, because a recreated bucket may have another grant at the same revision.
- */
+   * Checks the lease as well as the revision, because a recreated bucket may have another grant at
+   * the same revision.
+   */
   private static Transaction guarded(Transaction transaction, Entry lock) {
     List<Condition> conditions = new ArrayList<>(transaction.conditions());
     conditions.add(new Condition.KeyAt(lock.key(), lock.revision()));

@@ -6,9 +6,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Isolates lock operations from failures in a metrics listener. Logs the first failure.
- */
+/** Isolates lock operations from failures in a metrics listener. Logs the first failure. */
 final class GuardedListener implements LockListener {
   private static final Logger log = LoggerFactory.getLogger(GuardedListener.class);
 
@@ -79,7 +77,9 @@ final class GuardedListener implements LockListener {
 
   private void note(Throwable e) {
     if (failed.compareAndSet(false, true)) {
-      log.warn("The meters of locks fail, first with this; the locks go on without them", e);
+      log.warn(
+          "Cannot record lock metrics; locks are unaffected, and further failures are not logged",
+          e);
     }
   }
 }

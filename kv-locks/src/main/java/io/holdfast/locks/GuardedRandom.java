@@ -2,9 +2,7 @@ package io.holdfast.locks;
 
 import java.util.random.RandomGenerator;
 
-/**
- * Synchronizes a random generator so that several clients can share it.
- */
+/** Synchronizes a random generator so that several clients can share it. */
 final class GuardedRandom implements RandomGenerator {
   private final RandomGenerator random;
 

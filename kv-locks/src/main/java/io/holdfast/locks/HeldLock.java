@@ -23,12 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The handle of any granted lock or permit. State shared between threads is in {@link HoldPhase}, {@link LeaseTerm} and {@link StateCallbacks}; the rest is confined to the session's mailbox.
+ * The handle of any granted lock or permit. State shared between threads is in {@link HoldPhase},
+ * {@link LeaseTerm} and {@link StateCallbacks}; the rest is confined to the session's mailbox.
  */
-final class HeldLock implements MutexHandle, LeaseListener {
+final class HeldLock implements MutexHandle, LeaseListener, HoldRounds.Monitored {
   private static final Logger log = LoggerFactory.getLogger(HeldLock.class);
 
-  private final LockClient client;
+  private final HoldRegistry registry;
   private final Session session;
   private final Lease lease;
   private final HoldKeys keys;
@@ -39,9 +40,7 @@ final class HeldLock implements MutexHandle, LeaseListener {
   private final StateCallbacks callbacks;
   private final HoldEntry entry;
 
-  /**
- * Completed in the mailbox, so dependent stages must not block.
- */
+  /** Completed in the mailbox, so dependent stages must not block. */
   private final CompletableFuture<ReleaseOutcome> released = new CompletableFuture<>();
 
   private final Assurance assurance;
@@ -50,9 +49,9 @@ final class HeldLock implements MutexHandle, LeaseListener {
   private volatile @Nullable LossRecord loss;
 
   private HeldLock(
-      LockClient client, Granted granted, HoldTimes times, FencingToken token, long revision) {
-    this.client = client;
-    this.session = client.session();
+      HoldRegistry registry, Granted granted, HoldTimes times, FencingToken token, long revision) {
+    this.registry = registry;
+    this.session = registry.session();
     this.lease = granted.lease();
     this.keys = granted.keys();
     this.token = token;
@@ -64,13 +63,11 @@ final class HeldLock implements MutexHandle, LeaseListener {
     this.assurance = new Assurance(session, this, lease, span);
   }
 
-  /**
- * Creates and registers the handle of a grant, and starts tracking its lease.
- */
+  /** Creates and registers the handle of a grant, and starts tracking its lease. */
   static HeldLock begin(
-      LockClient client, Granted granted, HoldTimes times, FencingToken token, long revision) {
-    var held = new HeldLock(client, granted, times, token, revision);
-    client.register(held);
+      HoldRegistry registry, Granted granted, HoldTimes times, FencingToken token, long revision) {
+    var held = new HeldLock(registry, granted, times, token, revision);
+    registry.register(held);
     held.follow();
     return held;
   }
@@ -85,9 +82,7 @@ final class HeldLock implements MutexHandle, LeaseListener {
     watchTime();
   }
 
-  /**
- * Ends the hold at its maximum hold time, if it has one.
- */
+  /** Ends the hold at its maximum hold time, if it has one. */
   private void watchTime() {
     Duration left = span.left();
     if (left == null) {
@@ -101,9 +96,7 @@ final class HeldLock implements MutexHandle, LeaseListener {
     }
   }
 
-  /**
- * Notifies the holder, then releases the lock after the safety margin.
- */
+  /** Notifies the holder, then releases the lock after the safety margin. */
   private void timeUp() {
     if (phase.now() instanceof HoldState.Lost lost && lost.reason() instanceof LossReason.TimeUp) {
       lost(lost.reason());
@@ -111,9 +104,7 @@ final class HeldLock implements MutexHandle, LeaseListener {
     }
   }
 
-  /**
- * Releases the entry of a hold that has reached its maximum time.
- */
+  /** Releases the entry of a hold that has reached its maximum time. */
   private void passOn() {
     entry.giveBack(outcome -> {}, refused -> {});
   }
@@ -123,18 +114,16 @@ final class HeldLock implements MutexHandle, LeaseListener {
     return keys.name();
   }
 
-  HoldKeys keys() {
+  @Override
+  public HoldKeys keys() {
     return keys;
   }
 
-  
   LeaseRef owner() {
     return lease.ref();
   }
 
-  /**
- * Returns the time a holder has to stop after a loss that does not end its lease.
- */
+  /** Returns the time a holder has to stop after a loss that does not end its lease. */
   Duration margin() {
     return lease.margin();
   }
@@ -174,17 +163,17 @@ final class HeldLock implements MutexHandle, LeaseListener {
 
   @Override
   public void onLost(Consumer<LossReason> listener) {
-    callbacks.onLost(session.options.context().around(listener));
+    callbacks.onLost(session.context.around(listener));
   }
 
   @Override
   public void onState(Consumer<HoldState> listener) {
-    callbacks.onState(session.options.context().around(listener));
+    callbacks.onState(session.context.around(listener));
   }
 
   @Override
   public CompletionStage<LossReason> lost() {
-    return session.options.context().around(callbacks.lost());
+    return session.context.around(callbacks.lost());
   }
 
   @Override
@@ -197,14 +186,14 @@ final class HeldLock implements MutexHandle, LeaseListener {
               + DurationText.of(least)
               + ": a renewal gives "
               + DurationText.of(lease.full())
-              + ", ask for at most half of it or lengthen the lease ttl");
+              + "; request at most half of that, or increase the lease TTL");
     }
     if (isOver()) {
       return CompletableFuture.failedFuture(notHeld());
     }
     CompletableFuture<Void> ensured = session.promises.make();
     session.post(() -> assurance.ensure(least, ensured));
-    return session.options.context().around(ensured);
+    return session.context.around(ensured);
   }
 
   @Override
@@ -226,12 +215,10 @@ final class HeldLock implements MutexHandle, LeaseListener {
                 () -> answer(() -> shown.complete(null)),
                 error ->
                     answer(() -> shown.completeExceptionally(error == null ? notHeld() : error))));
-    return session.options.context().around(shown);
+    return session.context.around(shown);
   }
 
-  /**
- * Returns whether the hold was released or lost.
- */
+  /** Returns whether the hold was released or lost. */
   boolean isOver() {
     return !(phase.now() instanceof HoldState.Held);
   }
@@ -259,7 +246,7 @@ final class HeldLock implements MutexHandle, LeaseListener {
                         told.completeExceptionally(refusal);
                       }
                     }));
-    return session.options.context().around(told);
+    return session.context.around(told);
   }
 
   @Override
@@ -281,32 +268,24 @@ final class HeldLock implements MutexHandle, LeaseListener {
     }
   }
 
-  /**
- * Releases without waiting for the margin, because the expired holder has stopped.
- */
+  /** Releases without waiting for the margin, because the expired holder has stopped. */
   private void stopped(LossReason timeUp) {
     lost(timeUp);
     passOn();
   }
 
-  /**
- * Completes a pending release after closing the client has ended the lease.
- */
+  /** Completes a pending release after closing the client has ended the lease. */
   void goneWithClient() {
     released.complete(ReleaseOutcome.RELEASED);
   }
 
-  /**
- * Releases a grant whose caller has already cancelled.
- */
+  /** Releases a grant whose caller has already cancelled. */
   void releaseUnclaimed() {
     session.post(entry::withoutRest);
     release(session::post);
   }
 
-  /**
- * Adds a state listener without propagating the caller's context.
- */
+  /** Adds a state listener without propagating the caller's context. */
   void tell(Consumer<HoldState> listener) {
     callbacks.onState(listener);
   }
@@ -316,15 +295,13 @@ final class HeldLock implements MutexHandle, LeaseListener {
     assurance.lookAgain();
     entry.giveBack(
         outcome -> {
-          client.unregister(this);
+          registry.unregister(this);
           released.complete(outcome);
         },
         refused -> answer(() -> released.completeExceptionally(refused)));
   }
 
-  /**
- * Completes a future outside the mailboxes, because a listener may be waiting for it.
- */
+  /** Completes a future outside the mailboxes, because a listener may be waiting for it. */
   private void answer(Runnable completion) {
     session.beside(completion);
   }
@@ -341,19 +318,17 @@ final class HeldLock implements MutexHandle, LeaseListener {
     awaitQuietly(released, name(), session.options.closeTimeout());
   }
 
-  /**
- * Waits at most {@code longest} for a release, and logs failures instead of throwing.
- */
+  /** Waits at most {@code longest} for a release, and logs failures instead of throwing. */
   static void awaitQuietly(Future<ReleaseOutcome> released, String name, Duration longest) {
     try {
       released.get(longest.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException e) {
-      log.warn("Release of lock '{}' is not confirmed yet and goes on in the background", name);
+      log.warn("Release of lock '{}' is not confirmed yet and continues in the background", name);
     } catch (ExecutionException e) {
       log.warn(
-          "Release of lock '{}' is refused and is tried again until its lease ends: {}",
+          "Release of lock '{}' was rejected and will be retried until its lease ends: {}",
           name,
           String.valueOf(e.getCause()));
     }
@@ -373,7 +348,7 @@ final class HeldLock implements MutexHandle, LeaseListener {
   @Override
   public void lost(LossReason reason) {
     stopFollowing();
-    client.unregisterLost(this);
+    registry.unregisterLost(this);
     phase.lose(reason);
     // Notify once, with the first reason; another thread may have recorded one already.
     if (loss == null && phase.now() instanceof HoldState.Lost first) {

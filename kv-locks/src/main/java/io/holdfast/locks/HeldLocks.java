@@ -13,9 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/**
- * Combines several holds so that they end together. Thread-safe.
- */
+/** Combines several holds so that they end together. Thread-safe. */
 final class HeldLocks implements MultiHold {
   private final Session session;
   private final List<HeldLock> holds;
@@ -33,9 +31,7 @@ final class HeldLocks implements MultiHold {
     this.callbacks = new StateCallbacks(names, session.scheduler, session::beside);
   }
 
-  /**
- * Combines {@code holds} and starts tracking their states.
- */
+  /** Combines {@code holds} and starts tracking their states. */
   static HeldLocks of(Session session, List<HeldLock> holds) {
     var inOrder = Comparator.comparing((HeldLock hold) -> hold.keys().lock());
     var all = new HeldLocks(session, holds.stream().sorted(inOrder).toList());
@@ -90,12 +86,12 @@ final class HeldLocks implements MultiHold {
 
   @Override
   public void onLost(Consumer<LossReason> listener) {
-    callbacks.onLost(session.options.context().around(listener));
+    callbacks.onLost(session.context.around(listener));
   }
 
   @Override
   public CompletionStage<LossReason> lost() {
-    return session.options.context().around(callbacks.lost());
+    return session.context.around(callbacks.lost());
   }
 
   @Override
@@ -111,9 +107,7 @@ final class HeldLocks implements MultiHold {
         .thenApply(done -> outcome(released.stream().map(CompletableFuture::join).toList()));
   }
 
-  /**
- * Returns the final state, including a loss that listeners have not seen yet.
- */
+  /** Returns the final state, including a loss that listeners have not seen yet. */
   private HoldState ending() {
     return holds.stream()
         .map(HeldLock::state)

@@ -5,7 +5,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lock-free state of a hold: held, then either released or lost. The first transition wins. A release after the lease deadline or the maximum hold time counts as a loss.
+ * The lock-free state of a hold: held, then either released or lost. The first transition wins. A
+ * release after the lease deadline or the maximum hold time counts as a loss.
  */
 final class HoldPhase {
   private static final HoldState HELD = new HoldState.Held();
@@ -24,9 +25,7 @@ final class HoldPhase {
     return isHeld() && span.ended() == null && term.held();
   }
 
-  /**
- * Returns the state, first recording a loss if a deadline has passed.
- */
+  /** Returns the state, first recording a loss if a deadline has passed. */
   HoldState now() {
     LossReason ended = isHeld() ? ended() : null;
     if (ended != null) {
@@ -35,17 +34,13 @@ final class HoldPhase {
     return Objects.requireNonNull(phase.get());
   }
 
-  /**
- * Returns null if this call released the hold, or else the existing final state.
- */
+  /** Returns null if this call released the hold, or else the existing final state. */
   @Nullable HoldState release() {
     boolean released = now() instanceof HoldState.Held && phase.compareAndSet(HELD, RELEASED);
     return released ? null : phase.get();
   }
 
-  /**
- * Returns whether this call ended the hold.
- */
+  /** Returns whether this call ended the hold. */
   boolean lose(LossReason reason) {
     return phase.compareAndSet(HELD, new HoldState.Lost(reason));
   }

@@ -13,37 +13,41 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects forced removal of the holds of one lease. One watch receives all eviction notices, and other changes are found by polling one hold at a time. The load is therefore independent of the number of holds, and zero if all are released within a third of the TTL. Confined to the session's mailbox.
+ * Detects forced removal of the holds of one lease. One watch receives all eviction notices, and
+ * other changes are found by polling one hold at a time. The load is therefore independent of the
+ * number of holds, and zero if all are released within a third of the TTL. Confined to the
+ * session's mailbox.
  */
 final class HoldRounds {
-  /**
- * Must be well below the TTL of an eviction notice.
- */
+  /** A hold that can be evicted. */
+  interface Monitored {
+    HoldKeys keys();
+
+    void lost(LossReason reason);
+  }
+
+  /** Must be well below the TTL of an eviction notice. */
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
   private final Session session;
   private final LeaseRef lease;
   private final Runnable bucketGone;
 
-  /**
- * The holds by attempt ID, least recently checked first.
- */
-  private final Map<String, HeldLock> holds = new LinkedHashMap<>();
+  /** The holds by attempt ID, least recently checked first. */
+  private final Map<String, Monitored> holds = new LinkedHashMap<>();
 
   private @Nullable LockWatch notices;
   private Scheduler.Cancellation timer = () -> {};
   private boolean begun;
 
-  /**
- * Creates a monitor that runs {@code bucketGone} if the bucket is deleted.
- */
+  /** Creates a monitor that runs {@code bucketGone} if the bucket is deleted. */
   HoldRounds(Session session, LeaseRef lease, Runnable bucketGone) {
     this.session = session;
     this.lease = lease;
     this.bucketGone = bucketGone;
   }
 
-  void add(String attempt, HeldLock held) {
+  void add(String attempt, Monitored held) {
     holds.put(attempt, held);
     if (!begun) {
       begun = true;
@@ -55,9 +59,7 @@ final class HoldRounds {
     holds.remove(attempt);
   }
 
-  /**
- * Stops monitoring because the lease has ended.
- */
+  /** Stops monitoring because the lease has ended. */
   void end() {
     holds.clear();
     timer.cancel();
@@ -78,7 +80,7 @@ final class HoldRounds {
     }
     var turn = turns.next();
     String attempt = turn.getKey();
-    HeldLock held = turn.getValue();
+    Monitored held = turn.getValue();
     turns.remove();
     holds.put(attempt, held);
     if (notices == null) {
@@ -92,7 +94,7 @@ final class HoldRounds {
     later();
   }
 
-  private void lookAt(String attempt, HeldLock held) {
+  private void lookAt(String attempt, Monitored held) {
     session.ask(
         bucket -> bucket.historyAsync(held.keys().lock()),
         history -> found(attempt, history.items()),
@@ -103,9 +105,7 @@ final class HoldRounds {
         });
   }
 
-  /**
- * Closes the watch. The next poll reopens it and receives missed notices.
- */
+  /** Closes the watch. The next poll reopens it and receives missed notices. */
   private void close() {
     if (notices != null) {
       notices.close();
@@ -114,14 +114,14 @@ final class HoldRounds {
   }
 
   private void evicted(Entry notice) {
-    HeldLock held = holds.get(LockKeys.attempt(notice.key()));
+    Monitored held = holds.get(LockKeys.attempt(notice.key()));
     if (held != null) {
       held.lost(new LossReason.Forced(LockRecord.label(notice)));
     }
   }
 
   private void found(String attempt, List<Entry> history) {
-    HeldLock held = holds.get(attempt);
+    Monitored held = holds.get(attempt);
     Entry now = history.isEmpty() ? null : history.get(history.size() - 1);
     if (held == null || (now != null && isAsExpected(now, attempt))) {
       return;
@@ -130,9 +130,7 @@ final class HoldRounds {
     held.lost(holder == null ? new LossReason.Forced() : new LossReason.TakenOver(holder.owner()));
   }
 
-  /**
- * Accepts expiry markers too, because the lease reports those losses.
- */
+  /** Accepts expiry markers too, because the lease reports those losses. */
   private static boolean isAsExpected(Entry lock, String attempt) {
     return LockRecord.belongsTo(lock, attempt)
         || (lock.isMarker() && lock.reason() != MarkerReason.CLIENT);

@@ -5,47 +5,39 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the minimum and maximum time of one hold on the monotonic clock, from when this process saw the grant. Immutable.
+ * Tracks the minimum and maximum time of one hold on the monotonic clock, from when this process
+ * saw the grant. Immutable.
  */
 final class HoldSpan {
   private final Clock clock;
   private final HoldTimes times;
   private final long began;
 
-  
   HoldSpan(Clock clock, HoldTimes times) {
     this.clock = clock;
     this.times = times;
     this.began = times.equals(HoldTimes.ANY) ? 0 : clock.nanos();
   }
 
-  /**
- * Returns the loss reason once the maximum time has passed, or null.
- */
+  /** Returns the loss reason once the maximum time has passed, or null. */
   @Nullable LossReason ended() {
     Duration longest = times.longest();
     return longest != null && until(longest).isZero() ? new LossReason.TimeUp(longest) : null;
   }
 
-  /**
- * Returns the rest of the maximum hold time, or null if there is no maximum.
- */
+  /** Returns the rest of the maximum hold time, or null if there is no maximum. */
   @Nullable Duration left() {
     Duration longest = times.longest();
     return longest == null ? null : until(longest);
   }
 
-  /**
- * Limits {@code time} to the rest of the maximum hold time.
- */
+  /** Limits {@code time} to the rest of the maximum hold time. */
   Duration atMost(Duration time) {
     Duration left = left();
     return left != null && left.compareTo(time) < 0 ? left : time;
   }
 
-  /**
- * Returns the rest of the minimum hold time, or zero.
- */
+  /** Returns the rest of the minimum hold time, or zero. */
   Duration rest() {
     return times.shortest().isZero() ? Duration.ZERO : until(times.shortest());
   }

@@ -7,33 +7,30 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The time limits of a hold.
+ *
  * @param shortest how long the lock stays unavailable even if it is released, or zero
  * @param longest when the hold ends automatically, or null for no limit
  */
 record HoldTimes(Duration shortest, @Nullable Duration longest) {
-  /**
- * No limits.
- */
+  /** No limits. */
   static final HoldTimes ANY = new HoldTimes(Duration.ZERO, null);
 
   private static final Duration LEAST = Duration.ofMillis(1);
   private static final Duration MOST = Duration.ofDays(365);
 
-  
   HoldTimes atLeast(String lock, Duration time) {
-    return checked(lock, new HoldTimes(inRange(lock, "shortest", time), longest));
+    return checked(lock, new HoldTimes(inRange(lock, "minimum", time), longest));
   }
 
-  
   HoldTimes atMost(String lock, Duration time) {
-    return checked(lock, new HoldTimes(shortest, inRange(lock, "longest", time)));
+    return checked(lock, new HoldTimes(shortest, inRange(lock, "maximum", time)));
   }
 
   private static Duration inRange(String lock, String which, Duration time) {
     if (time.compareTo(LEAST) < 0 || time.compareTo(MOST) > 0) {
       throw new InvalidArgumentException(
           which
-              + " time of lock '"
+              + " hold time of lock '"
               + lock
               + "' must be 1 ms to 365 days, got "
               + DurationText.of(time));

@@ -5,13 +5,15 @@ import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports a lock's holder to an observer, and reopens the watch when it fails. The observer runs in its own mailbox; all state but {@code closed} is confined to the session's mailbox.
+ * Reports a lock's holder to an observer, and reopens the watch when it fails. The observer runs in
+ * its own mailbox; all state but {@code closed} is confined to the session's mailbox.
  */
 final class HolderWatch implements Observation {
-  private final LockClient client;
+  private final Consumer<HolderWatch> onClose;
   private final Session session;
   private final LockKeys keys;
   private final HolderObserver observer;
@@ -23,16 +25,15 @@ final class HolderWatch implements Observation {
   private boolean seen;
   private boolean toldFree;
 
-  /**
- * Whether the next entry may be older than the last, as after restoring an old copy.
- */
+  /** Whether the next entry may be older than the last, as after restoring an old copy. */
   private boolean mayGoBack;
 
   private volatile boolean closed;
 
-  HolderWatch(LockClient client, LockKeys keys, HolderObserver observer) {
-    this.client = client;
-    this.session = client.session();
+  HolderWatch(
+      Session session, LockKeys keys, HolderObserver observer, Consumer<HolderWatch> onClose) {
+    this.session = session;
+    this.onClose = onClose;
     this.keys = keys;
     this.observer = observer;
     this.calls = new ListenerCall("lock '" + keys.name() + "'", session.scheduler.clock());
@@ -41,9 +42,7 @@ final class HolderWatch implements Observation {
   }
 
   void open() {
-    if (closed || !client.register(this)) {
-      closed = true;
-    } else {
+    if (!closed) {
       seen = false;
       watch =
           LockWatch.open(
@@ -72,9 +71,7 @@ final class HolderWatch implements Observation {
     }
   }
 
-  /**
- * Detects the renewals that rewrite a lock entry on plain NATS.
- */
+  /** Detects the renewals that rewrite a lock entry on plain NATS. */
   private static boolean isRenewal(Entry before, Entry now) {
     return !before.isMarker()
         && LockRecord.token(before).equals(LockRecord.token(now))
@@ -121,7 +118,7 @@ final class HolderWatch implements Observation {
     closed = true;
     session.post(
         () -> {
-          client.unregister(this);
+          onClose.accept(this);
           endWatch();
         });
   }

@@ -7,13 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Finds the host or container name without a DNS lookup, which can take seconds.
- */
+/** Finds the host or container name without a DNS lookup, which can take seconds. */
 final class HostLabel {
-  /**
- * The local host name, cut to 100 characters, or {@code unknown}.
- */
+  /** The local host name, cut to 100 characters, or {@code unknown}. */
   static final String HERE = find(System.getenv(), Path.of("/proc/sys/kernel/hostname"));
 
   private static final int LONGEST = 100;

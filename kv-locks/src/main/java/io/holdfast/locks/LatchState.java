@@ -12,7 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored state of a latch. There is no entry before the first countdown, and the list of parts is dropped at zero.
+ * The stored state of a latch. There is no entry before the first countdown, and the list of parts
+ * is dropped at zero.
+ *
  * @param counted the escaped names of the counted parts
  * @param left the remaining count
  * @param revision the revision of the entry, or 0 if there is none
@@ -22,9 +24,10 @@ record LatchState(NamedLatch latch, List<String> counted, int left, long revisio
   private static final String LEFT = "Latch-Left";
 
   /**
- * Decodes {@code found}, which is null for a new latch.
- * @throws InvalidArgumentException if the entry is malformed or has a different initial count
- */
+   * Decodes {@code found}, which is null for a new latch.
+   *
+   * @throws InvalidArgumentException if the entry is malformed or has a different initial count
+   */
   static LatchState of(NamedLatch latch, @Nullable Entry found) {
     if (found == null) {
       return new LatchState(latch, List.of(), latch.count(), 0);
@@ -33,23 +36,21 @@ record LatchState(NamedLatch latch, List<String> counted, int left, long revisio
     int left = number(found, LEFT);
     if (said < 0 || left < 0) {
       throw new InvalidArgumentException(
-          "key '" + latch.key() + "' was not written by a latch: delete it, to begin anew");
+          "key '" + latch.key() + "' was not written by a latch: delete it to reset the latch");
     }
     if (said != latch.count()) {
       throw new InvalidArgumentException(
           latch
-              + " begins with "
+              + " has the initial count "
               + said
               + ", not "
               + latch.count()
-              + ": name the same number everywhere, or delete it first");
+              + ": use the same number everywhere, or delete it first");
     }
     return new LatchState(latch, found.value().utf8().lines().toList(), left, found.revision());
   }
 
-  /**
- * Returns whether the count is zero, using only the headers.
- */
+  /** Returns whether the count is zero, using only the headers. */
   static boolean isOpen(Entry entry) {
     return number(entry, LEFT) == 0;
   }
@@ -62,16 +63,12 @@ record LatchState(NamedLatch latch, List<String> counted, int left, long revisio
     }
   }
 
-  /**
- * Returns whether counting {@code part} would have no effect.
- */
+  /** Returns whether counting {@code part} would have no effect. */
   boolean isDone(String part) {
     return left == 0 || counted.contains(part);
   }
 
-  /**
- * Counts {@code part} if the latch is unchanged since it was read.
- */
+  /** Counts {@code part} if the latch is unchanged since it was read. */
   Transaction countDown(String part) {
     var parts = new ArrayList<String>();
     if (left > 1) {

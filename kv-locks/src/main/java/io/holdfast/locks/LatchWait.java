@@ -12,10 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One {@code await} call on a latch. Confined to the session's mailbox.
- */
-final class LatchWait extends TimedCall<Boolean> {
+/** One {@code await} call on a latch. Confined to the session's mailbox. */
+final class LatchWait extends PendingCall<Boolean> {
   private final NamedLatch latch;
   private final Backoff backoff;
   private final Lookout lookout;
@@ -27,18 +25,15 @@ final class LatchWait extends TimedCall<Boolean> {
   private long closedAt;
   private long openedAt;
 
-  /** Whether the timeout has expired and only the first read is awaited. */
-  private boolean overdue;
-
-  LatchWait(LockClient client, NamedLatch latch, Duration timeout) {
-    super(client, latch.toString(), timeout);
+  LatchWait(Session session, NamedLatch latch, Duration timeout) {
+    super(session, timeout);
     this.latch = latch;
     this.backoff = session.backoff();
     this.lookout = new Lookout(session, this::changed, this::look, this::lookLater);
   }
 
   @Override
-  void begin() {
+  protected void begin() {
     look();
   }
 
@@ -66,8 +61,8 @@ final class LatchWait extends TimedCall<Boolean> {
     try {
       if (LatchState.of(latch, found.items().isEmpty() ? null : found.items().get(0)).left() == 0) {
         opened(found.revision());
-      } else if (overdue) {
-        answer(false);
+      } else if (isOverdue()) {
+        complete(false);
       } else {
         waitFrom(found.revision());
       }
@@ -97,7 +92,7 @@ final class LatchWait extends TimedCall<Boolean> {
 
   private void opened(long revision) {
     openedAt = revision;
-    answer(true);
+    complete(true);
   }
 
   private void changed(Entry entry) {
@@ -116,21 +111,14 @@ final class LatchWait extends TimedCall<Boolean> {
   }
 
   @Override
-  void timedOut() {
-    if (place == null
-        && !overdue
-        && lastError == null
-        && timeout.compareTo(Session.FIRST_ANSWER) < 0) {
-      overdue = true;
-      extend(Session.FIRST_ANSWER.minus(timeout));
+  protected void timedOut() {
+    if (place == null && lastError == null && awaitFirstReply()) {
       return;
     }
     var trouble =
-        place != null
-            ? session.trouble(lastError)
-            : session.unanswered(lastError, overdue ? Session.FIRST_ANSWER : timeout);
+        place != null ? session.trouble(lastError) : session.unanswered(lastError, elapsed());
     if (trouble == null) {
-      answer(false);
+      complete(false);
     } else {
       fail(
           new UnavailableException(
@@ -139,10 +127,15 @@ final class LatchWait extends TimedCall<Boolean> {
   }
 
   @Override
-  void ended() {
+  protected void ended(LockListener.Ending outcome) {
     lookout.end();
     if (place != null) {
       place.leave(openedAt);
     }
+  }
+
+  @Override
+  protected String what() {
+    return latch.toString();
   }
 }

@@ -8,6 +8,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LeaseTerm.Moment;
 import io.holdfast.locks.internal.LocalQueues;
@@ -24,7 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lease that is created once, renewed until it is lost or closed, and then deleted (guarantees G25, G29). Most accessors require it to be ready. Confined to the session's mailbox. Any thread may call {@link #term}, {@link #alive} and {@link #status}.
+ * A lease that is created once, renewed until it is lost or closed, and then deleted (guarantees
+ * G25, G29). Most accessors require it to be ready. Confined to the session's mailbox. Any thread
+ * may call {@link #term}, {@link #alive} and {@link #status}.
  */
 final class Lease {
   private static final Logger log = LoggerFactory.getLogger(Lease.class);
@@ -49,16 +52,13 @@ final class Lease {
   private @Nullable TicketWatch tickets;
   private @Nullable HoldRounds rounds;
 
-  /**
- * The timer of a delayed deletion, or null.
- */
+  /** The timer of a delayed deletion, or null. */
   private Scheduler.@Nullable Cancellation leaving;
 
-  
   Lease(Session session, LeasedKey record) {
     this.session = session;
     this.record = record;
-    this.margin = session.options.margin();
+    this.margin = session.margin;
     this.created = Moment.now(session.clock);
     this.createBackoff = session.backoff();
   }
@@ -66,12 +66,10 @@ final class Lease {
   private record Pending(
       Runnable ready, Consumer<Throwable> hindered, Consumer<Throwable> failed) {}
 
-  
   LeaseRef ref() {
     return ready(ref);
   }
 
-  
   LeaseTerm term() {
     return ready(term);
   }
@@ -91,9 +89,7 @@ final class Lease {
     return record.ttl();
   }
 
-  /**
- * Returns the watch on this lease's tickets.
- */
+  /** Returns the watch on this lease's tickets. */
   TicketWatch tickets() {
     if (tickets == null) {
       tickets = new TicketWatch(session, ref());
@@ -105,9 +101,7 @@ final class Lease {
     return queues;
   }
 
-  /**
- * Returns the monitor of this lease's holds.
- */
+  /** Returns the monitor of this lease's holds. */
   HoldRounds rounds() {
     if (rounds == null) {
       rounds = new HoldRounds(session, ref(), () -> term().end(new LossReason.Forced()));
@@ -115,9 +109,7 @@ final class Lease {
     return rounds;
   }
 
-  /**
- * Returns the current status. Thread-safe.
- */
+  /** Returns the current status. Thread-safe. */
   LeaseStatus status() {
     // Called first because it may end the term.
     Duration left = term().remaining();
@@ -125,31 +117,26 @@ final class Lease {
     return new LeaseStatus(ref(), ended == null ? alive(left) : LeaseReports.ended(ended), left);
   }
 
-  /**
- * Returns the state of a hold that has {@code left} until the local deadline. Thread-safe.
- */
+  /** Returns the state of a hold that has {@code left} until the local deadline. Thread-safe. */
   HoldState alive(Duration left) {
     return atRisk || left.isZero() ? new HoldState.AtRisk(left) : new HoldState.Held();
   }
 
-  /**
- * Returns how much earlier the lease ends locally than in the store.
- */
+  /** Returns how much earlier the lease ends locally than in the store. */
   Duration margin() {
     return margin;
   }
 
-  /**
- * Returns the safe time that one confirmed renewal provides.
- */
+  /** Returns the safe time that one confirmed renewal provides. */
   Duration full() {
     return ttl().minus(margin);
   }
 
   /**
- * Calls {@code ready} once the lease exists, or {@code failed} if it cannot be created.
- * @param hindered called on each retryable error until then
- */
+   * Calls {@code ready} once the lease exists, or {@code failed} if it cannot be created.
+   *
+   * @param hindered called on each retryable error until then
+   */
   void whenReady(Runnable ready, Consumer<Throwable> hindered, Consumer<Throwable> failed) {
     if (term != null) {
       ready.run();
@@ -196,14 +183,12 @@ final class Lease {
     }
   }
 
-  /**
- * Checks whether an earlier create request was applied.
- */
+  /** Checks whether an earlier create request was applied. */
   private void createdEarlier(Optional<Entry> found) {
     if (found.isPresent() && record.wrote(found.get())) {
       created(found.get().revision());
     } else if (found.isPresent()) {
-      fail(new AlreadyExistsException("key '" + record.key() + "' is there, written by another"));
+      fail(new AlreadyExistsException("key '" + record.key() + "' was created by another client"));
     } else {
       fail(
           new UnavailableException(
@@ -251,23 +236,17 @@ final class Lease {
     renewal().renewNow();
   }
 
-  /**
- * Sends a renewal with the key's current value and returns its sequence number.
- */
+  /** Sends a renewal with the key's current value and returns its sequence number. */
   long renewAnyway() {
     return renewal().renewAnyway();
   }
 
-  /**
- * Returns the sequence number of the last confirmed renewal.
- */
+  /** Returns the sequence number of the last confirmed renewal. */
   long lastRenewal() {
     return renewal().lastConfirmed();
   }
 
-  /**
- * Reads the lease to find its last applied renewal, or that it has ended.
- */
+  /** Reads the lease to find its last applied renewal, or that it has ended. */
   void verify() {
     renewal().verify();
   }
@@ -288,9 +267,9 @@ final class Lease {
     if (left <= riskyNanos && !atRisk) {
       atRisk = true;
       log.warn(
-          "Renewals of lease {} are late: lost in {} ms unless one is confirmed",
+          "Renewals of lease {} are late: it will be lost in {} unless one is confirmed",
           record.key(),
-          left / 1_000_000);
+          DurationText.display(Duration.ofNanos(left)));
       session.events.late();
       List.copyOf(listeners).forEach(LeaseListener::atRisk);
     }
@@ -326,7 +305,7 @@ final class Lease {
                 ? org.slf4j.event.Level.DEBUG
                 : org.slf4j.event.Level.INFO)
         .log("Lease {} ended: {}", record.key(), reason.describe());
-    session.events.leaseLost(reason, LossRecord.beyond(ttl(), renewal().sinceConfirmed()));
+    session.events.leaseLost(reason, excess(ttl(), renewal().sinceConfirmed()));
     if (reason instanceof LossReason.UnreachablePastDeadline) {
       // Give holders as much time to stop as expiry in the store would.
       leaving = session.after(margin, this::leave);
@@ -338,9 +317,7 @@ final class Lease {
     told.forEach(listener -> listener.lost(reason));
   }
 
-  /**
- * Describes the loss of a hold at the current time.
- */
+  /** Describes the loss of a hold at the current time. */
   LossRecord lossOf(String lock, FencingToken token, LossReason reason) {
     Duration silence = renewal().sinceConfirmed();
     return new LossRecord(
@@ -349,28 +326,38 @@ final class Lease {
         reason,
         session.clock.wallTime(),
         silence,
-        LossRecord.beyond(ttl(), silence),
-        LossRecord.beyond(silence, full()),
-        LossRecord.handOver(reason, LossRecord.beyond(ttl(), silence), margin));
+        excess(ttl(), silence),
+        excess(silence, full()),
+        timeToStop(reason, excess(ttl(), silence)));
   }
 
-  /**
- * Returns whether the lease ended for a reason other than closing.
- */
+  /** Returns how long it takes at least until another client can hold a lock that was just lost. */
+  private Duration timeToStop(LossReason reason, Duration untilExpiry) {
+    if (reason instanceof LossReason.TimeUp) {
+      return margin.compareTo(untilExpiry) < 0 ? margin : untilExpiry;
+    }
+    return reason instanceof LossReason.UnreachablePastDeadline ? untilExpiry : Duration.ZERO;
+  }
+
+  private static Duration excess(Duration time, Duration limit) {
+    Duration difference = time.minus(limit);
+    return difference.isNegative() ? Duration.ZERO : difference;
+  }
+
+  /** Returns whether the lease ended for a reason other than closing. */
   boolean isLost() {
     return term != null && term.ended() != null && !(term.ended() instanceof LossReason.Closed);
   }
 
-  /**
- * Returns the future of {@link #close} without closing the lease.
- */
+  /** Returns the future of {@link #close} without closing the lease. */
   CompletableFuture<Boolean> gone() {
     return gone;
   }
 
   /**
- * Ends the lease. The future completes when it is deleted or left to expire, with whether it was still alive.
- */
+   * Ends the lease. The future completes when it is deleted or left to expire, with whether it was
+   * still alive.
+   */
   CompletableFuture<Boolean> close() {
     if (term != null) {
       term.end(new LossReason.Closed());
@@ -386,9 +373,7 @@ final class Lease {
     return gone;
   }
 
-  /**
- * Performs a delayed deletion immediately.
- */
+  /** Performs a delayed deletion immediately. */
   private void leave() {
     if (leaving != null) {
       leaving.cancel();
@@ -398,9 +383,10 @@ final class Lease {
   }
 
   /**
- * Deletes the lease, with a bounded number of retries.
- * @param uncertain whether an earlier request may have been applied
- */
+   * Deletes the lease, with a bounded number of retries.
+   *
+   * @param uncertain whether an earlier request may have been applied
+   */
   private void deleteFromStore(Backoff backoff, int tries, boolean uncertain) {
     session.ask(
         bucket -> record.end(bucket, ref(), renewal().revision()),
@@ -410,7 +396,8 @@ final class Lease {
             boolean sent = uncertain || error instanceof IndeterminateException;
             session.after(backoff.next(), () -> deleteFromStore(backoff, tries + 1, sent));
           } else {
-            log.debug("Lease {} was not deleted; its time to live ends it", record.key(), error);
+            log.debug(
+                "Lease {} was not deleted; it will expire after its TTL", record.key(), error);
             gone.complete(!(error instanceof NotFoundException));
           }
         });

@@ -1,21 +1,13 @@
 package io.holdfast.locks;
 
-/**
- * Receives lease events in the session's mailbox.
- */
+/** Receives lease events in the session's mailbox. */
 interface LeaseListener {
-  /**
- * Called when a renewal is confirmed.
- */
+  /** Called when a renewal is confirmed. */
   default void confirmed() {}
 
-  /**
- * Called when renewals are late.
- */
+  /** Called when renewals are late. */
   default void atRisk() {}
 
-  /**
- * Called once, when the lease ends.
- */
+  /** Called once, when the lease ends. */
   void lost(LossReason reason);
 }

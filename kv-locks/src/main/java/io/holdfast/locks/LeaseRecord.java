@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The contents of a session's lease key.
+ *
  * @param owner the display name of the client
  * @param ttl the lifetime of the key after each renewal
  */
@@ -34,24 +35,18 @@ record LeaseRecord(String key, String owner, Duration ttl) implements LeasedKey 
     return WriteOptions.DEFAULT.ttl(ttl).headers(headers);
   }
 
-  /**
- * Returns the sequence number of the renewal that wrote {@code entry}.
- */
+  /** Returns the sequence number of the renewal that wrote {@code entry}. */
   static long renewalOf(Entry entry) {
     return entry.headers().first(RENEWAL).map(Long::parseLong).orElse(0L);
   }
 
-  /**
- * Always true, because the key name is random.
- */
+  /** Always true, because the key name is random. */
   @Override
   public boolean wrote(Entry found) {
     return true;
   }
 
-  /**
- * Deletes the lease, and with it all keys that it owns.
- */
+  /** Deletes the lease, and with it all keys that it owns. */
   @Override
   public CompletionStage<Boolean> end(Bucket bucket, LeaseRef instance, long revision) {
     var end =
@@ -61,9 +56,7 @@ record LeaseRecord(String key, String owner, Duration ttl) implements LeasedKey 
     return bucket.commitAsync(end).thenApply(Transaction.Result.Committed.class::isInstance);
   }
 
-  /**
- * Derives the loss reason from the history of the lease key.
- */
+  /** Derives the loss reason from the history of the lease key. */
   static LossReason reasonIn(List<Entry> history) {
     boolean byHand =
         !history.isEmpty() && history.get(history.size() - 1).reason() == MarkerReason.CLIENT;

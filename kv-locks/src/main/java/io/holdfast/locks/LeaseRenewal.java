@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews a lease every third of its TTL, without waiting for late replies (guarantees G25, G29). Confined to the session's mailbox, except for {@link #inDoubt}.
+ * Renews a lease every third of its TTL, without waiting for late replies (guarantees G25, G29).
+ * Confined to the session's mailbox, except for {@link #inDoubt}.
  */
 final class LeaseRenewal {
   private static final Logger log = LoggerFactory.getLogger(LeaseRenewal.class);
@@ -25,9 +26,7 @@ final class LeaseRenewal {
   private final Runnable onConfirmed;
   private final AtomicBoolean doubtPosted = new AtomicBoolean();
 
-  /**
- * The send times of unconfirmed renewals, by sequence number.
- */
+  /** The send times of unconfirmed renewals, by sequence number. */
   private final TreeMap<Long, Moment> sent = new TreeMap<>();
 
   private final long creationRevision;
@@ -40,11 +39,12 @@ final class LeaseRenewal {
   private Scheduler.Cancellation timer = () -> {};
 
   /**
- * Creates the renewal loop without starting it.
- * @param created when the create request was first sent
- * @param revision the revision at which the lease was created
- * @param onConfirmed called when the term is extended
- */
+   * Creates the renewal loop without starting it.
+   *
+   * @param created when the create request was first sent
+   * @param revision the revision at which the lease was created
+   * @param onConfirmed called when the term is extended
+   */
   LeaseRenewal(
       Session session,
       LeasedKey record,
@@ -71,23 +71,17 @@ final class LeaseRenewal {
     timer.cancel();
   }
 
-  /**
- * Returns the last known revision of the lease key.
- */
+  /** Returns the last known revision of the lease key. */
   long revision() {
     return revision;
   }
 
-  /**
- * Returns the time since the last confirmed renewal was sent.
- */
+  /** Returns the time since the last confirmed renewal was sent. */
   Duration sinceConfirmed() {
     return since(confirmed);
   }
 
-  /**
- * Requests a renewal after an apparent machine suspend. Thread-safe.
- */
+  /** Requests a renewal after an apparent machine suspend. Thread-safe. */
   void inDoubt() {
     if (doubtPosted.compareAndSet(false, true)) {
       session.post(this::renewNow);
@@ -106,17 +100,13 @@ final class LeaseRenewal {
     doubtPosted.set(false);
   }
 
-  /**
- * Sends a renewal unconditionally and returns its sequence number.
- */
+  /** Sends a renewal unconditionally and returns its sequence number. */
   long renewAnyway() {
     renew();
     return renewals;
   }
 
-  /**
- * Returns the sequence number of the last confirmed renewal, or 0 if there is none.
- */
+  /** Returns the sequence number of the last confirmed renewal, or 0 if there is none. */
   long lastConfirmed() {
     return lastConfirmed;
   }
@@ -159,9 +149,7 @@ final class LeaseRenewal {
         });
   }
 
-  /**
- * Returns whether the store rejected the value itself.
- */
+  /** Returns whether the store rejected the value itself. */
   private static boolean isRefusal(Throwable error) {
     return !Session.isPassing(error)
         && !(error instanceof WrongRevisionException)
@@ -200,9 +188,7 @@ final class LeaseRenewal {
     }
   }
 
-  /**
- * Reads the lease to find its last applied renewal, or that it has ended.
- */
+  /** Reads the lease to find its last applied renewal, or that it has ended. */
   void verify() {
     if (!over) {
       session.ask(bucket -> bucket.getAsync(record.key()), this::verified, this::failed);
@@ -223,7 +209,8 @@ final class LeaseRenewal {
     }
     long number = LeaseRecord.renewalOf(found.get());
     if (number == 0 && found.get().revision() != creationRevision) {
-      // The lease expired and a delayed create request then recreated the key. That entry owns nothing and will expire.
+      // The lease expired and a delayed create request then recreated the key. That entry owns
+      // nothing and will expire.
       term.end(new LossReason.Expired());
       return;
     }

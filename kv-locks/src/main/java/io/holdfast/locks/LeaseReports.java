@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the state of a client's successive leases to the application. Listeners run in order in their own mailbox. Confined to the session's mailbox, except for {@link #status}.
+ * Reports the state of a client's successive leases to the application. Listeners run in order in
+ * their own mailbox. Confined to the session's mailbox, except for {@link #status}.
  */
 final class LeaseReports implements LeaseListener {
   private final ListenerCall calls;
@@ -19,12 +20,13 @@ final class LeaseReports implements LeaseListener {
   private @Nullable HoldState told;
 
   /**
- * The latest ready lease. The volatile write publishes the fields that {@link Lease#status} reads.
- */
+   * The latest ready lease. The volatile write publishes the fields that {@link Lease#status}
+   * reads.
+   */
   private volatile @Nullable Lease lease;
 
   LeaseReports(Scheduler scheduler) {
-    this.calls = new ListenerCall("the lease of locks", scheduler.clock());
+    this.calls = new ListenerCall("the lock client's lease", scheduler.clock());
     this.mailbox = new Mailbox(scheduler);
   }
 
@@ -40,9 +42,7 @@ final class LeaseReports implements LeaseListener {
     }
   }
 
-  /**
- * Starts reporting on a newly created lease.
- */
+  /** Starts reporting on a newly created lease. */
   void follow(Lease begun) {
     lease = begun;
     begun.add(this);
@@ -66,9 +66,7 @@ final class LeaseReports implements LeaseListener {
     moved(ended(reason));
   }
 
-  /**
- * Maps the end of a lease to the state that the application sees.
- */
+  /** Maps the end of a lease to the state that the application sees. */
   static HoldState ended(LossReason reason) {
     return reason instanceof LossReason.Closed
         ? new HoldState.Released()

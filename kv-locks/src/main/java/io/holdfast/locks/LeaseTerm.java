@@ -6,7 +6,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local deadline of a lease (guarantee G29). <p>Lock-free. The first thread that sees the deadline pass ends the term, and a later confirmation cannot revive it. Ending the term happens-before any observation that it has ended.
+ * The local deadline of a lease (guarantee G29).
+ *
+ * <p>Lock-free. The first thread that sees the deadline pass ends the term, and a later
+ * confirmation cannot revive it. Ending the term happens-before any observation that it has ended.
  */
 final class LeaseTerm {
   private final Clock clock;
@@ -17,10 +20,11 @@ final class LeaseTerm {
   private final Runnable inDoubt;
 
   /**
- * Creates a term confirmed by a request that was first sent at {@code sent}.
- * @param afterEnd called once by the thread that ends the term; must not block
- * @param inDoubt called by readers after an apparent machine suspend; must not block
- */
+   * Creates a term confirmed by a request that was first sent at {@code sent}.
+   *
+   * @param afterEnd called once by the thread that ends the term; must not block
+   * @param inDoubt called by readers after an apparent machine suspend; must not block
+   */
   LeaseTerm(
       Clock clock,
       Duration ttl,
@@ -36,9 +40,7 @@ final class LeaseTerm {
     this.phase = new AtomicReference<>(alive(sent));
   }
 
-  /**
- * A reading of the monotonic clock and the wall clock.
- */
+  /** A reading of the monotonic clock and the wall clock. */
   record Moment(long nanos, long wallNanos) {
     static Moment now(Clock clock) {
       var wall = clock.wallTime();
@@ -50,9 +52,7 @@ final class LeaseTerm {
     return !remaining().isZero();
   }
 
-  /**
- * Returns the time until the deadline, or zero if the term has ended or is in doubt.
- */
+  /** Returns the time until the deadline, or zero if the term has ended or is in doubt. */
   Duration remaining() {
     while (phase.get() instanceof Alive alive) {
       var now = Moment.now(clock);
@@ -69,16 +69,12 @@ final class LeaseTerm {
     return Duration.ZERO;
   }
 
-  /**
- * Returns the time until the deadline, ignoring suspends; zero or less once it has passed.
- */
+  /** Returns the time until the deadline, ignoring suspends; zero or less once it has passed. */
   long nanosLeft() {
     return phase.get() instanceof Alive alive ? alive.deadlineNanos - clock.nanos() : 0;
   }
 
-  /**
- * Extends the term from the send time of a confirmed renewal. Returns false if it has ended.
- */
+  /** Extends the term from the send time of a confirmed renewal. Returns false if it has ended. */
   boolean confirm(Moment sent) {
     while (phase.get() instanceof Alive alive) {
       if (alive.deadlineNanos - clock.nanos() <= 0) {
@@ -90,9 +86,7 @@ final class LeaseTerm {
     return false;
   }
 
-  /**
- * Ends the term and returns whether this call ended it.
- */
+  /** Ends the term and returns whether this call ended it. */
   boolean end(LossReason reason) {
     while (phase.get() instanceof Alive alive) {
       if (phase.compareAndSet(alive, new Ended(reason))) {
@@ -103,9 +97,7 @@ final class LeaseTerm {
     return false;
   }
 
-  /**
- * Checks the deadline and returns why the term ended, or null if it has not.
- */
+  /** Checks the deadline and returns why the term ended, or null if it has not. */
   @Nullable LossReason ended() {
     while (phase.get() instanceof Alive alive) {
       if (alive.deadlineNanos - clock.nanos() > 0) {

@@ -3,15 +3,13 @@ package io.holdfast.locks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A barrier whose participants are owned by leases; see {@code docs/lock-protocol.md}.
- */
+/** A barrier whose participants are owned by leases; see {@code docs/lock-protocol.md}. */
 final class LeasedBarrier implements CyclicBarrier {
-  private final LockClient client;
+  private final Session session;
   private final NamedBarrier barrier;
 
-  LeasedBarrier(LockClient client, NamedBarrier barrier) {
-    this.client = client;
+  LeasedBarrier(Session session, NamedBarrier barrier) {
+    this.session = session;
     this.barrier = barrier;
   }
 
@@ -27,7 +25,7 @@ final class LeasedBarrier implements CyclicBarrier {
 
   @Override
   public CompletableFuture<Integer> awaitAsync(Duration timeout) {
-    return new BarrierWait(client, barrier, timeout).start();
+    return new BarrierWait(session, barrier, timeout).start();
   }
 
   @Override

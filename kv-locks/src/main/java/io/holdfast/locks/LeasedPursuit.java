@@ -3,9 +3,7 @@ package io.holdfast.locks;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Defers an attempt until the session's lease is ready. Confined to the session's mailbox.
- */
+/** Defers an attempt until the session's lease is ready. Confined to the session's mailbox. */
 final class LeasedPursuit implements Pursuit {
   private final Session session;
   private final AttemptEnding ending;
@@ -13,7 +11,6 @@ final class LeasedPursuit implements Pursuit {
   private @Nullable Pursuit begun;
   private boolean over;
 
-  
   LeasedPursuit(Session session, AttemptEnding ending, Function<Lease, Pursuit> attempt) {
     this.session = session;
     this.ending = ending;

@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lock and its queue as seen by one waiter.
+ *
  * @param lock the lock entry, or null if the lock is free
  * @param mine the waiter's ticket, or null
- * @param before the preceding ticket, or the last one if the waiter has not queued; null if there is none
+ * @param before the preceding ticket, or the last one if the waiter has not queued; null if there
+ *     is none
  * @param revision the revision of the snapshot
  */
 record Line(@Nullable Entry lock, @Nullable Entry mine, @Nullable Entry before, long revision) {

@@ -14,20 +14,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Opens the bucket for leases, tickets and locks. Rejects settings that could drop their entries, which would break mutual exclusion.
+ * Opens the bucket for leases, tickets and locks. Rejects settings that could drop their entries,
+ * which would break mutual exclusion.
  */
 final class LockBucket {
   /**
- * An upper bound for the headers of any record. An escaped owner label alone can take 1,800 bytes.
- */
+   * An upper bound for the headers of any record. An escaped owner label alone can take 1,800
+   * bytes.
+   */
   private static final int LARGEST_RECORD = 4096;
 
   private LockBucket() {}
 
   /**
- * Opens or creates the bucket. Fails with {@link InvalidArgumentException} if it is unsuitable.
- * @param plain whether locks expire through the bucket's TTL, as on plain NATS
- */
+   * Opens or creates the bucket. Fails with {@link InvalidArgumentException} if it is unsuitable.
+   *
+   * @param plain whether locks expire through the bucket's TTL, as on plain NATS
+   */
   static CompletionStage<Bucket> open(KeyValueStore store, LocksOptions options, boolean plain) {
     Duration ttl = plain ? options.leaseTtl() : Duration.ZERO;
     return openOrCreate(store, config(options.bucket(), ttl, store.capabilities()))
@@ -69,14 +72,15 @@ final class LockBucket {
   }
 
   /**
- * Validates the settings. {@code ttl} is the required bucket TTL, or zero if keys have their own.
- */
+   * Validates the settings. {@code ttl} is the required bucket TTL, or zero if keys have their own.
+   */
   private static void check(BucketConfig found, Duration ttl) {
     var wrong = new ArrayList<String>();
     if (ttl.isZero() && !found.ttl().isZero()) {
       wrong.add("its ttl is " + DurationText.of(found.ttl()) + " instead of none");
     } else if (!ttl.isZero() && found.ttl().isZero()) {
-      wrong.add("it has no ttl, which ends the locks of the dead: " + DurationText.of(ttl));
+      wrong.add(
+          "it needs a TTL of " + DurationText.of(ttl) + " so that locks of crashed clients expire");
     } else if (found.ttl().compareTo(ttl) < 0) {
       wrong.add(
           "its ttl is "
@@ -85,11 +89,11 @@ final class LockBucket {
               + DurationText.of(ttl));
     }
     if (found.maxBytes() != -1) {
-      wrong.add("its maximal size is " + found.maxBytes() + " bytes instead of unlimited");
+      wrong.add("its maximum size is " + found.maxBytes() + " bytes instead of unlimited");
     }
     if (found.maxValueBytes() >= 0 && found.maxValueBytes() < LARGEST_RECORD) {
       wrong.add(
-          "its largest value is "
+          "its maximum value size is "
               + found.maxValueBytes()
               + " bytes instead of unlimited, or at least "
               + LARGEST_RECORD);
@@ -101,15 +105,15 @@ final class LockBucket {
       wrong.add("its per-key ttl is off instead of on");
     }
     if (!found.flags().allowRollup() || found.flags().denyPurge()) {
-      wrong.add("it refuses purges, which release a lock");
+      wrong.add("it denies purges, which are needed to release locks");
     }
     if (!wrong.isEmpty()) {
       throw new InvalidArgumentException(
           "bucket '"
               + found.name()
-              + "' is not fit for locks: "
+              + "' cannot be used for locks: "
               + String.join(", ", wrong)
-              + "; update its configuration or name another bucket");
+              + "; update its configuration or use another bucket");
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 
 /**
  * The keys of one mutex; see {@code docs/lock-protocol.md}.
+ *
  * @param name the unescaped lock name
  * @param lock the key that records the holder
  * @param queue the prefix of its tickets
@@ -18,21 +19,17 @@ record LockKeys(String name, String lock, String queue) implements HoldKeys {
   private static final String EVICTION_PREFIX = "evicted.";
   private static final int LONGEST_TOKEN = 440;
 
-  /**
- * Filters that match all held mutexes and all their tickets.
- */
-  static final String[] ALL = {"lock.*", "queue.*.*.*"};
+  /** Returns filters that match all held mutexes and all their tickets. */
+  static String[] allFilters() {
+    return new String[] {"lock.*", "queue.*.*.*"};
+  }
 
-  /**
- * Returns the distinct lock names of {@code keys}, sorted.
- */
+  /** Returns the distinct lock names of {@code keys}, sorted. */
   static List<String> names(List<String> keys) {
     return keys.stream().map(LockKeys::name).distinct().sorted().toList();
   }
 
-  /**
- * Returns the lock name of a lock key or ticket key.
- */
+  /** Returns the lock name of a lock key or ticket key. */
   static String name(String key) {
     return decode(key.split("\\.", 3)[1]);
   }
@@ -47,19 +44,20 @@ record LockKeys(String name, String lock, String queue) implements HoldKeys {
   }
 
   /**
- * Escapes a lock name as one key token.
- * @throws InvalidArgumentException if the name is empty or too long
- */
+   * Escapes a lock name as one key token.
+   *
+   * @throws InvalidArgumentException if the name is empty or too long
+   */
   static String token(String name) {
     if (name.isEmpty()) {
-      throw new InvalidArgumentException("a lock's name is empty: name it, such as 'invoice-42'");
+      throw new InvalidArgumentException("lock name is empty: use a name such as 'invoice-42'");
     }
     String token = encode(name);
     if (token.length() > LONGEST_TOKEN) {
       throw new InvalidArgumentException(
-          "lock name of "
+          "lock name has "
               + token.length()
-              + " bytes in its escaped form must have 1 to "
+              + " bytes after escaping, but the limit is "
               + LONGEST_TOKEN
               + ": '"
               + name.substring(0, Math.min(40, name.length()))
@@ -72,68 +70,50 @@ record LockKeys(String name, String lock, String queue) implements HoldKeys {
     return LEASE_PREFIX + id;
   }
 
-  /**
- * Includes the session ID in the key, so that a session can watch all its tickets.
- */
+  /** Includes the session ID in the key, so that a session can watch all its tickets. */
   @Override
   public String ticket(LeaseRef lease, String attempt) {
     return queue + session(lease) + '.' + attempt;
   }
 
-  /**
- * Returns the key of a ticket on plain NATS.
- */
+  /** Returns the key of a ticket on plain NATS. */
   String plainTicket(String attempt) {
     return queue + "-." + attempt;
   }
 
-  /**
- * Hands the lock to the first waiter.
- */
+  /** Hands the lock to the first waiter. */
   @Override
   public Operation release() {
     return LockRecord.handOver(lock, queue);
   }
 
-  /**
- * Hands the lock to the session's oldest ticket, or frees it if there is none.
- */
+  /** Hands the lock to the session's oldest ticket, or frees it if there is none. */
   @Override
   public Operation releaseTo(LeaseRef session) {
     return LockRecord.handOver(lock, queue + session(session) + '.');
   }
 
-  /**
- * Returns a filter for all tickets of this mutex.
- */
+  /** Returns a filter for all tickets of this mutex. */
   String tickets() {
     return queue + "*.*";
   }
 
-  /**
- * Returns a filter for all tickets of one session.
- */
+  /** Returns a filter for all tickets of one session. */
   static String ticketsOf(LeaseRef lease) {
     return "queue.*." + session(lease) + ".*";
   }
 
-  /**
- * Returns the key of the eviction notice for {@code attempt}.
- */
+  /** Returns the key of the eviction notice for {@code attempt}. */
   static String eviction(LeaseRef lease, String attempt) {
     return EVICTION_PREFIX + encode(lease.key()) + '.' + encode(attempt);
   }
 
-  /**
- * Returns a filter for all eviction notices of one session.
- */
+  /** Returns a filter for all eviction notices of one session. */
   static String evictionsOf(LeaseRef lease) {
     return EVICTION_PREFIX + encode(lease.key()) + ".*";
   }
 
-  /**
- * Returns the attempt ID in the key of an eviction notice.
- */
+  /** Returns the attempt ID in the key of an eviction notice. */
   static String attempt(String eviction) {
     return decode(eviction.substring(eviction.lastIndexOf('.') + 1));
   }
@@ -142,9 +122,7 @@ record LockKeys(String name, String lock, String queue) implements HoldKeys {
     return lease.key().substring(LEASE_PREFIX.length());
   }
 
-  /**
- * Escapes text as a single key token, reversibly.
- */
+  /** Escapes text as a single key token, reversibly. */
   static String encode(String text) {
     var token = new StringBuilder(text.length());
     for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
@@ -157,9 +135,7 @@ record LockKeys(String name, String lock, String queue) implements HoldKeys {
     return token.toString();
   }
 
-  /**
- * Reverses {@link #encode}, leaving malformed escapes unchanged.
- */
+  /** Reverses {@link #encode}, leaving malformed escapes unchanged. */
   static String decode(String token) {
     byte[] bytes = new byte[token.length()];
     int length = 0;

@@ -13,12 +13,11 @@ import java.util.Optional;
 
 /**
  * Derives lock status and wait chains from a listing.
+ *
  * @param found the entries and tickets of the locks, at one revision
  */
 record LockListing(Listing<Entry> found) {
-  /**
- * Returns the holder and waiters of one lock.
- */
+  /** Returns the holder and waiters of one lock. */
   LockStatus status(LockKeys keys) {
     Optional<LockStatus.Holder> holder = Optional.empty();
     var waiters = new ArrayList<LockStatus.Waiter>();
@@ -40,9 +39,7 @@ record LockListing(Listing<Entry> found) {
         .toList();
   }
 
-  /**
- * Follows each holder to the lock that it waits for.
- */
+  /** Follows each holder to the lock that it waits for. */
   WaitChain chain(LockKeys asked) {
     var tickets = tickets();
     var links = new LinkedHashMap<String, LockStatus>();
@@ -55,9 +52,7 @@ record LockListing(Listing<Entry> found) {
     return new WaitChain(List.copyOf(links.values()), next.map(LockKeys::name));
   }
 
-  /**
- * Returns the newest ticket of each identifiable requester.
- */
+  /** Returns the newest ticket of each identifiable requester. */
   private Map<Asker, Entry> tickets() {
     var tickets = new HashMap<Asker, Entry>();
     for (var entry : found.items()) {
@@ -83,8 +78,9 @@ record LockListing(Listing<Entry> found) {
   }
 
   /**
- * Returns the lock that the holder of {@code link} waits for. Tickets older than the grant are ignored, because they may be left over from acquiring it.
- */
+   * Returns the lock that the holder of {@code link} waits for. Tickets older than the grant are
+   * ignored, because they may be left over from acquiring it.
+   */
   private Optional<LockKeys> behind(LockKeys link, Map<Asker, Entry> tickets) {
     return found.items().stream()
         .filter(entry -> entry.key().equals(link.lock()) && !LockRecord.isResting(entry))

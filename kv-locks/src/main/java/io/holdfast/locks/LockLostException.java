@@ -4,7 +4,8 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.HoldfastException;
 
 /**
- * Thrown when an operation requires a lock that is no longer held. Another client may already hold it.
+ * Thrown when an operation requires a lock that is no longer held. Another client may already hold
+ * it.
  */
 public final class LockLostException extends HoldfastException {
   private static final long serialVersionUID = 1;
@@ -14,11 +15,12 @@ public final class LockLostException extends HoldfastException {
   private final HoldState state;
 
   /**
- * Creates the exception.
- * @param lock the lock name
- * @param token the token of the hold that ended
- * @param state the state in which the hold was found
- */
+   * Creates the exception.
+   *
+   * @param lock the lock name
+   * @param token the token of the hold that ended
+   * @param state the state in which the hold was found
+   */
   public LockLostException(String lock, FencingToken token, HoldState state) {
     super("lock '" + lock + "' with token " + token + " is not held: " + describe(state));
     this.lock = lock;
@@ -26,23 +28,19 @@ public final class LockLostException extends HoldfastException {
     this.state = state;
   }
 
-  /**
- * {@return the name of the lock}
- */
+  /** {@return the name of the lock} */
   public String lock() {
     return lock;
   }
 
-  /**
- * {@return the token of the hold that ended}
- */
+  /** {@return the token of the hold that ended} */
   public FencingToken token() {
     return token;
   }
 
   /**
- * {@return the state of the hold: lost, released, or at risk if no renewal was confirmed in time}
- */
+   * {@return the state of the hold: lost, released, or at risk if no renewal was confirmed in time}
+   */
   public HoldState state() {
     return state;
   }

@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Registers and updates lock and lease meters. Lock names are not tags because their number is unbounded. Clients that share a registry add to the same meters. Thread-safe.
+ * Registers and updates lock and lease meters. Lock names are not tags because their number is
+ * unbounded. Clients that share a registry add to the same meters. Thread-safe.
  */
 final class LockMeters implements LockListener {
   private static final List<String> LOSSES =
@@ -36,13 +37,13 @@ final class LockMeters implements LockListener {
       acquisitions.put(
           ending,
           Timer.builder("holdfast.lock.acquire")
-              .description("From the wish for a lock to its end")
+              .description("Duration of acquire calls")
               .tag("outcome", ending.name().toLowerCase(Locale.ROOT))
               .register(registry));
     }
     waiters =
         LongTaskTimer.builder("holdfast.lock.waiters")
-            .description("Acquisitions under way, and for how long")
+            .description("Acquire calls in progress")
             .register(registry);
     held =
         LongTaskTimer.builder("holdfast.lock.held")
@@ -54,7 +55,7 @@ final class LockMeters implements LockListener {
             .register(registry);
     takeovers =
         Counter.builder("holdfast.lock.takeovers")
-            .description("Mutexes granted since the lease of the one before had ended")
+            .description("Mutexes granted because a predecessor's lease ended")
             .register(registry);
     for (String reason : LOSSES) {
       lost.put(reason, counter(registry, "holdfast.lock.lost", "Holds lost", reason));
@@ -66,11 +67,11 @@ final class LockMeters implements LockListener {
     unconfirmed = renewal(registry, "failed");
     late =
         Counter.builder("holdfast.lease.renewal.late")
-            .description("Times that a lease came near its end for want of a renewal")
+            .description("Times a lease was at risk because renewals were late")
             .register(registry);
     margin =
         Timer.builder("holdfast.lease.lost.margin")
-            .description("From knowing of a loss until the store may end the lease by itself")
+            .description("Time from detecting a loss until the store can expire the lease")
             .register(registry);
   }
 
@@ -81,7 +82,7 @@ final class LockMeters implements LockListener {
 
   private static Timer renewal(MeterRegistry registry, String outcome) {
     return Timer.builder("holdfast.lease.renewal")
-        .description("Renewals of leases, from the request to the answer")
+        .description("Latency of lease renewals")
         .tag("outcome", outcome)
         .register(registry);
   }
@@ -130,9 +131,7 @@ final class LockMeters implements LockListener {
     }
   }
 
-  /**
- * Returns the tag value, or an empty string for a close, which is not counted.
- */
+  /** Returns the tag value, or an empty string for a close, which is not counted. */
   private static String tag(LossReason reason) {
     if (reason instanceof LossReason.Expired) {
       return "expired";

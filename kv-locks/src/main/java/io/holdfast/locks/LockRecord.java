@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The contents of a lock entry or ticket.
+ *
  * @param attempt the ID of the holding or waiting attempt
  * @param lease the lease that owns the key
  * @param owner the display name of the client
@@ -31,9 +32,7 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
   private static final String RESTING = "Lock-Resting";
   private static final String GRANTED = "Lock-Granted";
 
-  /**
- * Decodes an entry. Returns null for a marker or an entry that no lock client wrote.
- */
+  /** Decodes an entry. Returns null for a marker or an entry that no lock client wrote. */
   static @Nullable LockRecord of(Entry entry) {
     if (entry.isMarker()) {
       return null;
@@ -55,25 +54,22 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
     }
   }
 
-  /**
- * Returns whether {@code entry} is live and belongs to {@code attempt}.
- */
+  /** Returns whether {@code entry} is live and belongs to {@code attempt}. */
   static boolean belongsTo(Entry entry, String attempt) {
     return !entry.isMarker() && entry.headers().first(ATTEMPT).filter(attempt::equals).isPresent();
   }
 
-  /**
- * Returns whether the entry is renewed directly, as on plain NATS.
- */
+  /** Returns whether the entry is renewed directly, as on plain NATS. */
   private static boolean isOwnLease(Entry entry) {
     return entry.headers().first(LeaseRecord.RENEWAL).isPresent();
   }
 
   /**
- * Returns the headers of a lock or ticket on plain NATS.
- * @param renewal the renewal number, or 0 for the creation
- * @param created the creation revision, or 0 if it is not known yet
- */
+   * Returns the headers of a lock or ticket on plain NATS.
+   *
+   * @param renewal the renewal number, or 0 for the creation
+   * @param created the creation revision, or 0 if it is not known yet
+   */
   static Headers ownLease(String attempt, String owner, long renewal, long created) {
     var headers =
         Headers.of(
@@ -88,56 +84,42 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
     return created == 0 ? headers : headers.plus(GRANT, Long.toString(created));
   }
 
-  /**
- * Returns whether the lock was released but is within its minimum hold time.
- */
+  /** Returns whether the lock was released but is within its minimum hold time. */
   static boolean isResting(Entry entry) {
     return !entry.isMarker() && entry.headers().first(RESTING).isPresent();
   }
 
-  /**
- * Removes a granted ticket. Must directly follow the grant operation in the same transaction.
- */
+  /** Removes a granted ticket. Must directly follow the grant operation in the same transaction. */
   static Operation.Delete removeGranted(String key) {
     return new Operation.Delete(key, Headers.of(GRANTED, "1"), MarkerTimes.SETTLING);
   }
 
-  /**
- * Hands the lock to the oldest ticket under {@code queue}, or frees it if there is none.
- */
+  /** Hands the lock to the oldest ticket under {@code queue}, or frees it if there is none. */
   static Operation.HandOver handOver(String lock, String queue) {
     return new Operation.HandOver(
         lock, queue, Headers.of(GRANTED, "1"), MarkerTimes.SETTLING, MarkerTimes.MARKER);
   }
 
-  /**
- * Returns the operation that notifies this holder of its eviction.
- */
+  /** Returns the operation that notifies this holder of its eviction. */
   Operation.Delete notice(String evictor) {
     var headers =
         Headers.of(OWNER, LockKeys.encode(evictor), HOST, LockKeys.encode(HostLabel.HERE));
     return new Operation.Delete(LockKeys.eviction(lease, attempt), headers, MarkerTimes.SETTLING);
   }
 
-  /**
- * Returns the owner and host of an entry for display, or an empty string.
- */
+  /** Returns the owner and host of an entry for display, or an empty string. */
   static String label(Entry entry) {
     String owner = entry.headers().first(OWNER).map(LockKeys::decode).orElse("");
     String host = entry.headers().first(HOST).map(LockKeys::decode).orElse("");
     return host.isEmpty() ? owner : owner + " on " + host;
   }
 
-  /**
- * Returns the revision of the grant that removed a ticket, or 0 if it was not granted.
- */
+  /** Returns the revision of the grant that removed a ticket, or 0 if it was not granted. */
   static long grantBefore(Entry marker) {
     return marker.headers().first(GRANTED).isPresent() ? marker.revision() - 1 : 0;
   }
 
-  /**
- * Returns the revision at which the lock was granted.
- */
+  /** Returns the revision at which the lock was granted. */
   static long grantRevision(Entry lock) {
     try {
       return lock.headers()
@@ -150,16 +132,12 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
     }
   }
 
-  /**
- * Returns the fencing token of the lock's grant.
- */
+  /** Returns the fencing token of the lock's grant. */
   static FencingToken token(Entry lock) {
     return new FencingToken(lock.bucket().incarnation(), grantRevision(lock));
   }
 
-  /**
- * Describes the holder of a live lock entry.
- */
+  /** Describes the holder of a live lock entry. */
   static LockStatus.Holder holder(Entry lock) {
     var record = of(lock);
     return new LockStatus.Holder(
@@ -180,15 +158,13 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
   }
 
   /**
- * Returns whether a live ticket is malformed or has no lease, and would block the queue forever.
- */
+   * Returns whether a live ticket is malformed or has no lease, and would block the queue forever.
+   */
   static boolean isForeignTicket(Entry ticket) {
     return ticket.owner().isEmpty() || of(ticket) == null;
   }
 
-  /**
- * Returns whether a live lock entry is malformed or would never expire.
- */
+  /** Returns whether a live lock entry is malformed or would never expire. */
   static boolean isForeign(Entry lock) {
     boolean ends =
         lock.owner().isPresent() || isOwnLease(lock) || (isResting(lock) && lock.ttl().isFinite());
@@ -196,14 +172,13 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
   }
 
   /**
- * The original grant, which is preserved when the lock entry is rewritten.
- * @param revision the revision of the grant
- * @param since the store's timestamp of the grant, if known
- */
+   * The original grant, which is preserved when the lock entry is rewritten.
+   *
+   * @param revision the revision of the grant
+   * @param since the store's timestamp of the grant, if known
+   */
   record Grant(long revision, Optional<Instant> since) {
-    /**
- * Reads the grant from the headers of a rewritten entry, or else from the entry itself.
- */
+    /** Reads the grant from the headers of a rewritten entry, or else from the entry itself. */
     static Grant of(Entry lock) {
       boolean rewritten = lock.headers().first(GRANT).isPresent();
       return new Grant(
@@ -232,16 +207,14 @@ record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
     return put(key, headers());
   }
 
-  /**
- * Overwrites the lock entry, preserving its grant.
- */
+  /** Overwrites the lock entry, preserving its grant. */
   Operation.Put rewrite(String key, Grant grant) {
     return put(key, grant.after(headers()));
   }
 
   /**
- * Keeps the lock unavailable for {@code time}. The entry has no owner, so it outlives the lease.
- */
+   * Keeps the lock unavailable for {@code time}. The entry has no owner, so it outlives the lease.
+   */
   Operation.Put rest(String key, Grant grant, Duration time) {
     var headers = grant.after(headers()).plus(RESTING, "1");
     return WriteOptions.DEFAULT.ttl(time).headers(headers).put(key, value);

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes updates to a held lock's value and tracks the entry's revision. Confined to the session's mailbox.
+ * Serializes updates to a held lock's value and tracks the entry's revision. Confined to the
+ * session's mailbox.
  */
 final class LockRewrite {
   private final Session session;
@@ -24,9 +25,7 @@ final class LockRewrite {
   private LockRecord record;
   private long revision;
 
-  /**
- * Loaded lazily, because it costs a read that most holds do not need.
- */
+  /** Loaded lazily, because it costs a read that most holds do not need. */
   private LockRecord.@Nullable Grant grant;
 
   LockRewrite(
@@ -45,28 +44,21 @@ final class LockRewrite {
       Consumer<@Nullable Throwable> failed,
       Backoff backoff) {}
 
-  /**
- * Returns the last known revision of the entry.
- */
+  /** Returns the last known revision of the entry. */
   long revision() {
     return revision;
   }
 
-  
   LockRecord record() {
     return record;
   }
 
-  /**
- * Returns the grant. Its time is empty until {@link #whenDated} has read it.
- */
+  /** Returns the grant. Its time is empty until {@link #whenDated} has read it. */
   LockRecord.Grant grant() {
     return grant == null ? new LockRecord.Grant(token.revision(), Optional.empty()) : grant;
   }
 
-  /**
- * Reads the grant time if necessary, and runs {@code then} even if the read fails.
- */
+  /** Reads the grant time if necessary, and runs {@code then} even if the read fails. */
   void whenDated(Runnable then) {
     if (grant != null) {
       then.run();
@@ -83,10 +75,11 @@ final class LockRewrite {
   }
 
   /**
- * Writes {@code value}.
- * @param held checked before each attempt
- * @param failed receives the error, or null if the lock is no longer held
- */
+   * Writes {@code value}.
+   *
+   * @param held checked before each attempt
+   * @param failed receives the error, or null if the lock is no longer held
+   */
   void to(Bytes value, BooleanSupplier held, Runnable done, Consumer<@Nullable Throwable> failed) {
     queue.add(new Step(value, held, done, failed, session.backoff()));
     if (queue.size() == 1) {
@@ -121,8 +114,8 @@ final class LockRewrite {
   }
 
   /**
- * Reads the entry after a conflict: either an earlier request was applied, or the lock is lost.
- */
+   * Reads the entry after a conflict: either an earlier request was applied, or the lock is lost.
+   */
   private void look(Step step) {
     session.ask(
         bucket -> bucket.getAsync(keys.lock()),

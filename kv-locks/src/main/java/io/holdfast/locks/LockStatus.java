@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /**
  * The holder and waiters of a mutex at one revision.
+ *
  * @param name the lock name
  * @param holder the holder, or empty if the lock is free
  * @param waiters the waiters, in the order in which they will be served
@@ -16,23 +17,22 @@ import java.util.Optional;
  */
 public record LockStatus(
     String name, Optional<Holder> holder, List<Waiter> waiters, long revision) {
-  /**
- * Creates a status with an immutable copy of the list.
- */
+  /** Creates a status with an immutable copy of the list. */
   public LockStatus {
     waiters = List.copyOf(waiters);
   }
 
   /**
- * The holder of a lock.
- * @param owner the client's owner label
- * @param host its host or container name, or an empty string if unknown
- * @param token the fencing token
- * @param value the value that the holder publishes, possibly empty
- * @param lease the lease that owns the entry, if any
- * @param since the store's timestamp of the grant
- * @param grip why the lock is unavailable
- */
+   * The holder of a lock.
+   *
+   * @param owner the client's owner label
+   * @param host its host or container name, or an empty string if unknown
+   * @param token the fencing token
+   * @param value the value that the holder publishes, possibly empty
+   * @param lease the lease that owns the entry, if any
+   * @param since the store's timestamp of the grant
+   * @param grip why the lock is unavailable
+   */
   public record Holder(
       String owner,
       String host,
@@ -42,29 +42,27 @@ public record LockStatus(
       Instant since,
       Grip grip) {}
 
-  /**
- * The reason why a lock is unavailable.
- */
+  /** The reason why a lock is unavailable. */
   public enum Grip {
-    /**
- * A client holds the lock.
- */
+    /** A client holds the lock. */
     HELD,
     /**
- * The lock was released, but its minimum hold time has not passed; see {@link Mutex#atLeast}.
- */
+     * The lock was released, but its minimum hold time has not passed; see {@link Mutex#atLeast}.
+     */
     RESTING,
     /**
- * The lock's key was not written by a lock client and has no lease. Delete the key or {@linkplain Locks#evictAsync evict} the holder to free the lock.
- */
+     * The lock's key was not written by a lock client and has no lease. Delete the key or
+     * {@linkplain Locks#evictAsync evict} the holder to free the lock.
+     */
     FOREIGN
   }
 
   /**
- * A waiter in a lock's queue.
- * @param owner the client's owner label
- * @param lease the lease that owns its ticket
- * @param since the store's timestamp of when it queued
- */
+   * A waiter in a lock's queue.
+   *
+   * @param owner the client's owner label
+   * @param lease the lease that owns its ticket
+   * @param since the store's timestamp of when it queued
+   */
   public record Waiter(String owner, LeaseRef lease, Instant since) {}
 }

@@ -5,7 +5,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a lock is not granted within the timeout. The request is withdrawn and nothing is held.
+ * Thrown when a lock is not granted within the timeout. The request is withdrawn and nothing is
+ * held.
  */
 public final class LockTimeoutException extends HoldfastException {
   private static final long serialVersionUID = 1;
@@ -13,32 +14,30 @@ public final class LockTimeoutException extends HoldfastException {
   private final String lock;
   private final Duration timeout;
 
-  LockTimeoutException(Acquisition.Wish wish, Duration timeout, @Nullable Throwable lastError) {
-    super(
-        wish.what()
-            + " was not granted within "
-            + timeout.toMillis()
-            + " ms"
-            + (lastError == null
-                ? ": " + wish.obstacle()
-                : ", last error: " + lastError.getMessage()));
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   * @param lock the lock name
+   * @param timeout the timeout that expired
+   * @param lastError the last store error, or null if the lock was busy
+   */
+  public LockTimeoutException(
+      String message, String lock, Duration timeout, @Nullable Throwable lastError) {
+    super(message);
     if (lastError != null) {
       initCause(lastError);
     }
-    this.lock = wish.name();
+    this.lock = lock;
     this.timeout = timeout;
   }
 
-  /**
- * {@return the name of the lock}
- */
+  /** {@return the name of the lock} */
   public String lock() {
     return lock;
   }
 
-  /**
- * {@return the timeout that expired}
- */
+  /** {@return the timeout that expired} */
   public Duration timeout() {
     return timeout;
   }

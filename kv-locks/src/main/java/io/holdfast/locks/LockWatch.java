@@ -10,9 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Delivers the events of a store watch in the session's mailbox, and none after it is closed.
- */
+/** Delivers the events of a store watch in the session's mailbox, and none after it is closed. */
 final class LockWatch implements WatchListener {
   private final Session session;
   private final Consumer<Entry> onEntry;
@@ -30,10 +28,11 @@ final class LockWatch implements WatchListener {
   }
 
   /**
- * Starts a watch.
- * @param onSynced called after the initial entries
- * @param onGap called if the watch ends or may have missed events
- */
+   * Starts a watch.
+   *
+   * @param onSynced called after the initial entries
+   * @param onGap called if the watch ends or may have missed events
+   */
   static LockWatch open(
       Session session,
       WatchOptions options,
@@ -63,8 +62,9 @@ final class LockWatch implements WatchListener {
   }
 
   /**
- * Returns whether the store lost history, in which case later entries may be older than those already seen.
- */
+   * Returns whether the store lost history, in which case later entries may be older than those
+   * already seen.
+   */
   boolean historyLost() {
     return historyLost;
   }

@@ -14,16 +14,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Immutable options for a {@link Locks} client. Start with {@link #on}. Each setter returns a copy, and throws {@link InvalidArgumentException} for a value that is out of range.
+ * Immutable options for a {@link Locks} client. Start with {@link #on}. Each setter returns a copy,
+ * and throws {@link InvalidArgumentException} for a value that is out of range.
  */
 public final class LocksOptions {
   private static final Duration SHORTEST_TTL = Duration.ofMillis(100);
 
   private final Scheduler scheduler;
 
-  /**
- * Null selects the default bucket of the recipe.
- */
+  /** Null selects the default bucket of the recipe. */
   private final @Nullable String bucket;
 
   private final String owner;
@@ -56,10 +55,11 @@ public final class LocksOptions {
   }
 
   /**
- * Returns the default options.
- * @param scheduler provides time and threads; the caller must close it
- * @return the default options
- */
+   * Returns the default options.
+   *
+   * @param scheduler provides time and threads; the caller must close it
+   * @return the default options
+   */
   public static LocksOptions on(Scheduler scheduler) {
     return new LocksOptions(
         scheduler,
@@ -74,10 +74,12 @@ public final class LocksOptions {
   }
 
   /**
- * Sets the bucket for leases, waiters and locks, which is created if it is missing. The default is {@code locks}, {@code elections} or {@code jobs}, depending on the recipe.
- * @param name the bucket name
- * @return the updated options
- */
+   * Sets the bucket for leases, waiters and locks, which is created if it is missing. The default
+   * is {@code locks}, {@code elections} or {@code jobs}, depending on the recipe.
+   *
+   * @param name the bucket name
+   * @return the updated options
+   */
   public LocksOptions bucket(String name) {
     return new LocksOptions(
         scheduler,
@@ -92,19 +94,21 @@ public final class LocksOptions {
   }
 
   /**
- * Sets the bucket unless one is already set. Recipes use this to supply their default.
- * @param name the bucket name
- * @return the updated options
- */
+   * Sets the bucket unless one is already set. Recipes use this to supply their default.
+   *
+   * @param name the bucket name
+   * @return the updated options
+   */
   public LocksOptions bucketUnlessSet(String name) {
     return bucket == null ? bucket(name) : this;
   }
 
   /**
- * Sets the label that identifies this client in status output. Defaults to the process ID.
- * @param label 1 to 200 characters
- * @return the updated options
- */
+   * Sets the label that identifies this client in status output. Defaults to the process ID.
+   *
+   * @param label 1 to 200 characters
+   * @return the updated options
+   */
   public LocksOptions owner(String label) {
     if (label.isEmpty() || label.length() > 200) {
       throw new InvalidArgumentException(
@@ -115,10 +119,13 @@ public final class LocksOptions {
   }
 
   /**
- * Sets the lease TTL, which is how long waiters are blocked after this process crashes. The lease is renewed every third of the TTL. Choose a value well above your longest GC pause, or locks will be lost. Defaults to 10 seconds.
- * @param ttl 100 ms to one day
- * @return the updated options
- */
+   * Sets the lease TTL, which is how long waiters are blocked after this process crashes. The lease
+   * is renewed every third of the TTL. Choose a value well above your longest GC pause, or locks
+   * will be lost. Defaults to 10 seconds.
+   *
+   * @param ttl 100 ms to one day
+   * @return the updated options
+   */
   public LocksOptions leaseTtl(Duration ttl) {
     if (ttl.compareTo(SHORTEST_TTL) < 0 || ttl.compareTo(Duration.ofDays(1)) > 0) {
       throw new InvalidArgumentException(
@@ -129,10 +136,12 @@ public final class LocksOptions {
   }
 
   /**
- * Sets how much earlier this client considers its lease lost than the store does, to allow for clock drift. Defaults to 0.1.
- * @param fraction 0.02 to 0.5 of the lease TTL
- * @return the updated options
- */
+   * Sets how much earlier this client considers its lease lost than the store does, to allow for
+   * clock drift. Defaults to 0.1.
+   *
+   * @param fraction 0.02 to 0.5 of the lease TTL
+   * @return the updated options
+   */
   public LocksOptions safetyMargin(double fraction) {
     if (!(fraction >= 0.02 && fraction <= 0.5)) {
       throw new InvalidArgumentException(
@@ -143,14 +152,16 @@ public final class LocksOptions {
   }
 
   /**
- * Sets how long closing a client or hold waits for the store. The request then continues in the background. Defaults to 5 seconds.
- * @param longest the timeout, zero or more
- * @return the updated options
- */
+   * Sets how long closing a client or hold waits for the store. The request then continues in the
+   * background. Defaults to 5 seconds.
+   *
+   * @param longest the timeout, zero or more
+   * @return the updated options
+   */
   public LocksOptions closeTimeout(Duration longest) {
     if (longest.isNegative()) {
       throw new InvalidArgumentException(
-          "close time-out must not be negative, got " + DurationText.of(longest));
+          "close timeout must not be negative, got " + DurationText.of(longest));
     }
     return new LocksOptions(
         scheduler,
@@ -165,10 +176,13 @@ public final class LocksOptions {
   }
 
   /**
- * Sets the source of IDs and jitter. Defaults to {@code SecureRandom}. Never use two generators with the same seed: their clients would mistake each other's requests for their own.
- * @param source the generator; it need not be thread-safe if it is used only through these options
- * @return the updated options
- */
+   * Sets the source of IDs and jitter. Defaults to {@code SecureRandom}. Never use two generators
+   * with the same seed: their clients would mistake each other's requests for their own.
+   *
+   * @param source the generator; it need not be thread-safe if it is used only through these
+   *     options
+   * @return the updated options
+   */
   public LocksOptions random(RandomGenerator source) {
     return new LocksOptions(
         scheduler,
@@ -183,10 +197,11 @@ public final class LocksOptions {
   }
 
   /**
- * Enables lock and lease metrics, which are off by default.
- * @param registry the registry; several clients may share one
- * @return the updated options
- */
+   * Enables lock and lease metrics, which are off by default.
+   *
+   * @param registry the registry; several clients may share one
+   * @return the updated options
+   */
   public LocksOptions meters(MeterRegistry registry) {
     return new LocksOptions(
         scheduler,
@@ -201,10 +216,14 @@ public final class LocksOptions {
   }
 
   /**
- * Propagates the caller's tracing or logging context to dependent stages of futures and to hold listeners. Use {@code task -> Context.current().wrap(task)} with OpenTelemetry, or {@code task -> snapshots.captureAll().wrap(task)} with Micrometer. By default nothing is propagated.
- * @param wrapper called on the caller's thread; the task it returns runs on other threads, once for each callback
- * @return the updated options
- */
+   * Propagates the caller's tracing or logging context to dependent stages of futures and to hold
+   * listeners. Use {@code task -> Context.current().wrap(task)} with OpenTelemetry, or {@code task
+   * -> snapshots.captureAll().wrap(task)} with Micrometer. By default nothing is propagated.
+   *
+   * @param wrapper called on the caller's thread; the task it returns runs on other threads, once
+   *     for each callback
+   * @return the updated options
+   */
   public LocksOptions context(UnaryOperator<Runnable> wrapper) {
     return new LocksOptions(
         scheduler,
@@ -218,75 +237,48 @@ public final class LocksOptions {
         new CallerContext(Objects.requireNonNull(wrapper)));
   }
 
-  /**
- * {@return the source of time and threads}
- */
+  /** {@return the source of time and threads} */
   public Scheduler scheduler() {
     return scheduler;
   }
 
-  /**
- * {@return the bucket name}
- */
+  /** {@return the bucket name} */
   public String bucket() {
     return bucket == null ? Locks.BUCKET : bucket;
   }
 
-  /**
- * {@return the owner label}
- */
+  /** {@return the owner label} */
   public String owner() {
     return owner;
   }
 
-  /**
- * {@return the lease TTL}
- */
+  /** {@return the lease TTL} */
   public Duration leaseTtl() {
     return leaseTtl;
   }
 
-  /**
- * {@return the safety margin as a fraction of the lease TTL}
- */
+  /** {@return the safety margin as a fraction of the lease TTL} */
   public double safetyMargin() {
     return safetyMargin;
   }
 
-  /**
- * Returns the safety margin as a duration.
- */
-  Duration margin() {
-    return Duration.ofNanos((long) (leaseTtl.toNanos() * safetyMargin));
-  }
-
-  /**
- * {@return how long closing waits for the store}
- */
+  /** {@return how long closing waits for the store} */
   public Duration closeTimeout() {
     return closeTimeout;
   }
 
-  /**
- * {@return a thread-safe source of IDs and jitter}
- */
+  /** {@return a thread-safe source of IDs and jitter} */
   public RandomGenerator random() {
     return random;
   }
 
-  /**
- * {@return the meter registry, or empty if metrics are off}
- */
+  /** {@return the meter registry, or empty if metrics are off} */
   public Optional<MeterRegistry> meters() {
     return Optional.ofNullable(meters);
   }
 
-  
-  CallerContext context() {
-    return context;
-  }
-
-  LockListener listener() {
-    return meters == null ? LockListener.NONE : new GuardedListener(new LockMeters(meters));
+  /** {@return the wrapper that propagates the caller's context} */
+  public UnaryOperator<Runnable> context() {
+    return context.wrapper();
   }
 }

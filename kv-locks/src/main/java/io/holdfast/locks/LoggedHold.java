@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
 /**
- * Puts a thread's most recent hold in the MDC, and restores the previous values when holds end in any order. Confined to that thread.
+ * Puts a thread's most recent hold in the MDC, and restores the previous values when holds end in
+ * any order. Confined to that thread.
  */
 final class LoggedHold {
   private static final String LOCK = "holdfast.lock";
@@ -42,9 +43,7 @@ final class LoggedHold {
     }
   }
 
-  /**
- * Unlinks an outer hold that ended first.
- */
+  /** Unlinks an outer hold that ended first. */
   private void forget(LoggedHold ended) {
     if (before == ended) {
       lockBefore = ended.lockBefore;

@@ -3,80 +3,112 @@ package io.holdfast.locks;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.time.Scheduler;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches what is before a waiter to whom nobody hands over, from the moment of its last look on,
- * and has it look again once per time to live in any case: a lost event costs time, never liveness.
- * Confined to the session's mailbox.
+ * Watches the keys that block a waiter, and polls as well, so that a lost event only delays it. By
+ * default it polls once per lease TTL; subclasses change the timing. Confined to the session's
+ * mailbox.
  */
-final class Lookout {
-  private final Session session;
-  private final Consumer<Entry> event;
-  private final Runnable look;
-  private final Runnable gap;
-
+class Lookout {
+  protected final Session session;
+  private final Consumer<Entry> onChange;
+  private final Runnable onPoll;
+  private final Runnable onGap;
   private Scheduler.Cancellation timer = () -> {};
+  private long timerId;
   private List<String> watched = List.of();
-  private long seen;
-  private long heard;
+  private long readRevision;
+  private long eventRevision;
   private @Nullable LockWatch watch;
 
   /**
-   * Nothing happens before {@link #waitFor}.
+   * Creates an idle watcher.
    *
-   * @param event something that is watched has changed
-   * @param look nothing was heard for long enough
-   * @param gap the watch has ended, or may have missed something
+   * @param onChange called when a watched key changes
+   * @param onPoll called when the waiter should reread the store
+   * @param onGap called when the watch ends or may have missed events
    */
-  Lookout(Session session, Consumer<Entry> event, Runnable look, Runnable gap) {
+  Lookout(Session session, Consumer<Entry> onChange, Runnable onPoll, Runnable onGap) {
     this.session = session;
-    this.event = event;
-    this.look = look;
-    this.gap = gap;
+    this.onChange = onChange;
+    this.onPoll = onPoll;
+    this.onGap = onGap;
   }
 
-  /** Tells of each change after revision {@code lastSeen} of a key that a filter matches. */
-  void waitFor(List<String> filters, long lastSeen) {
-    timer.cancel();
-    timer = session.after(session.options.leaseTtl(), look);
-    seen = lastSeen;
-    // What was heard while the line was looked at may be younger than what was found: it is told
-    // again, or it would be forgotten.
-    if (watch == null || !watched.equals(filters) || heard > lastSeen) {
+  /** Reports changes of matching keys after {@code revision}, at which the waiter read them. */
+  void waitFor(List<String> filters, long revision) {
+    readRevision = revision;
+    // An event that arrived during the read may be newer than its result and must be replayed.
+    if (!isWatching(filters) || eventRevision > revision) {
       closeWatch();
       watched = filters;
-      heard = lastSeen;
-      var from =
+      eventRevision = revision;
+      var options =
           WatchOptions.matching(filters.toArray(String[]::new))
               .withoutValues()
-              .from(WatchOptions.Start.from(lastSeen + 1));
-      watch = LockWatch.open(session, from, this::heard, () -> {}, this::lost);
+              .from(WatchOptions.Start.from(revision + 1));
+      watch = LockWatch.open(session, options, this::onEntry, () -> {}, this::onWatchFailure);
     }
+    schedulePoll();
   }
 
-  private void heard(Entry entry) {
-    heard = Math.max(heard, entry.revision());
-    // An older one is part of what the last look found.
-    if (entry.revision() > seen) {
-      event.accept(entry);
-    }
-  }
-
-  private void lost() {
-    end();
-    gap.run();
-  }
-
-  /** The wait is over. */
+  /** Stops watching and polling until the next {@link #waitFor}. */
   void end() {
-    timer.cancel();
+    cancelTimer();
     closeWatch();
   }
 
+  protected void schedulePoll() {
+    schedule(session.options.leaseTtl(), this::poll);
+  }
+
+  protected final void poll() {
+    onPoll.run();
+  }
+
+  protected void onEntry(Entry entry) {
+    eventRevision = Math.max(eventRevision, entry.revision());
+    if (entry.revision() > readRevision) {
+      onChange.accept(entry);
+    }
+  }
+
+  protected final boolean isWatching(List<String> filters) {
+    return watched.equals(filters);
+  }
+
+  /** Replaces the pending timer. */
+  protected final void schedule(Duration delay, Runnable task) {
+    cancelTimer();
+    long id = timerId;
+    // A cancelled timer may already be queued in the mailbox.
+    timer =
+        session.after(
+            delay,
+            () -> {
+              if (id == timerId) {
+                task.run();
+              }
+            });
+  }
+
+  protected final void cancelTimer() {
+    timerId++;
+    timer.cancel();
+  }
+
+  private void onWatchFailure() {
+    cancelTimer();
+    closeWatch();
+    onGap.run();
+  }
+
   private void closeWatch() {
+    watched = List.of();
     if (watch != null) {
       watch.close();
       watch = null;

@@ -3,38 +3,24 @@ package io.holdfast.locks;
 import io.holdfast.kv.Ttl;
 import java.time.Duration;
 
-/**
- * The retention times of deletion markers; see {@code docs/lock-protocol.md}.
- */
+/** The retention times of deletion markers; see {@code docs/lock-protocol.md}. */
 final class MarkerTimes {
-  /**
- * Long enough for a watch that reconnects.
- */
+  /** Long enough for a watch that reconnects. */
   private static final Duration SHORT = Duration.ofSeconds(5);
 
-  /**
- * Longer than any request can be in flight.
- */
+  /** Longer than any request can be in flight. */
   private static final Duration LONG = Duration.ofSeconds(30);
 
-  /**
- * The TTL of lock, lease and latch markers.
- */
+  /** The TTL of lock, lease and latch markers. */
   static final Ttl MARKER = Ttl.of(SHORT);
 
-  /**
- * The TTL of a finished attempt's marker, which makes its delayed requests fail.
- */
+  /** The TTL of a finished attempt's marker, which makes its delayed requests fail. */
   static final Ttl SETTLING = Ttl.of(LONG);
 
-  /**
- * How long a {@link #SETTLING} marker is certain to exist, allowing for clock drift.
- */
+  /** How long a {@link #SETTLING} marker is certain to exist, allowing for clock drift. */
   static final Duration TRACEABLE = LONG.multipliedBy(2).dividedBy(3);
 
-  /**
- * The TTL of markers for expired keys.
- */
+  /** The TTL of markers for expired keys. */
   static final Duration EXPIRED = SHORT;
 
   private MarkerTimes() {}

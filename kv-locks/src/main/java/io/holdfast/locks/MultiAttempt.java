@@ -9,26 +9,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Acquires several mutexes under one lease: in one write if all are free, otherwise one by one in key order, which prevents deadlock. Confined to the session's mailbox. <p>Only the last grant is reported to the listener; {@link MultiWish} keeps the others.
+ * Acquires several mutexes under one lease: in one write if all are free, otherwise one by one in
+ * key order, which prevents deadlock. Confined to the session's mailbox.
+ *
+ * <p>Only the last grant is reported to the listener; {@link MultiWish} keeps the others.
  */
 final class MultiAttempt implements Pursuit, AttemptEnding {
-  private final LockClient client;
+  private final HoldRegistry registry;
   private final Lease lease;
   private final MultiWish wish;
   private final AttemptEnding ending;
   private final AttemptRequests requests;
 
-  /**
- * Attempts whose outcome is not known yet.
- */
+  /** Attempts whose outcome is not known yet. */
   private final List<MutexAttempt> asked = new ArrayList<>();
 
-  MultiAttempt(LockClient client, Lease lease, MultiWish wish, AttemptEnding ending) {
-    this.client = client;
+  MultiAttempt(HoldRegistry registry, Lease lease, MultiWish wish, AttemptEnding ending) {
+    this.registry = registry;
     this.lease = lease;
     this.wish = wish;
     this.ending = ending;
-    this.requests = new AttemptRequests(client.session(), lease, ending::hindered, this::failed);
+    this.requests = new AttemptRequests(registry.session(), lease, ending::hindered, this::failed);
   }
 
   @Override
@@ -39,7 +40,7 @@ final class MultiAttempt implements Pursuit, AttemptEnding {
 
   private MutexAttempt ask(LockKeys keys) {
     var one = new MutexWish(keys, Bytes.EMPTY, wish.queueing(), HoldTimes.ANY, wish.asker());
-    var attempt = new MutexAttempt(client.session(), lease, one, this);
+    var attempt = new MutexAttempt(registry.session(), lease, one, this);
     asked.add(attempt);
     return attempt;
   }
@@ -77,7 +78,7 @@ final class MultiAttempt implements Pursuit, AttemptEnding {
     if (wish.queueing()) {
       takeNext();
     } else {
-      wish.locks().forEach(client.session().foreign::suspect);
+      wish.locks().forEach(registry.session().foreign::suspect);
       busy();
     }
   }
@@ -95,7 +96,7 @@ final class MultiAttempt implements Pursuit, AttemptEnding {
       ending.granted(attempt, token, revision);
       return;
     }
-    wish.taken().add(HeldLock.begin(client, attempt, HoldTimes.ANY, token, revision));
+    wish.taken().add(HeldLock.begin(registry, attempt, HoldTimes.ANY, token, revision));
     if (isLast) {
       // An earlier lock was lost while waiting for the rest.
       gone();

@@ -5,42 +5,41 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A request for several mutexes, and those acquired so far. Confined to the session's mailbox until the last grant, and then to the thread that completes the call.
+ * A request for several mutexes, and those acquired so far. Confined to the session's mailbox until
+ * the last grant, and then to the thread that completes the call.
  */
 final class MultiWish implements Acquisition.Wish {
-  private final LockClient client;
+  private final HoldRegistry registry;
   private final List<LockKeys> locks;
   private final boolean queueing;
   private final Asker asker;
 
-  
   private final List<HeldLock> taken = new ArrayList<>();
 
   private LockKeys waitedFor;
 
   /**
- * Creates a request.
- * @param locks the mutexes, in acquisition order
- * @param queueing whether to wait for unavailable mutexes
- */
-  MultiWish(LockClient client, List<LockKeys> locks, boolean queueing, Asker asker) {
-    this.client = client;
+   * Creates a request.
+   *
+   * @param locks the mutexes, in acquisition order
+   * @param queueing whether to wait for unavailable mutexes
+   */
+  MultiWish(HoldRegistry registry, List<LockKeys> locks, boolean queueing, Asker asker) {
+    this.registry = registry;
     this.locks = locks;
     this.queueing = queueing;
     this.asker = asker;
     this.waitedFor = locks.get(0);
   }
 
-  /**
- * Returns an acquirer that combines the last grant with the earlier ones.
- */
+  /** Returns an acquirer that combines the last grant with the earlier ones. */
   Asking<MultiHold> asking() {
-    return new Asking<>(client, this::withTaken, MultiWish::giveBack);
+    return new Asking<>(registry, this::withTaken, MultiWish::giveBack);
   }
 
   private MultiHold withTaken(MutexHandle last) {
     taken.add((HeldLock) last);
-    return HeldLocks.of(client.session(), taken);
+    return HeldLocks.of(registry.session(), taken);
   }
 
   private static void giveBack(MultiHold unclaimed) {
@@ -63,9 +62,7 @@ final class MultiWish implements Acquisition.Wish {
     return taken;
   }
 
-  /**
- * Advances to the next mutex in acquisition order.
- */
+  /** Advances to the next mutex in acquisition order. */
   LockKeys next() {
     waitedFor = locks.get(taken.size());
     return waitedFor;
@@ -87,12 +84,12 @@ final class MultiWish implements Acquisition.Wish {
 
   @Override
   public String obstacle() {
-    return "others hold '" + waitedFor.name() + "' or wait for it before";
+    return "'" + waitedFor.name() + "' is held by another owner or has earlier waiters";
   }
 
   @Override
   public Pursuit attempt(Session session, AttemptEnding ending) {
     return new LeasedPursuit(
-        session, ending, lease -> new MultiAttempt(client, lease, this, ending));
+        session, ending, lease -> new MultiAttempt(registry, lease, this, ending));
   }
 }

@@ -7,12 +7,14 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 
 /**
- * One attempt to acquire a mutex; see "Acquiring" in {@code docs/lock-protocol.md}. Confined to the session's mailbox.
+ * One attempt to acquire a mutex; see "Acquiring" in {@code docs/lock-protocol.md}. Confined to the
+ * session's mailbox.
  */
 final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
   /**
- * How often the attempt alternates between acquiring and queueing behind a holder before it queues unconditionally.
- */
+   * How often the attempt alternates between acquiring and queueing behind a holder before it
+   * queues unconditionally.
+   */
   private static final int MOST_TURNS = 2;
 
   private final LockKeys keys;
@@ -21,9 +23,7 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
   private final MutexWrites writes;
   private final Patience patience;
 
-  /**
- * Whether the lease of the holder or of the preceding waiter has ended.
- */
+  /** Whether the lease of the holder or of the preceding waiter has ended. */
   private boolean orphaned;
 
   private int turns;
@@ -60,9 +60,7 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
     patience.end();
   }
 
-  /**
- * Returns the transaction that acquires the free lock, for inclusion in a multi-lock write.
- */
+  /** Returns the transaction that acquires the free lock, for inclusion in a multi-lock write. */
   Transaction takingAtOnce() {
     return writes.takeAtOnce();
   }
@@ -104,8 +102,9 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
   }
 
   /**
- * Queues only if the lock is held. The holder's release will find the ticket, so no read is needed.
- */
+   * Queues only if the lock is held. The holder's release will find the ticket, so no read is
+   * needed.
+   */
   private void queueBehind() {
     lease.tickets().add(ticketKey, this);
     enqueue(
@@ -125,9 +124,7 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
         this::queue);
   }
 
-  /**
- * Queues regardless of the lock's state.
- */
+  /** Queues regardless of the lock's state. */
   private void queue() {
     lease.tickets().add(ticketKey, this);
     // A refusal means that an earlier request was applied.
@@ -223,9 +220,7 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
     }
   }
 
-  /**
- * Removes a blocking ticket, such as one written after a delayed request acquired the lock.
- */
+  /** Removes a blocking ticket, such as one written after a delayed request acquired the lock. */
   private void remove(Entry ticket) {
     requests.commit(
         MutexWrites.remove(ticket),
@@ -251,9 +246,7 @@ final class MutexAttempt extends Attempt implements TicketWatch.Waiter {
     granted(committed.token(0), committed.firstRevision());
   }
 
-  /**
- * Handles a change of the lock or of the preceding ticket.
- */
+  /** Handles a change of the lock or of the preceding ticket. */
   private void event(Entry entry) {
     orphaned |= entry.isMarker() && entry.reason() == MarkerReason.LEASE_ENDED;
     if (entry.key().equals(keys.lock()) && !entry.isMarker()) {

@@ -10,9 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 
-/**
- * Adapts a mutex to the {@code Lock} interface. {@link ThreadHolds} tracks the owning thread.
- */
+/** Adapts a mutex to the {@code Lock} interface. {@link ThreadHolds} tracks the owning thread. */
 final class MutexLockView implements ThreadOwnedLock {
   private final QueuedMutex mutex;
   private final ThreadHolds holds;
@@ -56,9 +54,7 @@ final class MutexLockView implements ThreadOwnedLock {
         time <= 0 ? mutex.tryAcquire() : mutex.tryAcquire(Duration.ofNanos(unit.toNanos(time))));
   }
 
-  /**
- * Re-enters the lock and returns true if this thread already owns it.
- */
+  /** Re-enters the lock and returns true if this thread already owns it. */
   private boolean entersAgain() {
     OwnHold own = holds.mine(mutex.name());
     if (own == null || own.way != Way.LOCK_VIEW) {
@@ -105,16 +101,14 @@ final class MutexLockView implements ThreadOwnedLock {
       own.held.close();
     }
     if (own.held.state() instanceof HoldState.Lost lost) {
-      throw LockOwnershipException.lost(mutex.name(), own.held.token(), lost.reason());
+      throw new LockOwnershipException(mutex.name(), own.held.token(), lost.reason());
     }
     if (foundNothingToRelease(own.held)) {
-      throw LockOwnershipException.lost(mutex.name(), own.held.token(), new LossReason.Forced());
+      throw new LockOwnershipException(mutex.name(), own.held.token(), new LossReason.Forced());
     }
   }
 
-  /**
- * Returns whether the release discovered an eviction that had not been noticed.
- */
+  /** Returns whether the release discovered an eviction that had not been noticed. */
   private static boolean foundNothingToRelease(MutexHandle held) {
     return held.state() instanceof HoldState.Released
         && held.releaseAsync()
@@ -137,7 +131,7 @@ final class MutexLockView implements ThreadOwnedLock {
   private OwnHold own() {
     OwnHold own = holds.mine(mutex.name());
     if (own == null || own.way != Way.LOCK_VIEW) {
-      throw LockOwnershipException.notLocked(mutex.name());
+      throw new LockOwnershipException(mutex.name());
     }
     return own;
   }
@@ -147,8 +141,7 @@ final class MutexLockView implements ThreadOwnedLock {
     throw new UnsupportedOperationException(
         "lock '"
             + mutex.name()
-            + "' has no conditions, since its waiters may be in other processes: watch a key of"
-            + " the store instead");
+            + "' does not support conditions; watch a key to wait for other processes");
   }
 
   @Override

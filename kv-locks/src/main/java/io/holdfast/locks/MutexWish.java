@@ -4,6 +4,7 @@ import io.holdfast.kv.Bytes;
 
 /**
  * A request for a mutex.
+ *
  * @param value the value to publish while it is held
  * @param queueing whether to wait if it is unavailable
  * @param times the minimum and maximum hold times

@@ -8,19 +8,17 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 
 /**
- * The transactions of one mutex attempt; see "Acquiring" in {@code docs/lock-protocol.md}. They all fail once the attempt is sealed.
+ * The transactions of one mutex attempt; see "Acquiring" in {@code docs/lock-protocol.md}. They all
+ * fail once the attempt is sealed.
+ *
  * @param record the contents of the ticket and the lock entry
  * @param ticket the key of the attempt's ticket
  */
 record MutexWrites(LockKeys keys, LockRecord record, String ticket) {
-  /**
- * The index of the condition in {@link #takeAtOnce} that fails if the lock is held.
- */
+  /** The index of the condition in {@link #takeAtOnce} that fails if the lock is held. */
   private static final int HELD = 1;
 
-  /**
- * Acquires the lock if it is free and has no waiters.
- */
+  /** Acquires the lock if it is free and has no waiters. */
   Transaction takeAtOnce() {
     return Transaction.when(new Condition.KeyUntraced(ticket))
         .and(new Condition.KeyAbsent(keys.lock()))
@@ -29,9 +27,7 @@ record MutexWrites(LockKeys keys, LockRecord record, String ticket) {
         .build();
   }
 
-  /**
- * Returns whether the lock had a holder, rather than only waiters.
- */
+  /** Returns whether the lock had a holder, rather than only waiters. */
   static boolean wasHeld(Result.Refused why) {
     return why.conditionIndex() == HELD;
   }
@@ -44,23 +40,17 @@ record MutexWrites(LockKeys keys, LockRecord record, String ticket) {
         .build();
   }
 
-  /**
- * Returns whether the ticket was refused because an earlier request had written it.
- */
+  /** Returns whether the ticket was refused because an earlier request had written it. */
   static boolean isQueued(Result.Refused why) {
     return why.conditionIndex() == 0;
   }
 
-  /**
- * Queues regardless of the lock's state.
- */
+  /** Queues regardless of the lock's state. */
   Transaction queue() {
     return Transaction.when(new Condition.KeyUntraced(ticket)).then(record.put(ticket)).build();
   }
 
-  /**
- * Acquires the free lock if the ticket at {@code ticketRevision} is the oldest.
- */
+  /** Acquires the free lock if the ticket at {@code ticketRevision} is the oldest. */
   Transaction takeAsFirst(long ticketRevision) {
     return Transaction.when(new Condition.KeyAbsent(keys.lock()))
         .and(new Condition.OldestUnder(keys.queue(), ticketRevision))
@@ -69,9 +59,7 @@ record MutexWrites(LockKeys keys, LockRecord record, String ticket) {
         .build();
   }
 
-  /**
- * Removes a ticket if it is unchanged.
- */
+  /** Removes a ticket if it is unchanged. */
   static Transaction remove(Entry found) {
     return Transaction.when(new Condition.KeyAt(found.key(), found.revision()))
         .then(new Operation.Delete(found.key(), Headers.NONE, MarkerTimes.SETTLING))

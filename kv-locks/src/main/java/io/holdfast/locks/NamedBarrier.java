@@ -4,20 +4,19 @@ import io.holdfast.kv.InvalidArgumentException;
 
 /**
  * The name, size and keys of a barrier.
+ *
  * @param root the key prefix, ending in a dot
  * @param parties the number of participants per round
  */
 record NamedBarrier(String name, String root, int parties) {
-  /**
- * Validates the name and the number of parties.
- */
+  /** Validates the name and the number of parties. */
   static NamedBarrier of(String name, int parties) {
     String root = "barrier." + LockKeys.token(name) + '.';
     if (parties < 1 || parties > CyclicBarrier.MAX_PARTIES) {
       throw new InvalidArgumentException(
           "barrier '"
               + name
-              + "' must be for 1 to "
+              + "' must have 1 to "
               + CyclicBarrier.MAX_PARTIES
               + " participants, got "
               + parties);
@@ -25,21 +24,16 @@ record NamedBarrier(String name, String root, int parties) {
     return new NamedBarrier(name, root, parties);
   }
 
-  /**
- * Returns the key that counts arrivals.
- */
+  /** Returns the key that counts arrivals. */
   String round() {
     return root + "round";
   }
 
-  /**
- * Returns the key of a waiting participant.
- */
+  /** Returns the key of a waiting participant. */
   String waiting(String id) {
     return root + "waiting." + id;
   }
 
-  
   @Override
   public String toString() {
     return "barrier '" + name + "'";

@@ -2,23 +2,18 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.InvalidArgumentException;
 
-/**
- * The name, key and initial count of a latch.
- */
+/** The name, key and initial count of a latch. */
 record NamedLatch(String name, String key, int count) {
-  /**
- * Validates the name and the count.
- */
+  /** Validates the name and the count. */
   static NamedLatch of(String name, int count) {
     String key = "latch." + LockKeys.token(name);
     if (count < 1 || count > Latch.MAX_COUNT) {
       throw new InvalidArgumentException(
-          "latch '" + name + "' must begin with 1 to " + Latch.MAX_COUNT + ", got " + count);
+          "latch '" + name + "' must have a count of 1 to " + Latch.MAX_COUNT + ", got " + count);
     }
     return new NamedLatch(name, key, count);
   }
 
-  
   @Override
   public String toString() {
     return "latch '" + name + "'";

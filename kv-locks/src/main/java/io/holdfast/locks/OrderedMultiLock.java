@@ -8,15 +8,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/**
- * A multi-lock that acquires its mutexes in key order.
- */
+/** A multi-lock that acquires its mutexes in key order. */
 final class OrderedMultiLock implements MultiLock {
-  private final LockClient client;
+  private final HoldRegistry registry;
   private final List<LockKeys> locks;
 
-  OrderedMultiLock(LockClient client, String... names) {
-    this.client = client;
+  OrderedMultiLock(HoldRegistry registry, String... names) {
+    this.registry = registry;
     this.locks =
         Stream.of(names)
             .map(LockKeys::of)
@@ -25,7 +23,7 @@ final class OrderedMultiLock implements MultiLock {
             .toList();
     if (locks.isEmpty() || locks.size() > MAX_NAMES) {
       throw new InvalidArgumentException(
-          "a multi-lock has 1 to " + MAX_NAMES + " names, got " + locks.size());
+          "a multi-lock must have 1 to " + MAX_NAMES + " names, got " + locks.size());
     }
   }
 
@@ -35,18 +33,16 @@ final class OrderedMultiLock implements MultiLock {
   }
 
   private MultiWish waiting(Asker asker) {
-    return new MultiWish(client, locks, true, asker);
+    return new MultiWish(registry, locks, true, asker);
   }
 
   private MultiWish trying(Asker asker) {
-    return new MultiWish(client, locks, false, asker);
+    return new MultiWish(registry, locks, false, asker);
   }
 
-  /**
- * Creates the request of a blocking call, after checking for self-deadlock.
- */
+  /** Creates the request of a blocking call, after checking for self-deadlock. */
   private MultiWish blocking() {
-    locks.forEach(keys -> client.threadHolds().checkMayWait(keys.name()));
+    locks.forEach(keys -> registry.threadHolds().checkMayWait(keys.name()));
     return waiting(Asker.thisThread());
   }
 

@@ -13,12 +13,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock entry owned by the session's lease. A release within the minimum hold time replaces it with an entry that expires. Confined to the session's mailbox.
+ * A lock entry owned by the session's lease. A release within the minimum hold time replaces it
+ * with an entry that expires. Confined to the session's mailbox.
  */
 final class OwnedEntry implements HoldEntry {
   /**
- * Extra TTL after the minimum hold time, so that this process can hand the lock to a waiter before the entry expires.
- */
+   * Extra TTL after the minimum hold time, so that this process can hand the lock to a waiter
+   * before the entry expires.
+   */
   private static final Duration GRACE = Duration.ofMillis(200);
 
   private final Session session;
@@ -31,7 +33,6 @@ final class OwnedEntry implements HoldEntry {
   private boolean mayRest = true;
   private boolean resting;
 
-  
   OwnedEntry(Attempt granted, FencingToken token, long revision, HoldSpan span) {
     this.session = granted.session;
     this.keys = granted.keys();
@@ -88,9 +89,7 @@ final class OwnedEntry implements HoldEntry {
         .begin();
   }
 
-  /**
- * Chooses the operation for each attempt, because the minimum time may have passed.
- */
+  /** Chooses the operation for each attempt, because the minimum time may have passed. */
   private Operation step() {
     Duration rest = rest();
     resting = !rest.isZero();
@@ -109,9 +108,7 @@ final class OwnedEntry implements HoldEntry {
     }
   }
 
-  /**
- * Hands the lock over after the minimum time. If this fails, the entry expires soon anyway.
- */
+  /** Hands the lock over after the minimum time. If this fails, the entry expires soon anyway. */
   private void wake() {
     session.ask(
         bucket -> bucket.getAsync(keys.lock()),

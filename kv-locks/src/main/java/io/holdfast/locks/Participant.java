@@ -16,30 +16,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One participant in a barrier round; see "Barriers" in {@code docs/lock-protocol.md}. Its outcome is read only from the marker under its own key. Confined to the session's mailbox.
+ * One participant in a barrier round; see "Barriers" in {@code docs/lock-protocol.md}. Its outcome
+ * is read only from the marker under its own key. Confined to the session's mailbox.
  */
 final class Participant implements LeaseListener {
-  /**
- * Receives the outcome. Exactly one method is called.
- */
+  /** Receives the outcome. Exactly one method is called. */
   interface Ending {
-    /**
- * Called with the arrival index when all parties have arrived.
- */
+    /** Called with the arrival index when all parties have arrived. */
     void passed(int place);
 
-    /**
- * Called when the round is broken.
- */
+    /** Called when the round is broken. */
     void broken(String why);
 
-    /**
- * Called on a permanent error or an unknown outcome.
- */
+    /** Called on a permanent error or an unknown outcome. */
     void failed(Throwable error);
   }
 
-  private static final String GONE = "one that waited is gone, as its lease has ended";
+  private static final String GONE = "the lease of a waiting participant has ended";
 
   private final Session session;
   private final Lease lease;
@@ -54,27 +47,19 @@ final class Participant implements LeaseListener {
   /** The revision of its entry, or 0 if that is not known. */
   private long arrival;
 
-  /**
- * When it was last known not to have passed, or null before its first write.
- */
+  /** When it was last known not to have passed, or null before its first write. */
   private @Nullable Moment known;
 
-  /**
- * Whether its entry was ever seen in the store.
- */
+  /** Whether its entry was ever seen in the store. */
   private boolean waited;
 
   /** Whether the marker with its outcome may have expired unseen. */
   private boolean untraceable;
 
-  /**
- * The reason for leaving, or null.
- */
+  /** The reason for leaving, or null. */
   private @Nullable String leaving;
 
-  /**
- * Whether the caller has stopped waiting for the outcome.
- */
+  /** Whether the caller has stopped waiting for the outcome. */
   private boolean abandoned;
 
   Participant(Session session, Lease lease, NamedBarrier barrier, Ending ending) {
@@ -95,9 +80,7 @@ final class Participant implements LeaseListener {
     look();
   }
 
-  /**
- * Breaks the round unless it has completed, and reports either outcome.
- */
+  /** Breaks the round unless it has completed, and reports either outcome. */
   void leave(String why) {
     if (leaving == null && !requests.over()) {
       leaving = why;
@@ -105,9 +88,7 @@ final class Participant implements LeaseListener {
     }
   }
 
-  /**
- * Leaves in the background, retrying only while the lease is alive.
- */
+  /** Leaves in the background, retrying only while the lease is alive. */
   void abandon(String why) {
     abandoned = true;
     leave(why);
@@ -194,9 +175,7 @@ final class Participant implements LeaseListener {
     }
   }
 
-  /**
- * Commits a transaction and then rereads the round, whatever the outcome.
- */
+  /** Commits a transaction and then rereads the round, whatever the outcome. */
   private void write(Transaction next) {
     requests.commit(
         next,
@@ -210,9 +189,7 @@ final class Participant implements LeaseListener {
         error -> requests.again(error, this::look));
   }
 
-  /**
- * Reads the marker under the participant's key to learn why it is not waiting.
- */
+  /** Reads the marker under the participant's key to learn why it is not waiting. */
   private void trace(BarrierRound round, Moment since) {
     session.ask(
         bucket -> bucket.historyAsync(key),
@@ -242,18 +219,14 @@ final class Participant implements LeaseListener {
         error -> requests.again(error, this::look));
   }
 
-  /**
- * Checks both clocks, because the monotonic one may stop during a suspend.
- */
+  /** Checks both clocks, because the monotonic one may stop during a suspend. */
   private boolean isTooOld(Moment since) {
     var now = Moment.now(session.clock);
     long age = Math.max(now.nanos() - since.nanos(), now.wallNanos() - since.wallNanos());
     return age > MarkerTimes.TRACEABLE.toNanos();
   }
 
-  /**
- * Writes a marker so that an arrival still in flight fails.
- */
+  /** Writes a marker so that an arrival still in flight fails. */
   private void seal() {
     write(
         Transaction.when(new Condition.KeyUntraced(key))
@@ -290,7 +263,7 @@ final class Participant implements LeaseListener {
     if (untraceable) {
       failed(
           new IndeterminateException(
-              "it is not known whether all have come to " + barrier + ": too long ago"));
+              "the outcome of " + barrier + " is unknown: its record has expired"));
       return;
     }
     broken(leaving == null ? "the lease of " + record.owner() + " has ended" : leaving);

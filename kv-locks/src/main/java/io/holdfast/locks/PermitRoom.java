@@ -10,7 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits holders to a semaphore. Validates the caller's permit count once, and then follows resizes. Confined to the session's mailbox.
+ * Admits holders to a semaphore. Validates the caller's permit count once, and then follows
+ * resizes. Confined to the session's mailbox.
  */
 final class PermitRoom implements Room {
   /** On holds and tickets: the number their caller named. It outlasts a temporary size entry. */
@@ -20,7 +21,6 @@ final class PermitRoom implements Room {
   private final int told;
   private @Nullable SemaphoreSize size;
 
-  
   PermitRoom(SharedKeys keys, int told) {
     this.keys = keys;
     this.told = told;
@@ -33,7 +33,7 @@ final class PermitRoom implements Room {
 
   @Override
   public String obstacle() {
-    return "no permit was free, or others wait before";
+    return "no permit was free, or there are earlier waiters";
   }
 
   @Override
@@ -73,7 +73,7 @@ final class PermitRoom implements Room {
   }
 
   private SemaphoreSize known() {
-    return Objects.requireNonNull(size, "asked before anything was learned");
+    return Objects.requireNonNull(size, "the semaphore size has not been read");
   }
 
   @Override
@@ -116,6 +116,6 @@ final class PermitRoom implements Room {
             + permits
             + " permits, not "
             + told
-            + ": name the same number everywhere, or resize it");
+            + ": use the same number everywhere, or resize it");
   }
 }

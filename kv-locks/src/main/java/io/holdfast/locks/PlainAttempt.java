@@ -13,12 +13,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to acquire a mutex without transactions or owned keys; see "On a plain NATS server" in {@code docs/lock-protocol.md}. Confined to the session's mailbox.
+ * One attempt to acquire a mutex without transactions or owned keys; see "On a plain NATS server"
+ * in {@code docs/lock-protocol.md}. Confined to the session's mailbox.
  */
 final class PlainAttempt implements Pursuit, LeaseListener {
-  /**
- * On average, the client queues after this many grants that bypassed the queue.
- */
+  /** On average, the client queues after this many grants that bypassed the queue. */
   private static final int GRANTS_PER_TICKET = 8;
 
   private final Session session;
@@ -33,14 +32,10 @@ final class PlainAttempt implements Pursuit, LeaseListener {
   private @Nullable Lease ticket;
   private @Nullable Lease lock;
 
-  /**
- * Whether a create request for the lock is in flight.
- */
+  /** Whether a create request for the lock is in flight. */
   private boolean taking;
 
-  /**
- * The step to run if that request finds the lock held.
- */
+  /** The step to run if that request finds the lock held. */
   private Runnable next = () -> {};
 
   private boolean over;
@@ -104,9 +99,7 @@ final class PlainAttempt implements Pursuit, LeaseListener {
     lease.whenReady(() -> confirm(taken), ending::hindered, this::notTaken);
   }
 
-  /**
- * Reads the entry back to learn the bucket incarnation, which is part of the token.
- */
+  /** Reads the entry back to learn the bucket incarnation, which is part of the token. */
   private void confirm(Taken taken) {
     session.ask(
         bucket -> bucket.getAsync(keys.lock()),
@@ -210,10 +203,10 @@ final class PlainAttempt implements Pursuit, LeaseListener {
       ending.queued();
     }
     if (before != null) {
-      vigil.over(before.key(), line.revision());
+      vigil.waitFor(before.key(), line.revision());
       return;
     }
-    vigil.over(keys.lock(), line.revision());
+    vigil.waitFor(keys.lock(), line.revision());
     if (line.lock() == null) {
       if (found.items().size() == 1) {
         session.busy.remove(keys);
@@ -222,9 +215,7 @@ final class PlainAttempt implements Pursuit, LeaseListener {
     }
   }
 
-  /**
- * Handles a change of the watched key.
- */
+  /** Handles a change of the watched key. */
   private void event(Entry entry) {
     if (!entry.key().equals(keys.lock())) {
       if (entry.isMarker()) {
@@ -262,9 +253,7 @@ final class PlainAttempt implements Pursuit, LeaseListener {
             });
   }
 
-  /**
- * Restarts the attempt because its ticket expired or was removed.
- */
+  /** Restarts the attempt because its ticket expired or was removed. */
   @Override
   public void lost(LossReason reason) {
     gone();

@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock entry on plain NATS, which is its own lease. A renewal publishes a new value, and ending the lease frees the lock. Confined to the session's mailbox.
+ * A lock entry on plain NATS, which is its own lease. A renewal publishes a new value, and ending
+ * the lease frees the lock. Confined to the session's mailbox.
  */
 record PlainEntry(Session session, PlainRecord record, Lease lease) implements HoldEntry {
   @Override
@@ -61,15 +62,11 @@ record PlainEntry(Session session, PlainRecord record, Lease lease) implements H
     lease.add(shown);
   }
 
-  /**
- * Does nothing, because plain NATS cannot choose a successor.
- */
+  /** Does nothing, because plain NATS cannot choose a successor. */
   @Override
   public void giveTo(LeaseRef session) {}
 
-  /**
- * Does nothing, because plain NATS has no minimum hold time.
- */
+  /** Does nothing, because plain NATS has no minimum hold time. */
   @Override
   public void withoutRest() {}
 

@@ -15,7 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A lock or ticket on plain NATS, which is renewed directly and expires with the bucket's TTL. Confined to the session's mailbox, except for {@link #end}.
+ * A lock or ticket on plain NATS, which is renewed directly and expires with the bucket's TTL.
+ * Confined to the session's mailbox, except for {@link #end}.
  */
 final class PlainRecord implements LeasedKey {
   private final String key;
@@ -24,22 +25,20 @@ final class PlainRecord implements LeasedKey {
   private final Duration ttl;
   private Bytes value;
 
-  /**
- * The last value that the store accepted.
- */
+  /** The last value that the store accepted. */
   private Bytes accepted;
 
   private Consumer<Throwable> onRefusal = error -> {};
 
-  /**
- * Pending value updates. The first is in progress.
- */
+  /** Pending value updates. The first is in progress. */
   private final Queue<Runnable> shows = new ArrayDeque<>();
 
   /**
- * Creates an unwritten record.
- * @param id a unique ID that distinguishes a retry of this write from an older record, which expires sooner
- */
+   * Creates an unwritten record.
+   *
+   * @param id a unique ID that distinguishes a retry of this write from an older record, which
+   *     expires sooner
+   */
   PlainRecord(String key, String id, Bytes value, LocksOptions options) {
     this.key = key;
     this.id = id;
@@ -53,9 +52,7 @@ final class PlainRecord implements LeasedKey {
     return id;
   }
 
-  /**
- * Runs an update after all earlier ones have called {@link #shown}.
- */
+  /** Runs an update after all earlier ones have called {@link #shown}. */
   void inTurn(Runnable show) {
     shows.add(show);
     if (shows.size() == 1) {
@@ -63,9 +60,7 @@ final class PlainRecord implements LeasedKey {
     }
   }
 
-  /**
- * Completes the current update and starts the next.
- */
+  /** Completes the current update and starts the next. */
   void shown() {
     shows.remove();
     if (!shows.isEmpty()) {
@@ -73,24 +68,18 @@ final class PlainRecord implements LeasedKey {
     }
   }
 
-  /**
- * Sets the value that the following renewals write.
- */
+  /** Sets the value that the following renewals write. */
   void show(Bytes newValue, Consumer<Throwable> whenRefused) {
     value = newValue;
     onRefusal = whenRefused;
   }
 
-  /**
- * Records that the store accepted a value.
- */
+  /** Records that the store accepted a value. */
   void accepted(Bytes shown) {
     accepted = shown;
   }
 
-  /**
- * Reverts to the last accepted value, so that a rejected value does not lose the lock.
- */
+  /** Reverts to the last accepted value, so that a rejected value does not lose the lock. */
   @Override
   public void refused(Bytes sent, Throwable error) {
     if (sent.equals(value) && !value.equals(accepted)) {
@@ -124,9 +113,7 @@ final class PlainRecord implements LeasedKey {
     return LockRecord.belongsTo(found, id);
   }
 
-  /**
- * Retries on a conflict, because a renewal in flight may change the revision.
- */
+  /** Retries on a conflict, because a renewal in flight may change the revision. */
   @Override
   public CompletionStage<Boolean> end(Bucket bucket, LeaseRef instance, long revision) {
     return bucket

@@ -8,12 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks futures that have no deadline and fails them when the client closes, because retries stop then. Thread-safe: a future is added before the closed flag is checked.
+ * Tracks futures that have no deadline and fails them when the client closes, because retries stop
+ * then. Thread-safe: a future is added before the closed flag is checked.
  */
 final class Promises {
-  /**
- * Keyed by identity, because futures do not define equality.
- */
+  /** Keyed by identity, because futures do not define equality. */
   private final Map<Object, CompletableFuture<?>> open = new ConcurrentHashMap<>();
 
   private volatile boolean ended;
@@ -29,9 +28,7 @@ final class Promises {
     return promise;
   }
 
-  /**
- * Fails all open futures. Dependent stages run on this thread and may block.
- */
+  /** Fails all open futures. Dependent stages run on this thread and may block. */
   void end() {
     ended = true;
     List.copyOf(open.values())

@@ -5,22 +5,20 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A mutex with a FIFO queue of tickets; see {@code docs/lock-protocol.md}.
- */
+/** A mutex with a FIFO queue of tickets; see {@code docs/lock-protocol.md}. */
 final class QueuedMutex implements Mutex {
-  private final LockClient client;
+  private final HoldRegistry registry;
   private final LockKeys keys;
   private final Bytes value;
   private final HoldTimes times;
   private final Asking<MutexHandle> asking;
 
-  QueuedMutex(LockClient client, LockKeys keys, Bytes value, HoldTimes times) {
-    this.client = client;
+  QueuedMutex(HoldRegistry registry, LockKeys keys, Bytes value, HoldTimes times) {
+    this.registry = registry;
     this.keys = keys;
     this.value = value;
     this.times = times;
-    this.asking = new Asking<>(client, held -> held, Asking::giveBack);
+    this.asking = new Asking<>(registry, held -> held, Asking::giveBack);
   }
 
   @Override
@@ -30,18 +28,18 @@ final class QueuedMutex implements Mutex {
 
   @Override
   public Mutex showing(Bytes newValue) {
-    return new QueuedMutex(client, keys, newValue, times);
+    return new QueuedMutex(registry, keys, newValue, times);
   }
 
   @Override
   public Mutex atMost(Duration longest) {
-    return new QueuedMutex(client, keys, value, times.atMost(name(), longest));
+    return new QueuedMutex(registry, keys, value, times.atMost(name(), longest));
   }
 
   @Override
   public Mutex atLeast(Duration shortest) {
-    client.session().refuseWherePlain("shortest times of mutexes");
-    return new QueuedMutex(client, keys, value, times.atLeast(name(), shortest));
+    registry.session().refuseWherePlain("minimum hold times");
+    return new QueuedMutex(registry, keys, value, times.atLeast(name(), shortest));
   }
 
   private Acquisition.Wish waiting(Asker asker) {
@@ -52,13 +50,11 @@ final class QueuedMutex implements Mutex {
     return new MutexWish(keys, value, false, times, asker);
   }
 
-  /**
- * Creates the request of a blocking call, after checking for self-deadlock.
- */
+  /** Creates the request of a blocking call, after checking for self-deadlock. */
   private Acquisition.Wish blocking(Duration timeout) {
     var wish = waiting(Asker.thisThread());
     Asking.check(wish, timeout);
-    client.threadHolds().checkMayWait(name());
+    registry.threadHolds().checkMayWait(name());
     return wish;
   }
 
@@ -82,9 +78,7 @@ final class QueuedMutex implements Mutex {
     return asking.acquire(blocking(timeout), timeout);
   }
 
-  /**
- * Starts {@link #acquire} for a caller that will block on the future.
- */
+  /** Starts {@link #acquire} for a caller that will block on the future. */
   CompletableFuture<MutexHandle> begin(Duration timeout) {
     return asking.begin(blocking(timeout), timeout);
   }
@@ -94,9 +88,7 @@ final class QueuedMutex implements Mutex {
     return asking.tryAcquire(trying(Asker.thisThread()));
   }
 
-  /**
- * Starts {@link #tryAcquire()} for a caller that will block on the future.
- */
+  /** Starts {@link #tryAcquire()} for a caller that will block on the future. */
   CompletableFuture<Optional<MutexHandle>> beginTry() {
     return asking.beginTry(trying(Asker.thisThread()));
   }
@@ -109,11 +101,11 @@ final class QueuedMutex implements Mutex {
   @Override
   public <T, X extends Exception> T whileHeld(Duration timeout, GuardedTask<T, X> task)
       throws X, InterruptedException {
-    var holds = client.threadHolds();
+    var holds = registry.threadHolds();
     try (var held = acquire(timeout)) {
       var own = holds.enter(held, ThreadHolds.Way.GUARDED_SECTION);
       try {
-        return new GuardedSection(client.session(), held).run(task);
+        return new GuardedSection(registry.session(), held).run(task);
       } finally {
         holds.leave(own);
       }
@@ -122,6 +114,6 @@ final class QueuedMutex implements Mutex {
 
   @Override
   public ThreadOwnedLock asLock() {
-    return new MutexLockView(this, client.threadHolds());
+    return new MutexLockView(this, registry.threadHolds());
   }
 }

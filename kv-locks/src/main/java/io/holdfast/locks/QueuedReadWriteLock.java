@@ -5,41 +5,37 @@ import io.holdfast.kv.UnavailableException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A read-write lock with a queue of tickets; see {@code docs/lock-protocol.md}.
- */
+/** A read-write lock with a queue of tickets; see {@code docs/lock-protocol.md}. */
 final class QueuedReadWriteLock implements ReadWriteLock {
-  private final LockClient client;
+  private final HoldRegistry registry;
   private final SharedKeys keys;
   private final Acquirable readLock;
   private final Acquirable writeLock;
 
   private QueuedReadWriteLock(
-      LockClient client, SharedKeys keys, Acquirable readLock, Acquirable writeLock) {
-    this.client = client;
+      HoldRegistry registry, SharedKeys keys, Acquirable readLock, Acquirable writeLock) {
+    this.registry = registry;
     this.keys = keys;
     this.readLock = readLock;
     this.writeLock = writeLock;
   }
 
-  /**
- * Creates a lock that serves readers and writers in FIFO order.
- */
-  static ReadWriteLock fair(LockClient client, SharedKeys keys) {
+  /** Creates a lock that serves readers and writers in FIFO order. */
+  static ReadWriteLock fair(HoldRegistry registry, SharedKeys keys) {
     return new QueuedReadWriteLock(
-        client,
+        registry,
         keys,
-        ReadWriteAccess.toRead(client, keys, Room.toRead(keys)),
-        ReadWriteAccess.toWrite(client, keys));
+        ReadWriteAccess.toRead(registry, keys, Room.toRead(keys)),
+        ReadWriteAccess.toWrite(registry, keys));
   }
 
   @Override
   public ReadWriteLock preferringWriters() {
     return new QueuedReadWriteLock(
-        client,
+        registry,
         keys,
-        ReadWriteAccess.toRead(client, keys, Room.toReadAfterWriters(keys)),
-        ReadWriteAccess.toWrite(client, keys.passingReaders()));
+        ReadWriteAccess.toRead(registry, keys, Room.toReadAfterWriters(keys)),
+        ReadWriteAccess.toWrite(registry, keys.passingReaders()));
   }
 
   @Override
@@ -63,7 +59,7 @@ final class QueuedReadWriteLock implements ReadWriteLock {
       throw new InvalidArgumentException(
           "the hold of '"
               + writing.name()
-              + "' cannot be downgraded: it is not one of the write lock '"
+              + "' cannot be downgraded: it does not belong to the write lock '"
               + keys.name()
               + "'");
     }
@@ -72,11 +68,12 @@ final class QueuedReadWriteLock implements ReadWriteLock {
     }
     var downgraded = new CompletableFuture<Hold>();
     var unused =
-        Acquisition.start(
-                client,
+        new Acquisition<>(
+                registry,
                 new Downgrade.Wish(keys, writer.keys(), writer.owner()),
                 new Answer(writer),
-                client.session().options.leaseTtl())
+                registry.session().options.leaseTtl())
+            .start()
             .whenComplete(
                 (reader, error) -> {
                   if (error != null) {
@@ -88,9 +85,7 @@ final class QueuedReadWriteLock implements ReadWriteLock {
     return downgraded;
   }
 
-  /**
- * Continues even if the store rejects the release, which is retried in the background.
- */
+  /** Continues even if the store rejects the release, which is retried in the background. */
   private static void release(Hold writer, Runnable then) {
     var unused = writer.releaseAsync().whenComplete((outcome, refusal) -> then.run());
   }
@@ -106,9 +101,7 @@ final class QueuedReadWriteLock implements ReadWriteLock {
     return Asking.await(downgradeAsync(writing), Asking::giveBack);
   }
 
-  /**
- * A write hold that looks held locally but is missing from the store was evicted.
- */
+  /** A write hold that looks held locally but is missing from the store was evicted. */
   private static LockLostException lost(Hold writer) {
     HoldState known = writer.state();
     return new LockLostException(

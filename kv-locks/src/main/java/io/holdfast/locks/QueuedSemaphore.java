@@ -3,27 +3,23 @@ package io.holdfast.locks;
 import io.holdfast.kv.InvalidArgumentException;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A semaphore with a FIFO queue of tickets; see {@code docs/lock-protocol.md}.
- */
+/** A semaphore with a FIFO queue of tickets; see {@code docs/lock-protocol.md}. */
 final class QueuedSemaphore extends QueuedAccess implements Semaphore {
   private final Session session;
   private final SharedKeys keys;
   private final int told;
 
-  private QueuedSemaphore(LockClient client, SharedKeys keys, int told, Room room) {
-    super(client, keys, keys.held(), room);
-    this.session = client.session();
+  private QueuedSemaphore(HoldRegistry registry, SharedKeys keys, int told, Room room) {
+    super(registry, keys, keys.held(), room);
+    this.session = registry.session();
     this.keys = keys;
     this.told = told;
   }
 
-  /**
- * Creates a semaphore with the number of permits that the caller expects.
- */
-  static QueuedSemaphore of(LockClient client, SharedKeys keys, int told) {
+  /** Creates a semaphore with the number of permits that the caller expects. */
+  static QueuedSemaphore of(HoldRegistry registry, SharedKeys keys, int told) {
     check(keys, told);
-    return new QueuedSemaphore(client, keys, told, new PermitRoom(keys, told));
+    return new QueuedSemaphore(registry, keys, told, new PermitRoom(keys, told));
   }
 
   private static void check(SharedKeys keys, int permits) {

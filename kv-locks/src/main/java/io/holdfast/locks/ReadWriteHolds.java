@@ -5,14 +5,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes a client's read and write holds by key. The holds of one thread share a key prefix. Thread-safe.
+ * Indexes a client's read and write holds by key. The holds of one thread share a key prefix.
+ * Thread-safe.
  */
 final class ReadWriteHolds {
   private final ConcurrentNavigableMap<String, HeldLock> holds = new ConcurrentSkipListMap<>();
 
-  /**
- * Adds a hold if it belongs to a read-write lock.
- */
+  /** Adds a hold if it belongs to a read-write lock. */
   void add(HeldLock held) {
     String key = held.keys().lock();
     if (SharedKeys.isOfReadWriteLock(key)) {
@@ -24,9 +23,7 @@ final class ReadWriteHolds {
     holds.remove(ended.keys().lock());
   }
 
-  /**
- * Returns the requester's active hold under the prefix {@code holders}, or null.
- */
+  /** Returns the requester's active hold under the prefix {@code holders}, or null. */
   @Nullable HeldLock held(String holders, Asker asker) {
     String own = holders + asker.digits();
     for (var held : holds.tailMap(own).entrySet()) {

@@ -15,7 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Releases a hold, retrying until the outcome is known or the lease ends. Confined to the session's mailbox.
+ * Releases a hold, retrying until the outcome is known or the lease ends. Confined to the session's
+ * mailbox.
  */
 final class Release {
   private final Session session;
@@ -29,16 +30,16 @@ final class Release {
   private Supplier<Operation> step;
   private long revision;
 
-  /**
- * Whether an earlier request may have been applied.
- */
+  /** Whether an earlier request may have been applied. */
   private boolean uncertain;
 
   /**
- * Creates the release of a hold last seen at {@code revision}.
- * @param lease the owner, checked because a recreated bucket may have another hold at the same revision
- * @param ended supplies why the lease ended, or null while it is alive
- */
+   * Creates the release of a hold last seen at {@code revision}.
+   *
+   * @param lease the owner, checked because a recreated bucket may have another hold at the same
+   *     revision
+   * @param ended supplies why the lease ended, or null while it is alive
+   */
   Release(
       Session session,
       HoldKeys keys,
@@ -58,25 +59,22 @@ final class Release {
     this.step = keys::release;
   }
 
-  /**
- * Replaces the release operation. The supplier is called before each attempt.
- */
+  /** Replaces the release operation. The supplier is called before each attempt. */
   Release by(Supplier<Operation> otherStep) {
     step = otherStep;
     return this;
   }
 
   /**
- * Sets the callback for errors that are not transient. Retries continue, because nothing else frees the lock while the lease is alive.
- */
+   * Sets the callback for errors that are not transient. Retries continue, because nothing else
+   * frees the lock while the lease is alive.
+   */
   Release whenRefused(Consumer<Throwable> told) {
     refused = told;
     return this;
   }
 
-  /**
- * Sends one write that hands the lock to the first waiter or frees it.
- */
+  /** Sends one write that hands the lock to the first waiter or frees it. */
   void begin() {
     session.windows.releases().submit(keys.name(), this::send);
   }
@@ -120,9 +118,7 @@ final class Release {
     session.ask(bucket -> bucket.getAsync(keys.lock()), this::decide, this::tryAgain);
   }
 
-  /**
- * Resolves a conflict: the entry was rewritten, already released, or lost.
- */
+  /** Resolves a conflict: the entry was rewritten, already released, or lost. */
   private void decide(Optional<Entry> lock) {
     boolean ours = lock.isPresent() && LockRecord.belongsTo(lock.get(), attempt);
     if (ours && LockRecord.isResting(lock.get())) {
@@ -142,8 +138,9 @@ final class Release {
   }
 
   /**
- * Returns whether the lease ended only after the release began, so that the hold counts as released.
- */
+   * Returns whether the lease ended only after the release began, so that the hold counts as
+   * released.
+   */
   static boolean wentSince(@Nullable LossReason reason) {
     return reason instanceof LossReason.UnreachablePastDeadline
         || reason instanceof LossReason.Closed;

@@ -6,9 +6,7 @@ import io.holdfast.kv.Transaction;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Resizes a semaphore with a compare-and-set loop. Confined to the session's mailbox.
- */
+/** Resizes a semaphore with a compare-and-set loop. Confined to the session's mailbox. */
 final class Resizing {
   private final Session session;
   private final SharedKeys keys;
@@ -17,9 +15,10 @@ final class Resizing {
   private final CompletableFuture<Void> resized;
 
   /**
- * Creates the operation without starting it.
- * @param told the number of permits that the caller expects
- */
+   * Creates the operation without starting it.
+   *
+   * @param told the number of permits that the caller expects
+   */
   Resizing(
       Session session, SharedKeys keys, int told, int permits, CompletableFuture<Void> resized) {
     this.session = session;
@@ -54,9 +53,7 @@ final class Resizing {
         this::failed);
   }
 
-  /**
- * Records the previous count, so that callers that still specify it keep working.
- */
+  /** Records the previous count, so that callers that still specify it keep working. */
   private Transaction change(Entry found) {
     var size = SemaphoreSize.of(found);
     return size.change(keys.size(), permits, size.isCalled(told) ? told : size.permits());

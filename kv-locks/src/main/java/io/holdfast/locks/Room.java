@@ -8,24 +8,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a shared lock admits another holder. It provides the transaction's conditions, and a local prediction that avoids writes that would fail. Confined to the session's mailbox.
+ * Decides when a shared lock admits another holder. It provides the transaction's conditions, and a
+ * local prediction that avoids writes that would fail. Confined to the session's mailbox.
  */
 interface Room {
-  /**
- * Returns whether {@link #conditions} is available without reading the store.
- */
+  /** Returns whether {@link #conditions} is available without reading the store. */
   default boolean isKnown() {
     return true;
   }
 
-  /**
- * Explains why a waiter is blocked, for error messages.
- */
+  /** Explains why a waiter is blocked, for error messages. */
   String obstacle();
 
-  /**
- * Returns the conditions for admitting another holder.
- */
+  /** Returns the conditions for admitting another holder. */
   List<Condition> conditions();
 
   /** Returns the prefixes of the keys that can block admission. */
@@ -47,37 +42,33 @@ interface Room {
   }
 
   /**
- * Updates the capacity from a snapshot.
- * @return a transaction that must be committed before admission, or null
- * @throws io.holdfast.kv.HoldfastException if the stored capacity differs from the caller's
- */
+   * Updates the capacity from a snapshot.
+   *
+   * @return a transaction that must be committed before admission, or null
+   * @throws io.holdfast.kv.HoldfastException if the stored capacity differs from the caller's
+   */
   default @Nullable Transaction learn(SharedLine line) {
     return null;
   }
 
-  /**
- * Admits a reader while no writer holds the lock.
- */
+  /** Admits a reader while no writer holds the lock. */
   static Room toRead(SharedKeys keys) {
-    return new Exclusion(List.of(keys.writers()), "a writer holds it, or others wait before");
+    return new Exclusion(
+        List.of(keys.writers()), "a writer holds it, or there are earlier waiters");
   }
 
-  /**
- * Admits a reader while no writer holds the lock and no preferred writer waits.
- */
+  /** Admits a reader while no writer holds the lock and no preferred writer waits. */
   static Room toReadAfterWriters(SharedKeys keys) {
     return new Exclusion(
         List.of(keys.writers(), keys.passing()),
-        "a writer holds it or waits, or others wait before");
+        "a writer holds it or waits, or there are earlier waiters");
   }
 
-  /**
- * Admits a writer while there are no holders.
- */
+  /** Admits a writer while there are no holders. */
   static Room toWrite(SharedKeys keys) {
     return new Exclusion(
         List.of(keys.held()),
-        "others hold it or wait before; who reads, also in this process, has to release first");
+        "it is held or has earlier waiters; readers in this process must release it too");
   }
 
   /** Admits a holder only while no key under {@code blockers} is live. */

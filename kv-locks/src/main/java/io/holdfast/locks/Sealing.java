@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Resolves an attempt's outcome: writes a marker that makes its delayed transactions fail, then reads whether one had succeeded. Retries until the lease ends. Confined to the session's mailbox.
+ * Resolves an attempt's outcome: writes a marker that makes its delayed transactions fail, then
+ * reads whether one had succeeded. Retries until the lease ends. Confined to the session's mailbox.
  */
 final class Sealing {
   private final Session session;
@@ -21,9 +22,7 @@ final class Sealing {
   private final Consumer<Optional<Entry>> known;
   private final Backoff backoff;
 
-  /**
- * Creates the operation. {@code known} receives the lock entry if the attempt holds it.
- */
+  /** Creates the operation. {@code known} receives the lock entry if the attempt holds it. */
   Sealing(
       Session session,
       HoldKeys keys,
@@ -39,9 +38,10 @@ final class Sealing {
   }
 
   /**
- * Seals a cancelled attempt and releases any grant.
- * @param sealed run when the ticket is gone or the lease has ended
- */
+   * Seals a cancelled attempt and releases any grant.
+   *
+   * @param sealed run when the ticket is gone or the lease has ended
+   */
   static void giveUp(
       Session session, HoldKeys keys, LockRecord attempt, LeaseTerm term, Runnable sealed) {
     Consumer<Entry> release =
@@ -67,9 +67,7 @@ final class Sealing {
         .seal();
   }
 
-  /**
- * Uses a delete, because a bucket may deny purges and a remaining ticket could be granted.
- */
+  /** Uses a delete, because a bucket may deny purges and a remaining ticket could be granted. */
   void seal() {
     session.windows.cancellations().submit(keys.name(), this::send);
   }

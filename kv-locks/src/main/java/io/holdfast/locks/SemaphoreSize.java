@@ -11,24 +11,24 @@ import java.time.Duration;
 
 /**
  * The stored size of a semaphore.
+ *
  * @param permits the number of permits
  * @param named an earlier number that callers may also specify
  * @param anyNumber whether any number is accepted, because the earlier one is unknown
  * @param revision the revision of the entry, or 0 if there is none
  */
 record SemaphoreSize(int permits, int named, boolean anyNumber, long revision) {
-  /**
- * The TTL of the entry of a semaphore that was never resized.
- */
+  /** The TTL of the entry of a semaphore that was never resized. */
   private static final Duration TEMPORARY = Duration.ofSeconds(15);
 
   private static final String ANY_NUMBER = "Semaphore-Any-Number";
   private static final String NAMED = "Semaphore-Named";
 
   /**
- * Decodes an entry.
- * @throws InvalidArgumentException if its value is not a number
- */
+   * Decodes an entry.
+   *
+   * @throws InvalidArgumentException if its value is not a number
+   */
   static SemaphoreSize of(Entry entry) {
     try {
       int permits = Integer.parseInt(entry.value().utf8());
@@ -39,9 +39,9 @@ record SemaphoreSize(int permits, int named, boolean anyNumber, long revision) {
       throw new InvalidArgumentException(
           "key '"
               + entry.key()
-              + "' says '"
+              + "' contains '"
               + entry.value().utf8()
-              + "' instead of the number of a semaphore's permits: delete it, to begin anew",
+              + "' instead of a number of permits: delete it to reset the semaphore",
           damaged);
     }
   }
@@ -58,9 +58,7 @@ record SemaphoreSize(int permits, int named, boolean anyNumber, long revision) {
         new Condition.KeyAbsent(key), key, permits, options(permits, false).ttl(TEMPORARY));
   }
 
-  /**
- * Sets the size to {@code permits}, and lets callers continue to specify {@code known}.
- */
+  /** Sets the size to {@code permits}, and lets callers continue to specify {@code known}. */
   Transaction change(String key, int permits, int known) {
     return write(new Condition.KeyAt(key, revision), key, permits, options(known, anyNumber));
   }

@@ -12,6 +12,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Clock;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.internal.LocalQueues;
@@ -29,24 +30,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mailbox, bucket and lease shared by all operations of one lock client. The mailbox is a serial executor whose tasks must not block. Requests, leases and queue state are confined to it.
+ * The mailbox, bucket and lease shared by all operations of one lock client. The mailbox is a
+ * serial executor whose tasks must not block. Requests, leases and queue state are confined to it.
  */
 final class Session {
-  /**
- * An effectively infinite duration that still fits in a {@code long} of nanoseconds.
- */
+  /** An effectively infinite duration that still fits in a {@code long} of nanoseconds. */
   static final Duration NEVER = Duration.ofDays(36_500);
-
-  /** How long a call waits for the store's first answer, even if its own timeout is shorter. */
-  static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
 
   final LocksOptions options;
   final Scheduler scheduler;
   final Clock clock;
   final LockListener events;
+  final CallerContext context;
+  final Duration margin;
+  final CallRegistry calls = new CallRegistry();
   final BusyLocks busy = new BusyLocks();
   final ForeignEntries foreign = new ForeignEntries(this);
   final LeaseReports reports;
@@ -61,14 +62,10 @@ final class Session {
   private @Nullable CompletionStage<Bucket> bucket;
   private @Nullable Lease lease;
 
-  /**
- * Leases that have not been deleted from the store yet.
- */
+  /** Leases that have not been deleted from the store yet. */
   private final Set<Lease> leases = new LinkedHashSet<>();
 
-  /**
- * Timers to cancel on close.
- */
+  /** Timers to cancel on close. */
   private final Set<Scheduler.Cancellation> untilClosed = new HashSet<>();
 
   private boolean closed;
@@ -81,36 +78,40 @@ final class Session {
     this.options = options;
     this.scheduler = options.scheduler();
     this.clock = scheduler.clock();
-    this.events = options.listener();
+    this.events =
+        options
+            .meters()
+            .<LockListener>map(meters -> new GuardedListener(new LockMeters(meters)))
+            .orElse(LockListener.NONE);
+    this.context = new CallerContext(options.context());
+    this.margin = Duration.ofNanos((long) (options.leaseTtl().toNanos() * options.safetyMargin()));
     this.mailbox = new Mailbox(scheduler);
     this.reports = new LeaseReports(scheduler);
     this.silence = new Silence(clock);
   }
 
   /**
- * Returns whether the store lacks owned keys or transactions, as plain NATS does. Each lock is then its own lease.
- */
+   * Returns whether the store lacks owned keys or transactions, as plain NATS does. Each lock is
+   * then its own lease.
+   */
   boolean plain() {
     return !capabilities.ownedKeys() || !capabilities.transactions();
   }
 
-  /**
- * Rejects a feature, named in the plural, if the store is {@link #plain}.
- */
+  /** Rejects a feature, named in the plural, if the store is {@link #plain}. */
   void refuseWherePlain(String what) {
     capabilities.requireOwnedKeysAndTransactions(what);
   }
 
-  /**
- * Runs a task in the mailbox, on another thread.
- */
+  /** Runs a task in the mailbox, on another thread. */
   void post(Runnable task) {
     mailbox.execute(task);
   }
 
   /**
- * Runs a task in the mailbox, on the calling thread if the mailbox is idle. An interrupted thread only posts it, because sending may need an interruptible lock.
- */
+   * Runs a task in the mailbox, on the calling thread if the mailbox is idle. An interrupted thread
+   * only posts it, because sending may need an interruptible lock.
+   */
   void run(Runnable task) {
     if (Thread.currentThread().isInterrupted()) {
       mailbox.execute(task);
@@ -120,8 +121,9 @@ final class Session {
   }
 
   /**
- * Runs a task outside the mailbox. Falls back to the calling thread after the scheduler has closed, because a caller may be waiting.
- */
+   * Runs a task outside the mailbox. Falls back to the calling thread after the scheduler has
+   * closed, because a caller may be waiting.
+   */
   void beside(Runnable task) {
     try {
       scheduler.execute(task);
@@ -130,16 +132,12 @@ final class Session {
     }
   }
 
-  /**
- * Runs a task in the mailbox after a delay.
- */
+  /** Runs a task in the mailbox after a delay. */
   Scheduler.Cancellation after(Duration delay, Runnable task) {
     return scheduler.schedule(untilNever(delay), () -> mailbox.run(task));
   }
 
-  /**
- * Schedules a task that is cancelled on close. Must be called in the mailbox.
- */
+  /** Schedules a task that is cancelled on close. Must be called in the mailbox. */
   void afterUnlessClosed(Duration delay, Runnable task) {
     if (closed) {
       return;
@@ -155,9 +153,7 @@ final class Session {
     untilClosed.add(timer[0]);
   }
 
-  /**
- * Limits a duration to {@link #NEVER} to avoid overflow.
- */
+  /** Limits a duration to {@link #NEVER} to avoid overflow. */
   static Duration untilNever(Duration time) {
     return time.compareTo(NEVER) < 0 ? time : NEVER;
   }
@@ -167,23 +163,17 @@ final class Session {
     return new Backoff(ttl.dividedBy(100), ttl.dividedBy(5), options.random());
   }
 
-  /**
- * Returns a random 128-bit ID.
- */
+  /** Returns a random 128-bit ID. */
   String newId() {
     return newId(Asker.UNKNOWN);
   }
 
-  /**
- * Returns a new attempt ID for a requester.
- */
+  /** Returns a new attempt ID for a requester. */
   String newId(Asker asker) {
     return asker.newId(options.random());
   }
 
-  /**
- * Returns the current lease, creating one if necessary.
- */
+  /** Returns the current lease, creating one if necessary. */
   Lease lease() {
     if (lease == null) {
       var record = new LeaseRecord(LockKeys.lease(newId()), options.owner(), options.leaseTtl());
@@ -192,9 +182,7 @@ final class Session {
     return lease;
   }
 
-  /**
- * Creates a separate lease for one key on plain NATS.
- */
+  /** Creates a separate lease for one key on plain NATS. */
   Lease lease(PlainRecord key) {
     return begin(key);
   }
@@ -207,9 +195,7 @@ final class Session {
     return begun;
   }
 
-  /**
- * Starts reporting a newly created lease if it is the session's own.
- */
+  /** Starts reporting a newly created lease if it is the session's own. */
   void ready(Lease begun) {
     if (lease == begun) {
       reports.follow(begun);
@@ -222,9 +208,7 @@ final class Session {
     }
   }
 
-  /**
- * Closes all leases, and completes when they are deleted or left to expire.
- */
+  /** Closes all leases, and completes when they are deleted or left to expire. */
   CompletableFuture<Void> close() {
     closed = true;
     untilClosed.forEach(Scheduler.Cancellation::cancel);
@@ -241,9 +225,7 @@ final class Session {
     return CompletableFuture.allOf(ending.toArray(CompletableFuture<?>[]::new));
   }
 
-  /**
- * Sends a request and handles the reply in the mailbox.
- */
+  /** Sends a request and handles the reply in the mailbox. */
   <T> void ask(
       Function<Bucket, CompletionStage<T>> request,
       Consumer<T> onValue,
@@ -291,6 +273,27 @@ final class Session {
         });
   }
 
+  /** Sends one request from any thread and returns its reply, converted by {@code view}. */
+  <A, T> CompletableFuture<T> askAsync(
+      Function<Bucket, CompletionStage<A>> request, Function<A, T> view) {
+    var result = new CompletableFuture<T>();
+    post(
+        () ->
+            ask(
+                request,
+                reply -> beside(() -> complete(result, () -> view.apply(reply))),
+                error -> beside(() -> result.completeExceptionally(error))));
+    return context.around(result);
+  }
+
+  private static <T> void complete(CompletableFuture<T> result, Supplier<T> value) {
+    try {
+      result.complete(value.get());
+    } catch (RuntimeException unreadable) {
+      result.completeExceptionally(unreadable);
+    }
+  }
+
   private Throwable noticed(Throwable error) {
     Throwable cause = Waiting.causeOf(error);
     if (isPassing(cause) || cause instanceof StoreClosedException) {
@@ -304,9 +307,7 @@ final class Session {
     return cause;
   }
 
-  /**
- * Returns {@code lastError}, or an error if the store has stopped responding, or null.
- */
+  /** Returns {@code lastError}, or an error if the store has stopped responding, or null. */
   @Nullable Throwable trouble(@Nullable Throwable lastError) {
     return lastError == null ? silence.trouble() : lastError;
   }
@@ -318,8 +319,8 @@ final class Session {
         ? known
         : new UnavailableException(
             "the store did not answer within "
-                + waited.toMillis()
-                + " ms; it is slow or overloaded, retry later");
+                + DurationText.display(waited)
+                + "; it is slow or overloaded, retry later");
   }
 
   /** See {@link Locks#silence}. Thread-safe. */
@@ -338,9 +339,7 @@ final class Session {
     return bucket;
   }
 
-  /**
- * Returns whether a retry may succeed or reveal the outcome.
- */
+  /** Returns whether a retry may succeed or reveal the outcome. */
   static boolean isPassing(Throwable error) {
     return error instanceof IndeterminateException
         || (error instanceof UnavailableException && !(error instanceof StoreClosedException))

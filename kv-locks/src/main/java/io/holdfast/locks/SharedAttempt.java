@@ -9,7 +9,8 @@ import io.holdfast.kv.Transaction.Result;
 import java.util.List;
 
 /**
- * One attempt to acquire a shared hold; see "Read-write locks and semaphores" in {@code docs/lock-protocol.md}. Confined to the session's mailbox.
+ * One attempt to acquire a shared hold; see "Read-write locks and semaphores" in {@code
+ * docs/lock-protocol.md}. Confined to the session's mailbox.
  */
 final class SharedAttempt extends Attempt {
   private final SharedKeys keys;
@@ -20,9 +21,7 @@ final class SharedAttempt extends Attempt {
   private final SharedWrites writes;
   private final Lookout lookout;
 
-  /**
- * Whether a ticket write was sent, regardless of its outcome.
- */
+  /** Whether a ticket write was sent, regardless of its outcome. */
   private boolean queued;
 
   private long ticketRevision;
@@ -101,9 +100,7 @@ final class SharedAttempt extends Attempt {
     }
   }
 
-  /**
- * Retries until the outcome is known, so that the ticket key always has an entry or marker.
- */
+  /** Retries until the outcome is known, so that the ticket key always has an entry or marker. */
   private void queue() {
     queued = true;
     // A refusal means that an earlier request was applied.
@@ -233,16 +230,12 @@ final class SharedAttempt extends Attempt {
         error -> requests.again(error, this::look));
   }
 
-  /**
- * Removes a blocking ticket, such as one written after a delayed request was admitted.
- */
+  /** Removes a blocking ticket, such as one written after a delayed request was admitted. */
   private void remove(Entry ticket) {
     write(MutexWrites.remove(ticket));
   }
 
-  /**
- * Commits a prerequisite and then rereads the queue, whatever the outcome.
- */
+  /** Commits a prerequisite and then rereads the queue, whatever the outcome. */
   private void write(Transaction needed) {
     requests.commit(
         needed,

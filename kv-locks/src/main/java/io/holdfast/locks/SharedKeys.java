@@ -6,6 +6,7 @@ import io.holdfast.kv.Operation;
 
 /**
  * The keys of a read-write lock or semaphore; see {@code docs/lock-protocol.md}.
+ *
  * @param kind the lock type, for messages
  * @param name the unescaped name
  * @param root the key prefix; it ends in a dot so that names cannot overlap
@@ -22,9 +23,7 @@ record SharedKeys(String kind, String name, String root, boolean passes) {
     return new SharedKeys("semaphore", name, "semaphore." + LockKeys.token(name) + '.', false);
   }
 
-  /**
- * Returns the keys for a writer that overtakes readers.
- */
+  /** Returns the keys for a writer that overtakes readers. */
   SharedKeys passingReaders() {
     return new SharedKeys(kind, name, root, true);
   }
@@ -33,77 +32,59 @@ record SharedKeys(String kind, String name, String root, boolean passes) {
     return key.startsWith(READ_WRITE);
   }
 
-  /**
- * Returns the prefix of all holders.
- */
+  /** Returns the prefix of all holders. */
   String held() {
     return root + "held.";
   }
 
-  /**
- * Returns the prefix of read holds.
- */
+  /** Returns the prefix of read holds. */
   String readers() {
     return held() + "reader.";
   }
 
-  /**
- * Returns the prefix of write holds.
- */
+  /** Returns the prefix of write holds. */
   String writers() {
     return held() + "writer.";
   }
 
-  /**
- * Returns the prefix of all tickets.
- */
+  /** Returns the prefix of all tickets. */
   String queue() {
     return root + "queue.";
   }
 
-  /**
- * Returns the ticket prefix that corresponds to the holder prefix {@code holders}.
- */
+  /** Returns the ticket prefix that corresponds to the holder prefix {@code holders}. */
   String queue(String holders) {
     return queue() + holders.substring(held().length());
   }
 
-  /**
- * Returns the ticket prefix of preferred writers.
- */
+  /** Returns the ticket prefix of preferred writers. */
   String passing() {
     return queue(writers()) + "passing.";
   }
 
-  /**
- * Returns the prefix of the tickets that a new waiter must not overtake.
- */
+  /** Returns the prefix of the tickets that a new waiter must not overtake. */
   String line() {
     return passes ? passing() : queue();
   }
 
-  /**
- * Returns the key that stores the number of permits.
- */
+  /** Returns the key that stores the number of permits. */
   String size() {
     return root + "size";
   }
 
   /**
- * Returns the keys of an attempt. The ticket key is no shorter than the hold key, so a grant needs no extra space in a full store.
- */
+   * Returns the keys of an attempt. The ticket key is no shorter than the hold key, so a grant
+   * needs no extra space in a full store.
+   */
   HoldKeys of(String attempt, String holders) {
     return new Own(name, holders + attempt, (passes ? passing() : queue(holders)) + attempt);
   }
 
-  /**
- * Removes a hold. The first waiter sees the marker and acquires.
- */
+  /** Removes a hold. The first waiter sees the marker and acquires. */
   static Operation release(String key) {
     return new Operation.Purge(key, Headers.NONE, MarkerTimes.MARKER);
   }
 
-  
   @Override
   public String toString() {
     return kind + " '" + name + "'";

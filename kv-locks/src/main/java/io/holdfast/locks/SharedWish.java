@@ -2,14 +2,13 @@ package io.holdfast.locks;
 
 /**
  * A request for a read hold, write hold or permit.
+ *
  * @param holders the prefix of the holder's key
  * @param queueing whether to wait if it is unavailable
  */
 record SharedWish(SharedKeys keys, String holders, Room room, boolean queueing, Asker asker)
     implements Acquisition.Wish {
-  /**
- * Returns a copy for another requester.
- */
+  /** Returns a copy for another requester. */
   SharedWish of(Asker other) {
     return new SharedWish(keys, holders, room, queueing, other);
   }

@@ -8,9 +8,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A shutdown hook that drains a lock client within a time limit.
- */
+/** A shutdown hook that drains a lock client within a time limit. */
 final class ShutdownDrain {
   private static final Logger log = LoggerFactory.getLogger(ShutdownDrain.class);
 
@@ -20,10 +18,11 @@ final class ShutdownDrain {
   private final Thread hook = new Thread(this::drain, "holdfast-locks-shutdown");
 
   /**
- * Creates the hook without registering it.
- * @param longest the time allowed for releases
- * @param closing the further time allowed for deleting the lease
- */
+   * Creates the hook without registering it.
+   *
+   * @param longest the time allowed for releases
+   * @param closing the further time allowed for deleting the lease
+   */
   ShutdownDrain(Locks locks, Duration longest, Duration closing) {
     this.locks = locks;
     this.longest = longest;
@@ -34,9 +33,7 @@ final class ShutdownDrain {
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
-  /**
- * Returns false if the hook was not registered or the JVM is shutting down.
- */
+  /** Returns false if the hook was not registered or the JVM is shutting down. */
   boolean unregister() {
     try {
       return Runtime.getRuntime().removeShutdownHook(hook);
@@ -53,9 +50,9 @@ final class ShutdownDrain {
         log.warn("These locks were still held when the JVM shut down: {}", report.left());
       }
     } catch (TimeoutException e) {
-      log.warn("The store has not confirmed the end of the lease; its time to live ends it");
+      log.warn("Timed out deleting the lease; it will expire after its TTL");
     } catch (ExecutionException e) {
-      log.warn("The locks could not be drained; their lease's time to live ends them", e);
+      log.warn("The locks could not be drained; they will expire with their lease", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -8,26 +8,25 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether the store is responding. A caller's timeout can expire before its request fails, so the time since the last reply counts too. Written in the session's mailbox; any thread may call {@link #reason}.
+ * Tracks whether the store is responding. A caller's timeout can expire before its request fails,
+ * so the time since the last reply counts too. Written in the session's mailbox; any thread may
+ * call {@link #reason}.
  */
 final class Silence {
   /**
- * After this time without a reply, a timeout is attributed to the store rather than to contention.
- */
+   * After this time without a reply, a timeout is attributed to the store rather than to
+   * contention.
+   */
   private static final Duration UNUSUAL = Duration.ofSeconds(1);
 
   private final Clock clock;
   private int waiting;
   private volatile long sinceNanos;
 
-  /**
- * Whether a reply is outstanding. Written after {@link #sinceNanos}.
- */
+  /** Whether a reply is outstanding. Written after {@link #sinceNanos}. */
   private volatile boolean asking;
 
-  /**
- * The error of the last request, or null if the store replied.
- */
+  /** The error of the last request, or null if the store replied. */
   private volatile @Nullable Throwable lastError;
 
   Silence(Clock clock) {
@@ -42,9 +41,7 @@ final class Silence {
     }
   }
 
-  /**
- * Records a reply.
- */
+  /** Records a reply. */
   void answered() {
     waiting--;
     lastError = null;
@@ -52,30 +49,24 @@ final class Silence {
     asking = waiting > 0;
   }
 
-  /**
- * Records a request that failed without a reply.
- */
+  /** Records a request that failed without a reply. */
   void unanswered(Throwable error) {
     waiting--;
     lastError = error;
   }
 
-  /**
- * Returns an error if a reply is overdue, or null.
- */
+  /** Returns an error if a reply is overdue, or null. */
   @Nullable Throwable trouble() {
     if (!asking) {
       return null;
     }
     var silent = Duration.ofNanos(clock.nanos() - sinceNanos);
     return silent.compareTo(UNUSUAL) >= 0
-        ? new UnavailableException("the store has not answered for " + DurationText.of(silent))
+        ? new UnavailableException("the store has not answered for " + DurationText.display(silent))
         : null;
   }
 
-  /**
- * Returns why the store is unreachable, or empty if it responds.
- */
+  /** Returns why the store is unreachable, or empty if it responds. */
   Optional<Throwable> reason() {
     Throwable error = lastError;
     return Optional.ofNullable(error == null ? trouble() : error);

@@ -16,7 +16,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * Delivers a hold's current state and each change to its listeners, in order. They run in a separate mailbox, so a blocking listener delays only this hold. <p>Thread-safe. Callbacks are queued under the lock but submitted outside it, because the mailbox runs them inline once the scheduler is closed.
+ * Delivers a hold's current state and each change to its listeners, in order. They run in a
+ * separate mailbox, so a blocking listener delays only this hold.
+ *
+ * <p>Thread-safe. Callbacks are queued under the lock but submitted outside it, because the mailbox
+ * runs them inline once the scheduler is closed.
  */
 final class StateCallbacks {
   private final Executor beside;
@@ -25,9 +29,7 @@ final class StateCallbacks {
   private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /**
- * Appended to under the lock and drained in the mailbox.
- */
+  /** Appended to under the lock and drained in the mailbox. */
   private final Queue<Runnable> due = new ConcurrentLinkedQueue<>();
 
   /** Guarded by the lock. */
@@ -37,19 +39,18 @@ final class StateCallbacks {
   private HoldState state = new HoldState.Held();
 
   /**
- * Creates the callbacks of one hold.
- * @param scheduler runs the mailbox
- * @param beside runs completions that must not wait for a listener
- */
+   * Creates the callbacks of one hold.
+   *
+   * @param scheduler runs the mailbox
+   * @param beside runs completions that must not wait for a listener
+   */
   StateCallbacks(String name, Scheduler scheduler, Executor beside) {
     this.beside = beside;
     this.calls = new ListenerCall("lock '" + name + "'", scheduler.clock());
     this.mailbox = new Mailbox(scheduler);
   }
 
-  /**
- * Publishes a state change. Changes after a final state are ignored.
- */
+  /** Publishes a state change. Changes after a final state are ignored. */
   void moved(HoldState next) {
     if (next instanceof HoldState.Lost ended) {
       // Complete outside the mailbox, because a listener may be waiting for it.
@@ -58,9 +59,7 @@ final class StateCallbacks {
     make(noted(next));
   }
 
-  /**
- * Queues the callbacks for a state change and returns their number.
- */
+  /** Queues the callbacks for a state change and returns their number. */
   private int noted(HoldState next) {
     lock.lock();
     try {

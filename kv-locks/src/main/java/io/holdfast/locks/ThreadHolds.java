@@ -5,16 +5,15 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the holds of {@code whileHeld} and {@link ThreadOwnedLock} by thread. Each thread accesses only its own entries.
+ * Tracks the holds of {@code whileHeld} and {@link ThreadOwnedLock} by thread. Each thread accesses
+ * only its own entries.
  */
 final class ThreadHolds {
   private final ConcurrentMap<Place, OwnHold> holds = new ConcurrentHashMap<>();
 
   private record Place(Thread thread, String lock) {}
 
-  /**
- * The API through which the thread acquired its hold.
- */
+  /** The API through which the thread acquired its hold. */
   enum Way {
     GUARDED_SECTION,
     LOCK_VIEW
@@ -26,9 +25,7 @@ final class ThreadHolds {
     final Way way;
     private final LoggedHold logged;
 
-    /**
- * An enclosing hold of the same lock that has ended but was not exited yet.
- */
+    /** An enclosing hold of the same lock that has ended but was not exited yet. */
     private @Nullable OwnHold outer;
 
     private int entries = 1;
@@ -40,9 +37,7 @@ final class ThreadHolds {
       this.outer = outer;
     }
 
-    /**
- * Returns whether the hold was released or lost.
- */
+    /** Returns whether the hold was released or lost. */
     boolean isOver() {
       HoldState now = held.state();
       return now instanceof HoldState.Released || now instanceof HoldState.Lost;
@@ -52,16 +47,12 @@ final class ThreadHolds {
       entries++;
     }
 
-    /**
- * Returns true for the outermost exit.
- */
+    /** Returns true for the outermost exit. */
     boolean exit() {
       return --entries == 0;
     }
 
-    /**
- * Returns this chain of holds without {@code left}.
- */
+    /** Returns this chain of holds without {@code left}. */
     private @Nullable OwnHold without(OwnHold left) {
       if (this == left) {
         return outer;
@@ -71,37 +62,30 @@ final class ThreadHolds {
     }
   }
 
-  /**
- * Returns the calling thread's innermost hold of {@code lock}, or null.
- */
+  /** Returns the calling thread's innermost hold of {@code lock}, or null. */
   @Nullable OwnHold mine(String lock) {
     return holds.get(here(lock));
   }
 
-  /**
- * Assigns a hold to the calling thread.
- */
+  /** Assigns a hold to the calling thread. */
   OwnHold enter(MutexHandle held, Way way) {
     var own = new OwnHold(held, way, mine(held.name()));
     holds.put(here(held.name()), own);
     return own;
   }
 
-  /**
- * Removes one of the calling thread's holds, not necessarily the innermost.
- */
+  /** Removes one of the calling thread's holds, not necessarily the innermost. */
   void leave(OwnHold left) {
     left.logged.end();
     holds.computeIfPresent(here(left.held.name()), (place, inner) -> inner.without(left));
   }
 
-  /**
- * Throws if the calling thread would wait for its own hold.
- */
+  /** Throws if the calling thread would wait for its own hold. */
   void checkMayWait(String lock) {
     OwnHold own = mine(lock);
     if (own != null && !own.isOver()) {
-      throw new SelfDeadlockException(lock, own.held.token());
+      throw new SelfDeadlockException(
+          lock, own.held.token(), "use the existing hold or release it first");
     }
   }
 

@@ -11,24 +11,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches all mutex tickets of one lease, from the first ticket until the lease ends. A grant therefore costs one event, regardless of the number of waiters and locks (guarantee G30). Confined to the session's mailbox.
+ * Watches all mutex tickets of one lease, from the first ticket until the lease ends. A grant
+ * therefore costs one event, regardless of the number of waiters and locks (guarantee G30).
+ * Confined to the session's mailbox.
  */
 final class TicketWatch {
   /** An attempt that has a ticket. */
   interface Waiter {
-    /**
- * Called when the lock was granted at {@code revision}.
- */
+    /** Called when the lock was granted at {@code revision}. */
     void granted(FencingToken token, long revision);
 
-    /**
- * Called when the ticket was removed without a grant.
- */
+    /** Called when the ticket was removed without a grant. */
     void look();
 
-    /**
- * Called when events may have been missed.
- */
+    /** Called when events may have been missed. */
     void resync();
   }
 
@@ -46,9 +42,7 @@ final class TicketWatch {
     this.backoff = session.backoff();
   }
 
-  /**
- * Registers a waiter. Must be called before its ticket is written.
- */
+  /** Registers a waiter. Must be called before its ticket is written. */
   void add(String ticket, Waiter waiter) {
     waiters.put(ticket, waiter);
     if (watch == null) {

@@ -1,5 +1,8 @@
 /**
- * Distributed mutexes, read-write locks, semaphores, latches and barriers. Start with {@link io.holdfast.locks.Locks}. <p>See {@code docs/locks.md} for usage and {@code docs/architecture.md} for the implementation.
+ * Distributed mutexes, read-write locks, semaphores, latches and barriers. Start with {@link
+ * io.holdfast.locks.Locks}.
+ *
+ * <p>See {@code docs/locks.md} for usage and {@code docs/architecture.md} for the implementation.
  */
 @NullMarked
 package io.holdfast.locks;

@@ -77,8 +77,8 @@ class CyclicBarrierTest {
     var waiting = come(alice);
     var impatient = come(bob, Duration.ofSeconds(3));
 
-    assertBroken("bob has waited for 3s in vain", impatient);
-    assertBroken("bob has waited for 3s in vain", waiting);
+    assertBroken("bob timed out after 3 s", impatient);
+    assertBroken("bob timed out after 3 s", waiting);
     assertPass(List.of(come(alice), come(bob), come(carol)));
   }
 
@@ -87,7 +87,7 @@ class CyclicBarrierTest {
     var waiting = come(alice);
     come(bob).cancel(false);
 
-    assertBroken("bob has given up", waiting);
+    assertBroken("bob cancelled its wait", waiting);
   }
 
   @Test
@@ -106,7 +106,7 @@ class CyclicBarrierTest {
 
     alice.scheduler.kill();
 
-    assertBroken("one that waited is gone, as its lease has ended", waiting.get(1));
+    assertBroken("the lease of a waiting participant has ended", waiting.get(1));
     assertFalse(waiting.get(0).isDone());
     assertEquals(List.of(), world.get(world.bucket().keysAsync("barrier.>")).items());
   }
@@ -120,7 +120,7 @@ class CyclicBarrierTest {
     bob.link.heal();
     world.time.advance(LockWorld.TTL);
 
-    assertBroken("one that waited is gone, as its lease has ended", waiting.get(1));
+    assertBroken("the lease of a waiting participant has ended", waiting.get(1));
   }
 
   @Test
@@ -171,7 +171,7 @@ class CyclicBarrierTest {
     var waiting = List.of(come(alice), come(bob, Duration.ofSeconds(3)));
     bob.link.plan(END, fault);
 
-    waiting.forEach(each -> assertBroken("bob has waited for 3s in vain", each));
+    waiting.forEach(each -> assertBroken("bob timed out after 3 s", each));
   }
 
   @Test
@@ -192,8 +192,8 @@ class CyclicBarrierTest {
         failure(InvalidArgumentException.class, bob.locks.cyclicBarrier("a", 2).awaitAsync(LONG));
 
     assertEquals(
-        "barrier 'a' is for 2 participants here, but others wait there for 3:"
-            + " name the same number everywhere",
+        "barrier 'a' was requested with 2 parties, but its waiters specified 3:"
+            + " use the same number everywhere",
         error.getMessage());
   }
 

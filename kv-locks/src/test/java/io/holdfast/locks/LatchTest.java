@@ -163,7 +163,7 @@ class LatchTest {
 
     var error = failure(InvalidArgumentException.class, other.countDownAsync());
     assertEquals(
-        "latch 'a' begins with 3, not 4: name the same number everywhere, or delete it first",
+        "latch 'a' has the initial count 3, not 4: use the same number everywhere, or delete it first",
         error.getMessage());
     failure(InvalidArgumentException.class, other.awaitAsync(LONG));
     failure(InvalidArgumentException.class, other.countAsync());

@@ -27,12 +27,12 @@ class LockBucketTest {
     var noRollup = new StreamFlags(true, true, false, false, true, true);
     return Stream.of(
         Arguments.of(bucket().ttl(Duration.ofSeconds(2)), "ttl is 2s"),
-        Arguments.of(bucket().maxBytes(1_000_000), "maximal size is 1000000 bytes"),
-        Arguments.of(bucket().maxValueBytes(4_095), "largest value is 4095 bytes"),
+        Arguments.of(bucket().maxBytes(1_000_000), "maximum size is 1000000 bytes"),
+        Arguments.of(bucket().maxValueBytes(4_095), "maximum value size is 4095 bytes"),
         Arguments.of(bucket().history(2), "history is 2"),
         Arguments.of(bucket().flags(noKeyTtl), "per-key ttl is off"),
-        Arguments.of(bucket().flags(noPurge), "refuses purges"),
-        Arguments.of(bucket().flags(noRollup), "refuses purges"));
+        Arguments.of(bucket().flags(noPurge), "denies purges"),
+        Arguments.of(bucket().flags(noRollup), "denies purges"));
   }
 
   private static BucketConfig.Builder bucket() {
@@ -60,8 +60,8 @@ class LockBucketTest {
         assertThrows(CompletionException.class, () -> world.get(alice.locks.statusAsync("a")));
 
     assertEquals(
-        "bucket 'locks' is not fit for locks: its ttl is 2s instead of none, "
-            + "its history is 3 instead of 1; update its configuration or name another bucket",
+        "bucket 'locks' cannot be used for locks: its ttl is 2s instead of none, "
+            + "its history is 3 instead of 1; update its configuration or use another bucket",
         assertInstanceOf(InvalidArgumentException.class, failure.getCause()).getMessage());
   }
 

@@ -455,8 +455,7 @@ class LockLossTest {
     assertTrue(
         loss.toString()
             .endsWith(
-                "(last renewal 9000 ms ago, noticed 0 ms after the deadline and 1000 ms before"
-                    + " others may have it)"),
+                "(last renewal 9 s ago, noticed 0 s after the deadline; another client may hold it in 1 s)"),
         loss.toString());
   }
 

@@ -84,7 +84,7 @@ class MultiLockTest {
 
     var timeout = assertInstanceOf(LockTimeoutException.class, error.getCause());
     assertEquals(
-        "multi-lock 'a', 'b' was not granted within 3000 ms: others hold 'b' or wait for it before",
+        "multi-lock 'a', 'b' was not granted within 3 s: 'b' is held by another owner or has earlier waiters",
         timeout.getMessage());
     world.settle();
     assertTrue(world.get(bob.locks.mutex("a").tryAcquireAsync()).isPresent());

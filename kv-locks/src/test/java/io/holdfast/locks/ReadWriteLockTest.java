@@ -269,8 +269,8 @@ class ReadWriteLockTest {
     var error = assertThrows(CompletionException.class, upgrade::join);
     var cause = assertInstanceOf(LockTimeoutException.class, error.getCause());
     assertEquals(
-        "read-write lock 'a' was not granted within 3000 ms: others hold it or wait before; who"
-            + " reads, also in this process, has to release first",
+        "read-write lock 'a' was not granted within 3 s: it is held or has earlier waiters;"
+            + " readers in this process must release it too",
         cause.getMessage());
     assertTrue(reader.held());
   }

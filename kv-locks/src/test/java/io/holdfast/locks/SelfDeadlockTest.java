@@ -114,9 +114,9 @@ class SelfDeadlockTest {
       assertEquals(
           "thread '"
               + Thread.currentThread().getName()
-              + "' would wait for the write lock of 'a', which it holds itself to read with token "
+              + "' would wait for lock 'a', which it already holds with token "
               + reading.token()
-              + ": release that first, and read again what may have changed",
+              + ": release the read hold before acquiring the write lock",
           refusal.getMessage());
       assertThrows(SelfDeadlockException.class, () -> lock.writeLock().tryAcquire(LONG));
       assertTrue(lock.writeLock().tryAcquire().isEmpty(), "does not wait");

@@ -99,7 +99,7 @@ class SemaphoreTest {
     var error = assertThrows(CompletionException.class, late::join);
     var cause = assertInstanceOf(LockTimeoutException.class, error.getCause());
     assertEquals(
-        "semaphore 'a' was not granted within 3000 ms: no permit was free, or others wait before",
+        "semaphore 'a' was not granted within 3 s: no permit was free, or there are earlier waiters",
         cause.getMessage());
   }
 
@@ -124,7 +124,7 @@ class SemaphoreTest {
     var error = assertThrows(CompletionException.class, refused::join);
     var cause = assertInstanceOf(InvalidArgumentException.class, error.getCause());
     assertEquals(
-        "semaphore 'a' has 2 permits, not 3: name the same number everywhere, or resize it",
+        "semaphore 'a' has 2 permits, not 3: use the same number everywhere, or resize it",
         cause.getMessage());
   }
 

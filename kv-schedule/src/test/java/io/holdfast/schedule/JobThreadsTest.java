@@ -126,7 +126,7 @@ class JobThreadsTest {
       stubborn.set(job.spec().starter().start(time, RUN));
       time.run();
 
-      assertEquals(1, log.lines("Job 'report' still runs"), log.all());
+      assertEquals(1, log.lines("Job 'report' is still running"), log.all());
       assertEquals(1, log.lines("JobThreadsTest.shouldNameTheJob"), "where it is: " + log.all());
     }
   }

@@ -5,8 +5,8 @@ import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 
 /**
- * Runs everything on the thread that asks, and nothing later: mailboxes alone keep tasks apart. For
- * concurrency tests, where only the actors are to move. Stateless.
+ * A scheduler that runs tasks on the calling thread and never fires timers, for concurrency tests
+ * in which only the actors may run.
  */
 public final class CallingThreads implements Scheduler {
   @Override

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
-/** Bounded waits in real time, for tests of what cannot run on virtual time. */
+/** Bounded real-time waits, for tests that cannot use virtual time. */
 public final class Eventually {
   private static final long SHORTEST = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long LONGEST = TimeUnit.MILLISECONDS.toNanos(100);
@@ -16,10 +16,10 @@ public final class Eventually {
   private Eventually() {}
 
   /**
-   * What {@code stage} completes with.
+   * Waits for a stage and returns its result.
    *
-   * @throws RuntimeException the one it failed with
-   * @throws AssertionError when it did not complete within {@code bound}
+   * @throws RuntimeException if the stage fails with it
+   * @throws AssertionError if it does not complete within {@code bound}
    */
   public static <T> T within(Duration bound, CompletionStage<T> stage) {
     try {
@@ -28,30 +28,29 @@ public final class Eventually {
       if (e.getCause() instanceof RuntimeException failure) {
         throw failure;
       }
-      throw new AssertionError("failed with another error than a runtime exception", e.getCause());
+      throw new AssertionError("failed with a checked exception or an error", e.getCause());
     } catch (TimeoutException e) {
-      throw new AssertionError("nothing came of it within " + bound, e);
+      throw new AssertionError("did not complete within " + bound, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError("interrupted", e);
     }
   }
 
-  /** A condition that is looked at; may fail as what it looks at does. */
+  /** A condition to poll. */
   @FunctionalInterface
   public interface Condition {
-    /** Whether it holds now. */
+    /** Returns whether the condition is true now. */
     boolean holds() throws Exception;
   }
 
   /**
-   * Waits until {@code condition} holds, for what nobody can be told of. Between two looks it lets
-   * three times as long pass as a look takes, from 1 to 100 ms, so that what is waited for has the
-   * processor.
+   * Polls until a condition is true. To leave the processor free, it sleeps three times as long as
+   * a check takes, between 1 and 100 ms.
    *
-   * @param what is waited for, in the words of a person who reads that it never came
-   * @throws AssertionError when it does not hold within {@code bound}
-   * @throws Exception what the look at it failed with
+   * @param what describes the condition in the failure message
+   * @throws AssertionError if it is not true within {@code bound}
+   * @throws Exception if the check throws
    */
   public static void until(Duration bound, String what, Condition condition) throws Exception {
     long deadline = System.nanoTime() + bound.toNanos();
@@ -64,19 +63,18 @@ public final class Eventually {
     }
   }
 
-  /** Something that may be refused for a while. */
+  /** An operation that may fail temporarily. */
   @FunctionalInterface
   public interface Step<T> {
-    /** Does it, or says why not. */
+    /** Runs the operation. */
     T run() throws Exception;
   }
 
   /**
-   * What {@code step} returns once it is no longer refused as {@code notYet}. It is tried two
-   * hundred times a second at most.
+   * Retries an operation every 5 ms while it throws {@code notYet}, and returns its result.
    *
-   * @throws AssertionError when it is refused so for longer than {@code bound}
-   * @throws Exception any other one that it failed with
+   * @throws AssertionError if it still fails after {@code bound}
+   * @throws Exception if it throws any other exception
    */
   public static <T> T once(Duration bound, Class<? extends Exception> notYet, Step<T> step)
       throws Exception {
@@ -91,17 +89,17 @@ public final class Eventually {
         if (System.nanoTime() - deadline > 0) {
           throw new AssertionError("still refused after " + bound, refused);
         }
-        TimeUnit.MILLISECONDS.sleep(5); // between two attempts; bounded above
+        TimeUnit.MILLISECONDS.sleep(5);
       }
     }
   }
 
-  /** Lets {@code time} pass. */
+  /** Sleeps for the given time. */
   public static void pass(Duration time) {
     try {
-      // Nothing counts this down: it is a wait for time itself, such as a time to live.
+      // The latch is never counted down; only its timeout is used.
       if (new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS)) {
-        throw new AssertionError("a latch that nobody knows was counted down");
+        throw new AssertionError("the sleep ended early");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

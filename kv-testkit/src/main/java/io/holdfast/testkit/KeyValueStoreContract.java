@@ -22,13 +22,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 
 /**
- * What every {@link KeyValueStore} must do, wherever it keeps its data: extend this class and say
- * how to open one. Parts that depend on a capability are skipped where the store says that it has
- * not got it.
+ * The contract tests of a {@link KeyValueStore}. Extend this class and implement {@link
+ * #openStore}. Tests that need a missing capability are skipped.
  *
- * <p>Each test opens a store of its own and uses buckets with names of its own, so that stores may
- * share a server. A store on virtual time also overrides {@link #advance}, {@link #await} and
- * {@link #clock}, and one whose state is elsewhere {@link #local}.
+ * <p>Each test opens its own store and uses unique bucket names, so stores may share a server. A
+ * store in virtual time also overrides {@link #advance}, {@link #await} and {@link #clock}; a
+ * remote store overrides {@link #local}.
  */
 @Tag("G1")
 @Tag("G4")
@@ -80,7 +79,7 @@ public abstract class KeyValueStoreContract
     return testId + "-" + ++names;
   }
 
-  /** The store in this process that has the state: the one under test, or what serves it. */
+  /** Returns the store under test. Remote stores return their server's store instead. */
   @Override
   public LocalStore local() {
     return (LocalStore) store;

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * A {@code nats-server} of its own on a free loopback port: the one that {@code
- * -Dholdfast.nats-server=…} names, or the one on the PATH. For one thread.
+ * A {@code nats-server} process on a free loopback port. The binary comes from {@code
+ * -Dholdfast.nats-server} or the PATH. Not thread-safe.
  */
 public final class NatsServerProcess implements AutoCloseable {
   private static final Pattern LISTENING = Pattern.compile("client connections on \\S*:(\\d+)");
@@ -31,14 +31,17 @@ public final class NatsServerProcess implements AutoCloseable {
   }
 
   /**
-   * Starts the server that is there, with its data in {@code directory}, and waits until it serves;
-   * skips the test where there is none.
+   * Starts a server with its data in {@code directory} and waits until it is ready. Skips the test
+   * if no binary is installed.
    */
   public static NatsServerProcess startOrSkip(Path directory) throws IOException {
     return startOrSkip("-js", "-sd", directory.toString());
   }
 
-  /** The same with all but its address from the configuration {@code file}. */
+  /**
+   * Starts a server with a configuration file, overriding its address. Skips the test if no binary
+   * is installed.
+   */
   public static NatsServerProcess startByFileOrSkip(Path file) throws IOException {
     return startOrSkip("-c", file.toString());
   }
@@ -49,7 +52,7 @@ public final class NatsServerProcess implements AutoCloseable {
             .orElseGet(
                 () ->
                     Assumptions.abort(
-                        "no nats-server on the PATH: name one by -Dholdfast.nats-server"));
+                        "no nats-server on the PATH: install it or set -Dholdfast.nats-server"));
     return start(binary, how);
   }
 
@@ -66,7 +69,7 @@ public final class NatsServerProcess implements AutoCloseable {
         .findFirst();
   }
 
-  /** Its log says that it serves, or ends. */
+  /** Reads the server's log until it reports readiness or exits. */
   private static NatsServerProcess start(Path binary, String... how) throws IOException {
     var command = new ArrayList<>(List.of(binary.toString(), "-a", "127.0.0.1", "-p", "-1"));
     command.addAll(List.of(how));
@@ -85,10 +88,10 @@ public final class NatsServerProcess implements AutoCloseable {
         return new NatsServerProcess(process, port);
       }
     }
-    throw new IOException(command + " did not come to serve:\n" + log);
+    throw new IOException(command + " exited before it was ready:\n" + log);
   }
 
-  /** A server whose pipe is full would wait for its reader. */
+  /** Discards further output, because a full pipe would block the server. */
   private static void drain(BufferedReader lines) {
     var reader =
         new Thread(
@@ -96,7 +99,7 @@ public final class NatsServerProcess implements AutoCloseable {
               try {
                 lines.lines().forEach(line -> {});
               } catch (java.io.UncheckedIOException ended) {
-                // The server was ended while it wrote.
+                // The server was stopped while writing.
               }
             },
             "nats-server log");
@@ -104,12 +107,12 @@ public final class NatsServerProcess implements AutoCloseable {
     reader.start();
   }
 
-  /** Where clients connect to. */
+  /** Returns the client URL. */
   public String url() {
     return "nats://127.0.0.1:" + port;
   }
 
-  /** Has it read its configuration file again, which it does a little later. */
+  /** Signals the server to reload its configuration, without waiting for it. */
   public void reload() throws IOException {
     new ProcessBuilder("kill", "-HUP", Long.toString(process.pid())).start();
   }

@@ -10,10 +10,8 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A loopback address of a test's own, for nodes that have to be told each other's ports before any
- * of them listens: a port that was free there a moment ago is free still, since nobody else uses
- * the address, not even for a connection that it makes. Needs a system that has the whole of
- * 127.0.0.0/8, as Linux does. Immutable.
+ * A private loopback address for a test that must choose ports before binding them. No other
+ * process uses the address, so a free port stays free. Requires all of 127.0.0.0/8, as on Linux.
  */
 public final class OwnAddress {
   private final InetAddress address;
@@ -22,7 +20,7 @@ public final class OwnAddress {
     this.address = address;
   }
 
-  /** One of the 16 million that are neither 127.0.0.x nor likely to be another test's. */
+  /** Returns a random address outside 127.0.0.x. */
   public static OwnAddress choose() {
     var random = ThreadLocalRandom.current();
     byte[] parts = {
@@ -35,26 +33,23 @@ public final class OwnAddress {
     }
   }
 
-  /**
-   * 127.0.0.1, which every system has. Others use it, too: a port that was free there may be taken
-   * a moment later.
-   */
+  /** Returns 127.0.0.1, which is portable, but where another process may take a free port. */
   public static OwnAddress shared() {
     return new OwnAddress(InetAddress.getLoopbackAddress());
   }
 
-  /** In figures, such as {@code 127.81.3.20}. */
+  /** Returns the numeric address, such as {@code 127.81.3.20}. */
   public String host() {
     return address.getHostAddress();
   }
 
-  /** Ports, each another one, that are free. */
+  /** Returns {@code count} distinct free ports. */
   public List<InetSocketAddress> free(int count) throws IOException {
     var held = new ArrayList<ServerSocket>();
     var free = new ArrayList<InetSocketAddress>();
     try {
       for (int i = 0; i < count; i++) {
-        // All are held until the last is found, so that none is found twice.
+        // Keep the sockets open so that no port is returned twice.
         var socket = new ServerSocket(0, 1, address);
         held.add(socket);
         free.add(new InetSocketAddress(address, socket.getLocalPort()));

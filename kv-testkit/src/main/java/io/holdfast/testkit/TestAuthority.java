@@ -14,9 +14,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A certificate authority for one test: its certificates are made anew by the JDK's {@code
- * keytool}, are written as PEM files into a folder of the test, and are worth nothing anywhere
- * else. For one thread.
+ * A throwaway certificate authority that writes PEM files with the JDK's {@code keytool}. Not
+ * thread-safe.
  */
 public final class TestAuthority {
   private static final String PASSWORD = "for-a-test";
@@ -30,7 +29,7 @@ public final class TestAuthority {
     this.store = folder.resolve("keys.p12");
   }
 
-  /** A new one, which keeps its files in {@code folder}. Takes about a second. */
+  /** Creates an authority that keeps its files in {@code folder}. */
   public static TestAuthority in(Path folder) {
     var authority = new TestAuthority(folder);
     authority.keytool("ca", "CN=Test authority", List.of("-ext", "bc:c"));
@@ -38,18 +37,17 @@ public final class TestAuthority {
     return authority;
   }
 
-  /** The authority's own certificate, PEM. */
+  /** Returns the PEM file of the authority's certificate. */
   public Path certificate() {
     return folder.resolve("ca-cert.pem");
   }
 
   /**
-   * Issues a certificate, valid for a day: {@link #certificateOf} and {@link #keyOf} are then
-   * there.
+   * Issues a certificate valid for one day; see {@link #certificateOf} and {@link #keyOf}.
    *
-   * @param name of the files
-   * @param subject distinguished name, such as {@code CN=app}
-   * @param alternativeNames such as {@code IP:127.0.0.1} or {@code DNS:localhost}; may be empty
+   * @param name the base name of the files
+   * @param subject the distinguished name, such as {@code CN=app}
+   * @param alternativeNames names such as {@code IP:127.0.0.1} or {@code DNS:localhost}
    */
   public TestAuthority issue(String name, String subject, String... alternativeNames) {
     var more = new ArrayList<>(List.of("-signer", "ca"));
@@ -62,12 +60,12 @@ public final class TestAuthority {
     return this;
   }
 
-  /** The certificate that was issued under that name, and the authority's behind it, PEM. */
+  /** Returns the PEM file with an issued certificate and its chain. */
   public Path certificateOf(String name) {
     return folder.resolve(name + "-cert.pem");
   }
 
-  /** Its private key, PKCS #8 in PEM. */
+  /** Returns the PEM file with an issued certificate's PKCS #8 private key. */
   public Path keyOf(String name) {
     return folder.resolve(name + "-key.pem");
   }

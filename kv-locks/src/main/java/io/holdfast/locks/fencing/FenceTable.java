@@ -7,7 +7,13 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /**
- * Fences database transactions through a separate table. Use it for resources without a token column, such as several tables or rows that can be deleted. Thread-safe if each thread has its own connection. <p>Call {@link #admit} at the start of a transaction. The fence row stays locked until the transaction ends, so transactions on one resource run one at a time. To avoid deadlocks, always admit several resources in the same order.
+ * Fences database transactions through a separate table. Use it for resources without a token
+ * column, such as several tables or rows that can be deleted. Thread-safe if each thread has its
+ * own connection.
+ *
+ * <p>Call {@link #admit} at the start of a transaction. The fence row stays locked until the
+ * transaction ends, so transactions on one resource run one at a time. To avoid deadlocks, always
+ * admit several resources in the same order.
  */
 public final class FenceTable {
   /** The statement that creates the table, for a migration. */
@@ -21,21 +27,24 @@ public final class FenceTable {
   private FenceTable() {}
 
   /**
- * Checks a token and locks the resource for the rest of the transaction. Call this before reading the data to be changed.
- * @param connection the transaction's connection
- * @param resource up to 200 characters, typically the lock name; some databases, such as MySQL, ignore case
- * @param token the caller's token
- * @throws StaleTokenException if the resource has seen a newer token; roll the transaction back
- * @throws InvalidArgumentException if the connection is in auto-commit mode
- * @throws SQLException if the database reports an error; see {@link JdbcFence#update}
- */
+   * Checks a token and locks the resource for the rest of the transaction. Call this before reading
+   * the data to be changed.
+   *
+   * @param connection the transaction's connection
+   * @param resource up to 200 characters, typically the lock name; some databases, such as MySQL,
+   *     ignore case
+   * @param token the caller's token
+   * @throws StaleTokenException if the resource has seen a newer token; roll the transaction back
+   * @throws InvalidArgumentException if the connection is in auto-commit mode
+   * @throws SQLException if the database reports an error; see {@link JdbcFence#update}
+   */
   public static void admit(Connection connection, String resource, FencingToken token)
       throws SQLException {
     if (connection.getAutoCommit()) {
       throw new InvalidArgumentException(
           "resource '"
               + resource
-              + "' can be fenced in a transaction only: call setAutoCommit(false) before");
+              + "' can only be fenced in a transaction: call setAutoCommit(false) first");
     }
     ROWS.put(connection, resource, token, Map.of());
   }

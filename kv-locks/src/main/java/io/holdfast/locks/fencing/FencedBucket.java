@@ -15,68 +15,84 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Fences writes to a bucket by storing the token in each entry's {@link FenceHeaders#NAME} header. Thread-safe. <p>The lock may be in any bucket or store. A former holder is rejected for a key only after a newer holder has written that key. For data in the lock's own bucket, {@link io.holdfast.locks.GuardedBucket} rejects it immediately. <p>An unfenced write or a delete removes the key's token. Write an empty value instead of deleting.
+ * Fences writes to a bucket by storing the token in each entry's {@link FenceHeaders#NAME} header.
+ * Thread-safe.
+ *
+ * <p>The lock may be in any bucket or store. A former holder is rejected for a key only after a
+ * newer holder has written that key. For data in the lock's own bucket, {@link
+ * io.holdfast.locks.GuardedBucket} rejects it immediately.
+ *
+ * <p>An unfenced write or a delete removes the key's token. Write an empty value instead of
+ * deleting.
  */
 public final class FencedBucket {
-  /**
- * The maximum number of compare-and-set attempts.
- */
+  /** The maximum number of compare-and-set attempts. */
   private static final int TRIES = 16;
 
   private final Bucket bucket;
 
   /**
- * Creates a fenced view of a bucket.
- * @param bucket the bucket to write to
- */
+   * Creates a fenced view of a bucket.
+   *
+   * @param bucket the bucket to write to
+   */
   public FencedBucket(Bucket bucket) {
     this.bucket = bucket;
   }
 
   /**
- * Atomically updates a key, calling {@code change} again after each conflict. <p>Fails with {@link StaleTokenException} if the entry has a newer token, with {@link WrongRevisionException} or {@link AlreadyExistsException} after {@value #TRIES} conflicts, or with any {@link Bucket} error. Only an {@link io.holdfast.kv.IndeterminateException} leaves the outcome unknown.
- * @param key the key
- * @param token the caller's token
- * @param change computes the new value from the current entry; must not block
- * @return the new revision
- */
+   * Atomically updates a key, calling {@code change} again after each conflict.
+   *
+   * <p>Fails with {@link StaleTokenException} if the entry has a newer token, with {@link
+   * WrongRevisionException} or {@link AlreadyExistsException} after {@value #TRIES} conflicts, or
+   * with any {@link Bucket} error. Only an {@link io.holdfast.kv.IndeterminateException} leaves the
+   * outcome unknown.
+   *
+   * @param key the key
+   * @param token the caller's token
+   * @param change computes the new value from the current entry; must not block
+   * @return the new revision
+   */
   public CompletionStage<Long> updateAsync(
       String key, FencingToken token, Function<Optional<Entry>, Bytes> change) {
     return attempt(key, token, change, TRIES);
   }
 
   /**
- * Calls {@link #updateAsync} and waits for the result.
- * @param key the key
- * @param token the caller's token
- * @param change computes the new value from the current entry
- * @return the new revision
- * @throws InterruptedException if interrupted while waiting
- */
+   * Calls {@link #updateAsync} and waits for the result.
+   *
+   * @param key the key
+   * @param token the caller's token
+   * @param change computes the new value from the current entry
+   * @return the new revision
+   * @throws InterruptedException if interrupted while waiting
+   */
   public long update(String key, FencingToken token, Function<Optional<Entry>, Bytes> change)
       throws InterruptedException {
     return Waiting.on(updateAsync(key, token, change));
   }
 
   /**
- * Writes a value unless the entry has a newer token. Fails as {@link #updateAsync} does.
- * @param key the key
- * @param token the caller's token
- * @param value the new value
- * @return the new revision
- */
+   * Writes a value unless the entry has a newer token. Fails as {@link #updateAsync} does.
+   *
+   * @param key the key
+   * @param token the caller's token
+   * @param value the new value
+   * @return the new revision
+   */
   public CompletionStage<Long> putAsync(String key, FencingToken token, Bytes value) {
     return updateAsync(key, token, old -> value);
   }
 
   /**
- * Calls {@link #putAsync} and waits for the result.
- * @param key the key
- * @param token the caller's token
- * @param value the new value
- * @return the new revision
- * @throws InterruptedException if interrupted while waiting
- */
+   * Calls {@link #putAsync} and waits for the result.
+   *
+   * @param key the key
+   * @param token the caller's token
+   * @param value the new value
+   * @return the new revision
+   * @throws InterruptedException if interrupted while waiting
+   */
   public long put(String key, FencingToken token, Bytes value) throws InterruptedException {
     return Waiting.on(putAsync(key, token, value));
   }

@@ -13,15 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The SQL statements of one fenced write. Not thread-safe.
- */
+/** The SQL statements of one fenced write. Not thread-safe. */
 final class RowWrite {
   private static final FencingToken NONE = new FencingToken(0, 0);
 
-  /**
- * The SQL state class of constraint violations.
- */
+  /** The SQL state class of constraint violations. */
   private static final String CONSTRAINT = "23";
 
   private final Connection connection;
@@ -30,9 +26,7 @@ final class RowWrite {
   private final FencingToken token;
   private final List<String> columns = new ArrayList<>();
 
-  /**
- * The column values, token and row ID, in the order that both statements use.
- */
+  /** The column values, token and row ID, in the order that both statements use. */
   private final List<@Nullable Object> parameters = new ArrayList<>();
 
   RowWrite(
@@ -63,9 +57,7 @@ final class RowWrite {
     return names.table + " " + row;
   }
 
-  /**
- * Updates the row if it exists and has no newer token.
- */
+  /** Updates the row if it exists and has no newer token. */
   boolean update() throws SQLException {
     String sql =
         "UPDATE %s SET %s = ? WHERE %s = ? AND (%s IS NULL OR %s <= ?)"
@@ -77,8 +69,9 @@ final class RowWrite {
   }
 
   /**
- * Inserts the row, or returns false if it was inserted concurrently. Uses a savepoint because a conflict aborts the transaction on some databases.
- */
+   * Inserts the row, or returns false if it was inserted concurrently. Uses a savepoint because a
+   * conflict aborts the transaction on some databases.
+   */
   boolean insert() throws SQLException {
     String sql =
         "INSERT INTO %s (%s, %s) VALUES (?%s)"
@@ -105,8 +98,9 @@ final class RowWrite {
   }
 
   /**
- * Returns the row's token, or empty if there is no row. A locking read is needed: a snapshot read could miss the conflicting write, and on MySQL would pin the snapshot for later reads.
- */
+   * Returns the row's token, or empty if there is no row. A locking read is needed: a snapshot read
+   * could miss the conflicting write, and on MySQL would pin the snapshot for later reads.
+   */
   Optional<FencingToken> newestToken() throws SQLException {
     String sql =
         "SELECT %s FROM %s WHERE %s = ? FOR UPDATE".formatted(names.fence, names.table, names.id);

@@ -4,7 +4,8 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.HoldfastException;
 
 /**
- * Thrown when a resource has already seen a newer fencing token, which means that the lock was granted again. The operation had no effect, and the token will never be accepted.
+ * Thrown when a resource has already seen a newer fencing token, which means that the lock was
+ * granted again. The operation had no effect, and the token will never be accepted.
  */
 public final class StaleTokenException extends HoldfastException {
   private static final long serialVersionUID = 1;
@@ -14,11 +15,12 @@ public final class StaleTokenException extends HoldfastException {
   private final FencingToken newest;
 
   /**
- * Creates the exception.
- * @param resource the name of the resource
- * @param token the rejected token
- * @param newest the newest token that the resource has seen
- */
+   * Creates the exception.
+   *
+   * @param resource the name of the resource
+   * @param token the rejected token
+   * @param newest the newest token that the resource has seen
+   */
   public StaleTokenException(String resource, FencingToken token, FencingToken newest) {
     super(
         "'"
@@ -27,29 +29,23 @@ public final class StaleTokenException extends HoldfastException {
             + token
             + ", since it has seen "
             + newest
-            + ": the lock was granted to another meanwhile; acquire it again and begin anew");
+            + ": the lock was granted to another holder; acquire it again and retry");
     this.resource = resource;
     this.token = token;
     this.newest = newest;
   }
 
-  /**
- * {@return the name of the resource}
- */
+  /** {@return the name of the resource} */
   public String resource() {
     return resource;
   }
 
-  /**
- * {@return the rejected token}
- */
+  /** {@return the rejected token} */
   public FencingToken token() {
     return token;
   }
 
-  /**
- * {@return the newest token that the resource has seen}
- */
+  /** {@return the newest token that the resource has seen} */
   public FencingToken newest() {
     return newest;
   }

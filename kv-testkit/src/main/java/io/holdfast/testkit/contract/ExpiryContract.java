@@ -16,12 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Time to live of keys and buckets. The times are the shortest that every precision can hold. */
+/** Tests key and bucket TTLs, with the shortest durations that all stores support. */
 public interface ExpiryContract extends StoreAccess {
   /** The time to live used. */
   Duration SHORT = Duration.ofSeconds(1);
 
-  /** What a store that is no more precise than this may be early. */
+  /** The tolerance for early expiry on stores with coarse clocks. */
   Duration CLOCK_SLACK = Duration.ofMillis(20);
 
   @Test

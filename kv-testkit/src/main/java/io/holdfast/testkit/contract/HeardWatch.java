@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes down what a watch tells. Thread-safe: guarded by itself. */
+/** Records watch events. Thread-safe. */
 final class HeardWatch implements WatchListener {
   private final List<String> heard = new ArrayList<>();
   private final List<Entry> entries = new ArrayList<>();

@@ -23,15 +23,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/**
- * Input that no store may take: each refuses it before anything is tried, with the same error, and
- * serves the next request as if nothing had been asked.
- */
+/** Tests that invalid input is rejected consistently and without side effects. */
 public interface InputContract extends StoreAccess {
   /** Half a surrogate pair: a string that has no UTF-8 form. */
   String HALF_PAIR = "half\uD800";
 
-  /** The other half, alone. */
+  /** A string with an unpaired low surrogate. */
   String LATE_HALF = "\uDC00half";
 
   @Test
@@ -193,7 +190,7 @@ public interface InputContract extends StoreAccess {
                     Transaction.when(condition).then(Operation.Put.of("a", Bytes.EMPTY)).build()));
   }
 
-  /** The store still takes writes, and nothing that was refused has left a trace. */
+  /** Asserts that rejected requests wrote nothing and that writes still work. */
   private void assertServes() {
     long before = await(bucket().statusAsync()).lastRevision();
     assertEquals(0, before);

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Closing a store, and what it says of itself. */
+/** Tests closing a store and reading its capabilities. */
 public interface LifecycleContract extends StoreAccess {
   @Test
   default void shouldSayWhatItIs() {

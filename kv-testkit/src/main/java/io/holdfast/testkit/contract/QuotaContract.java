@@ -21,7 +21,7 @@ import io.holdfast.kv.watch.StateUsage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What a store with a full state refuses, and what it goes on to take. */
+/** Tests which operations a full store rejects and accepts. */
 public interface QuotaContract extends StoreAccess {
   @Test
   default void shouldRefuseGrowthBeyondTheQuota() {
@@ -113,9 +113,7 @@ public interface QuotaContract extends StoreAccess {
         });
   }
 
-  /**
-   * Runs {@code work} under a quota that is used up, whatever expires meanwhile, and lifts it then.
-   */
+  /** Runs {@code work} while the quota is exhausted. */
   private void whileFull(Runnable work) {
     quota(1);
     try {

@@ -21,41 +21,38 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** What the groups of the contract need of the store under test. */
+/** Gives contract tests access to the store under test. */
 public interface StoreAccess {
-  /**
-   * How long something may take that has to happen; generous, since it is only spent when a test
-   * fails.
-   */
+  /** The timeout for expected events. It is generous because only failing tests reach it. */
   Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** The store under test, opened for this test. */
+  /** Returns the store under test. */
   KeyValueStore store();
 
-  /** The operator's way to the state: the store in this process that has it. */
+  /** Returns the in-process store that holds the state, for administrative commands. */
   LocalStore local();
 
-  /** A bucket made for this test, with a history of 5. */
+  /** Returns this test's bucket, which has a history of 5. */
   Bucket bucket();
 
-  /** A bucket name that no other test uses. */
+  /** Returns a unique bucket name. */
   String newName();
 
-  /** The store's time. */
+  /** Returns the store's clock. */
   Clock clock();
 
-  /** Lets at least {@code time} pass for the store. */
+  /** Advances the store's clock by at least {@code time}. */
   void advance(Duration time);
 
-  /** Waits, within bounds, for {@code stage}, and throws what it failed with. */
+  /** Waits for a stage with a timeout, and rethrows its failure. */
   <T> T await(CompletionStage<T> stage);
 
-  /** Leaves a test out where the store has no transactions. */
+  /** Skips the test if the store has no transactions. */
   default void assumeTransactions() {
     assumeTrue(store().capabilities().transactions(), "the store has no transactions");
   }
 
-  /** Another bucket for this test. */
+  /** Creates another bucket for this test. */
   default Bucket newBucket(UnaryOperator<BucketConfig.Builder> settings) {
     return await(
         store().createBucketAsync(settings.apply(BucketConfig.builder(newName())).build()));
@@ -71,23 +68,23 @@ public interface StoreAccess {
     return await(bucket.putAsync(key, Bytes.utf8(value), WriteOptions.DEFAULT));
   }
 
-  /** The text under {@code key} of the test's bucket; "-" when there is none. */
+  /** Returns a value of the test's bucket as text, or "-" if it is absent. */
   default String text(String key) {
     return text(bucket(), key);
   }
 
-  /** The text under {@code key}; "-" when there is none. */
+  /** Returns a value as text, or "-" if it is absent. */
   default String text(Bucket bucket, String key) {
     Optional<Entry> found = await(bucket.getAsync(key));
     return found.map(entry -> entry.value().utf8()).orElse("-");
   }
 
-  /** The history of {@code key} in short: "value@revision", or the kind for a marker. */
+  /** Returns a key's history in the format of {@link #inShort}. */
   default List<String> history(Bucket bucket, String key) {
     return await(bucket.historyAsync(key)).items().stream().map(StoreAccess::inShort).toList();
   }
 
-  /** An entry in short: "key=value@revision", or the kind of marker in place of the value. */
+  /** Formats an entry as {@code key=value@revision}, with a marker's kind in place of the value. */
   static String inShort(Entry entry) {
     return entry.key()
         + "="
@@ -96,13 +93,13 @@ public interface StoreAccess {
         + entry.revision();
   }
 
-  /** The error that {@code call} fails with, be it at once or through its stage. */
+  /** Asserts that a call fails, synchronously or through its stage, and returns the exception. */
   default <X extends HoldfastException> X refused(
       Class<X> kind, Supplier<? extends CompletionStage<?>> call) {
     return assertThrows(kind, () -> await(call.get()));
   }
 
-  /** Waits, within bounds, until {@code holds}. */
+  /** Waits with a timeout until a condition is true. */
   default void eventually(String what, BooleanSupplier holds) {
     long begin = clock().nanos();
     while (!holds.getAsBoolean()) {

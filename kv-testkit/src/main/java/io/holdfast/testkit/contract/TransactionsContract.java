@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Conditions and operations that are one write; skipped where the store has no transactions. */
+/** Tests transactions, if the store supports them. */
 public interface TransactionsContract extends StoreAccess {
   @Test
   default void shouldCommitAllOperationsAtConsecutiveRevisions() {
@@ -297,7 +297,7 @@ public interface TransactionsContract extends StoreAccess {
     assertEquals(1, await(bucket().keysAsync("log.>")).items().size());
   }
 
-  /** Looks come while transactions are applied, where the store applies them beside its callers. */
+  /** Lists entries concurrently with transactions. */
   @Test
   default void shouldShowNoPartOfATransactionInAList() {
     assumeTransactions();

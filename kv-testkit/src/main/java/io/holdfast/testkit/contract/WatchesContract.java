@@ -51,7 +51,7 @@ public interface WatchesContract extends StoreAccess {
     var watch = new HeardWatch();
     try (Watch running = direct.watch(WatchOptions.all(), watch)) {
       long first = put(direct, "a", "1");
-      // A watch begins with what is there, and may begin after the second write.
+      // Otherwise the watch could start after the second write and skip the first.
       eventually("the first is heard", () -> watch.entries().size() == 1);
       put("a", "2");
 
@@ -262,7 +262,7 @@ public interface WatchesContract extends StoreAccess {
     assertEquals(List.of("key-0=1@1"), heard.heard());
   }
 
-  /** Two keys are always changed together, so whoever has caught up finds them equal. */
+  /** Two keys always change together, so they must be equal whenever the watch has caught up. */
   @Test
   @Tag("G4")
   default void shouldTellOfAWholeStateOnlyWithAllOfATransaction() {

@@ -1,7 +1,4 @@
-/**
- * What every store must do, as tests in groups; {@link io.holdfast.testkit.KeyValueStoreContract}
- * puts them together.
- */
+/** The test groups that make up {@link io.holdfast.testkit.KeyValueStoreContract}. */
 @NullMarked
 package io.holdfast.testkit.contract;
 

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Whether a node holds, at the end, what was acknowledged (guarantees G9 to G13): acknowledged is
- * part of held, and held part of attempted. For keys that are written once. Stateless.
+ * Checks durability for write-once keys (guarantees G9 to G13): a node must hold every acknowledged
+ * value, and only values that may have been written.
  */
 public final class Kept {
   private Kept() {}
 
-  /** What is wrong with the {@code held} values of a node, by key. */
+  /** Returns the violations in a node's final values, given by key. */
   public static List<String> violations(String node, Map<String, String> held, List<Op> history) {
     var wrong = new ArrayList<String>();
     Map<String, Set<String>> attempted = new HashMap<>();
@@ -38,7 +38,7 @@ public final class Kept {
           if (!attempted.getOrDefault(key, Set.of()).contains(value)) {
             wrong.add(
                 failed.containsKey(value)
-                    ? node + " holds what was told as failed: " + failed.get(value)
+                    ? node + " holds the value of a failed write: " + failed.get(value)
                     : node + " holds " + value + " of '" + key + "', which nobody wrote");
           }
         });

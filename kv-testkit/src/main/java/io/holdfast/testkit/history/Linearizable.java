@@ -18,19 +18,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the calls on one key can have taken effect one after another, each between its begin and
- * its end (guarantee G1): the search of Wing and Gong with the memory of Lowe (source: "Testing for
- * linearizability", 2017), over a key that has a value or none. Stateless; it never accuses a
- * history that has an order.
+ * Checks that each key's history is linearizable (guarantee G1), using Wing and Gong's search with
+ * Lowe's memoization ("Testing for linearizability", 2017). It reports no false positives.
  *
- * <p>To keep the search small without a wrong accusation: calls that failed and reads that failed
- * say nothing; a write of unknown outcome whose value nobody met is left out, since it changes
- * nothing for anybody; one whose value was met took effect before whoever met it was told.
+ * <p>To keep the search small, it drops failed calls and indeterminate writes whose value was never
+ * observed. An observed indeterminate write is taken to end with its first observation.
  */
 public final class Linearizable {
   private Linearizable() {}
 
-  /** What is wrong, key by key; empty when there is an order for each. */
+  /** Returns one violation for each key that is not linearizable. */
   public static List<String> violations(List<Op> history) {
     Map<String, List<Op>> byKey = history.stream().collect(Collectors.groupingBy(Op::key));
     return byKey.entrySet().stream()
@@ -57,7 +54,7 @@ public final class Linearizable {
       if (op.outcome() == Outcome.OK) {
         kept.add(op);
       } else if (!op.reads() && metAt != null) {
-        // A failed write that was met is a lie that no order explains: it stays out, and is missed.
+        // A failed write stays excluded, so that observing its value is reported as a violation.
         if (op.outcome() == Outcome.UNKNOWN) {
           kept.add(at(op, metAt));
         }
@@ -69,7 +66,7 @@ public final class Linearizable {
     return kept;
   }
 
-  /** When each value was there for certain at the latest. */
+  /** Returns the time by which each value was first observed. */
   private static Map<String, Long> met(List<Op> all) {
     Map<String, Long> met = new HashMap<>();
     for (Op op : all) {
@@ -78,7 +75,7 @@ public final class Linearizable {
         met.merge(seen, op.ended(), Math::min);
       }
     }
-    // An update that somebody met has met what it replaced.
+    // Observing an update also proves the value that it replaced.
     for (boolean more = true; more; ) {
       more = false;
       for (Op op : all) {
@@ -106,10 +103,10 @@ public final class Linearizable {
         ended);
   }
 
-  /** Which calls have been put into the order, and what is there after them. */
+  /** The calls linearized so far and the resulting value. */
   private record State(BitSet done, @Nullable String value) {}
 
-  /** Empty: there is an order. Otherwise the calls that could not come next at the best try. */
+  /** Returns an empty list on success, or the calls at which the longest prefix failed. */
   private static List<Op> search(List<Op> ops) {
     int must = (int) ops.stream().filter(op -> op.ended() != Long.MAX_VALUE).count();
     Deque<State> open = new ArrayDeque<>();
@@ -147,7 +144,7 @@ public final class Linearizable {
     return (int) done.stream().filter(i -> ops.get(i).ended() != Long.MAX_VALUE).count();
   }
 
-  /** Those that began before any other that is left has ended. */
+  /** Returns the remaining calls that began before any other remaining call ended. */
   private static List<Integer> candidates(List<Op> ops, BitSet done) {
     long firstEnd = Long.MAX_VALUE;
     var candidates = new ArrayList<Integer>();

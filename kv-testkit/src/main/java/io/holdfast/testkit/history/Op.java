@@ -3,17 +3,17 @@ package io.holdfast.testkit.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call on one key, as its client saw it. Immutable. Every written value is unique in the run,
- * so that a value that is read names its write.
+ * One call on one key, as its client saw it. Written values are unique, so a read identifies its
+ * write.
  *
- * @param client who called; its calls on one key never overlap
- * @param kind what was called
- * @param value what was written; what was read, null: nothing was there; null for deletes
- * @param expected of an update: the value that it was to replace; null otherwise
- * @param outcome what the client was told
- * @param revision of what was written or read, from 1; 0: not told
- * @param began on one monotonic clock of the run, in nanoseconds
- * @param ended when the client was told; {@link Long#MAX_VALUE} where it never was
+ * @param client the caller, whose calls on one key never overlap
+ * @param kind the operation
+ * @param value the value written or read; null for a delete or an absent key
+ * @param expected the value that an update replaces, otherwise null
+ * @param outcome the result that the client saw
+ * @param revision the revision written or read, or 0 if unknown
+ * @param began the start time in nanoseconds, on a shared monotonic clock
+ * @param ended the reply time, or {@link Long#MAX_VALUE} if there was no reply
  */
 public record Op(
     String client,
@@ -25,27 +25,27 @@ public record Op(
     long revision,
     long began,
     long ended) {
-  /** The calls there are. */
+  /** The type of operation. */
   public enum Kind {
     /** Reads the newest value. */
     GET,
-    /** Writes whatever is there. */
+    /** Writes unconditionally. */
     PUT,
-    /** Writes if nothing is there. */
+    /** Writes if the key is absent. */
     CREATE,
-    /** Writes if {@link Op#expected} is there. */
+    /** Writes if the key has the value {@link Op#expected}. */
     UPDATE,
-    /** Deletes whatever is there. */
+    /** Deletes unconditionally. */
     DELETE
   }
 
-  /** What a client can be told (guarantee G6). */
+  /** The result that a client sees (guarantee G6). */
   public enum Outcome {
-    /** It took effect, once. */
+    /** The operation took effect exactly once. */
     OK,
-    /** It never did and never will. */
+    /** The operation did not and will not take effect. */
     FAIL,
-    /** It may have, or may yet. */
+    /** The operation may have taken effect, or may do so later. */
     UNKNOWN
   }
 

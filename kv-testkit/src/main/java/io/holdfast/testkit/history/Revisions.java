@@ -8,15 +8,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether the revisions of one bucket can be those of one order (guarantee G2): none names two
- * writes, a write that ended before another began has the lower one, a read shows what the write of
- * its revision wrote, and never less than what was acknowledged on its key before it began.
- * Stateless.
+ * Checks a bucket's revisions (guarantee G2): they are unique and follow real-time order, and reads
+ * return the matching value and are never stale.
  */
 public final class Revisions {
   private Revisions() {}
 
-  /** What is wrong. */
+  /** Returns the violations in a history. */
   public static List<String> violations(List<Op> history) {
     var wrong = new ArrayList<String>();
     Map<Long, Op> writes = writes(history, wrong);
@@ -50,7 +48,8 @@ public final class Revisions {
         greatest = greatest == null || before.revision() > greatest.revision() ? before : greatest;
       }
       if (greatest != null && greatest.revision() > op.revision()) {
-        wrong.add("revisions run against time: " + greatest + " ended before " + op + " began");
+        wrong.add(
+            "revisions violate real-time order: " + greatest + " ended before " + op + " began");
       }
     }
   }

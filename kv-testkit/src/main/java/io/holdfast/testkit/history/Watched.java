@@ -11,25 +11,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether what one watcher was told can be what happened (guarantees G20, G21): in the order of
- * revisions, each once, with the value that was written, and nothing acknowledged left out unless a
- * later entry of its key follows. Stateless.
+ * Checks one watcher's events (guarantees G20, G21): they are in revision order, unique and match
+ * the writes, and skip only entries that were superseded.
  */
 public final class Watched {
   private Watched() {}
 
   /**
-   * What a watcher was told.
+   * An event that a watcher received.
    *
-   * @param value empty for a marker
+   * @param value the value, empty for a marker
    */
   public record Event(String key, long revision, String value) {}
 
   /**
-   * What is wrong with what {@code watcher} was told. How far it has to come is not asked here: it
-   * may be told of more later.
+   * Returns the violations in a watcher's events, up to its last event.
    *
-   * @param from the first revision that it had to be told of, from 1
+   * @param from the first revision that it had to receive
    */
   public static List<String> violations(
       String watcher, long from, List<Event> told, List<Op> history) {
@@ -39,7 +37,7 @@ public final class Watched {
     long before = 0;
     for (Event event : told) {
       if (event.revision() <= before) {
-        wrong.add(watcher + " was told of revision " + event.revision() + " after " + before);
+        wrong.add(watcher + " received revision " + event.revision() + " after " + before);
       }
       before = Math.max(before, event.revision());
       last.merge(event.key(), event.revision(), Math::max);
@@ -55,7 +53,7 @@ public final class Watched {
     return wrong;
   }
 
-  /** Events whose values nobody wrote, or was told that they were not written. */
+  /** Finds events whose value was never written, or whose write was reported as failed. */
   private static List<String> invented(String watcher, List<Event> told, List<Op> history) {
     Map<String, Set<String>> attempted = new HashMap<>();
     Set<Long> acknowledged = new HashSet<>();
@@ -82,7 +80,7 @@ public final class Watched {
     if (event == null) {
       return lastOfKey > op.revision() || op.revision() > end
           ? Optional.empty()
-          : Optional.of(watcher + " was never told of " + op);
+          : Optional.of(watcher + " never received " + op);
     }
     String written = op.value() == null ? "" : op.value();
     return event.key().equals(op.key()) && event.value().equals(written)

@@ -1,4 +1,4 @@
-/** What clients saw of a store, and whether a store that keeps its promises can have shown it. */
+/** Records client histories and checks them against the store's guarantees. */
 @NullMarked
 package io.holdfast.testkit.history;
 

@@ -36,10 +36,7 @@ final class ClientClock implements Clock {
     return world.wallTime().plus(wallError);
   }
 
-  /**
-   * World time, in nanoseconds, after which this clock has moved on by {@code nanos}, give or take
-   * one; 0 while it stands still, when only {@link #go} can tell.
-   */
+  /** Converts a duration on this clock to simulation time. Returns 0 while the clock is stopped. */
   synchronized long worldNanosFor(long nanos) {
     if (perMillion == 0) {
       return 0;

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The threads and the clocks of one simulated process. While it is paused, nothing of it runs, and
- * what became due runs late, when it is resumed; after its death nothing runs any more.
+ * The scheduler and clocks of one simulated process. Tasks that become due while it is paused run
+ * when it resumes.
  *
- * <p>Its monotonic clock goes on while it is paused (a stop of the process or a long collection),
- * and stands still while it is suspended (a frozen virtual machine); the wall clock always goes on.
+ * <p>The monotonic clock advances during a pause, as in a long GC, but stops during a suspend, as
+ * in a frozen VM. The wall clock always advances.
  *
- * <p>Thread-safe: guarded by this object. Tasks run where the {@link VirtualScheduler} is run.
+ * <p>Thread-safe. Tasks run on the thread that drives the {@link VirtualScheduler}.
  */
 public final class ClientScheduler implements Scheduler {
   private enum Life {
@@ -34,7 +34,7 @@ public final class ClientScheduler implements Scheduler {
     this.clock = new ClientClock(world.clock());
   }
 
-  /** The process's name. */
+  /** Returns the process name. */
   public String name() {
     return name;
   }
@@ -58,7 +58,7 @@ public final class ClientScheduler implements Scheduler {
     return timer;
   }
 
-  /** Stops the process with its clocks running on, until {@link #resume}. */
+  /** Pauses the process, but not its clocks, until {@link #resume}. */
   public synchronized void pause() {
     if (life == Life.RUNNING) {
       life = Life.PAUSED;
@@ -73,7 +73,7 @@ public final class ClientScheduler implements Scheduler {
     }
   }
 
-  /** Lets a paused or suspended process go on: what became due meanwhile runs now. */
+  /** Resumes the process and runs its overdue tasks. */
   public synchronized void resume() {
     if (life == Life.PAUSED) {
       life = Life.RUNNING;
@@ -84,26 +84,26 @@ public final class ClientScheduler implements Scheduler {
     }
   }
 
-  /** Ends the process for ever. */
+  /** Stops the process permanently. */
   public synchronized void kill() {
     life = Life.DEAD;
     held.clear();
   }
 
-  /** Whether its tasks run now. */
+  /** Returns whether the process is running. */
   public synchronized boolean running() {
     return life == Life.RUNNING;
   }
 
-  /** Whether it was killed. */
+  /** Returns whether the process was killed. */
   public synchronized boolean dead() {
     return life == Life.DEAD;
   }
 
   /**
-   * Lets the monotonic clock run fast or slow from now on.
+   * Sets the rate of the monotonic clock.
    *
-   * @param partsPerMillion how far it moves in a million parts of true time; positive
+   * @param partsPerMillion a positive rate, where 1,000,000 is true time
    */
   public void clockRate(long partsPerMillion) {
     if (partsPerMillion <= 0) {
@@ -118,7 +118,7 @@ public final class ClientScheduler implements Scheduler {
     clock.setWallError(ahead);
   }
 
-  /** Runs the timer's task, unless the process cannot run or its own clock is not there yet. */
+  /** Runs a timer if the process is running and the timer is due on its own clock. */
   private void fire(Timer timer) {
     synchronized (this) {
       if (life == Life.DEAD || timer.cancelled) {

@@ -1,15 +1,15 @@
 package io.holdfast.testkit.simulation;
 
-/** What becomes of one request, and of its answer. */
+/** How the simulated network treats a request and its reply. */
 public enum Fate {
-  /** It arrives, and so does its answer. */
+  /** The request and its reply both arrive. */
   DELIVERED,
-  /** It arrives twice, the second time late. */
+  /** The request arrives twice, the second time late. */
   DOUBLED,
-  /** It never arrives; its sender waits in vain. */
+  /** The request is dropped. */
   LOST,
-  /** It arrives late, when its sender has given up. */
+  /** The request arrives after its sender has timed out. */
   LATE,
-  /** It arrives, and its answer never does. */
+  /** The request arrives, but its reply is dropped. */
   UNANSWERED
 }

@@ -3,22 +3,21 @@ package io.holdfast.testkit.simulation;
 import java.time.Duration;
 
 /**
- * What the simulated network does, as probabilities from 0 to 1 per message and as virtual times.
- * Immutable; start from {@link #NONE} or {@link #HARSH}.
+ * The delays and per-message fault probabilities (0 to 1) of the simulated network. Start with
+ * {@link #NONE} or {@link #HARSH}.
  *
- * <p>Messages between one client and the server keep their order, as on one connection, but for the
- * late ones: these are what an earlier connection still delivers after the client gave it up.
+ * <p>A client's messages stay in order, except late ones, which model an abandoned connection.
  *
- * @param delay the longest normal time of one message; each takes a random part of it
- * @param slow how many messages, and all behind them, take up to {@code slowDelay}
- * @param slowDelay the longest time of a slow message
- * @param lostRequests how many requests never arrive
- * @param lateRequests how many requests arrive up to {@code lateDelay} later, with nobody waiting
- * @param lateDelay the longest time of a late request
- * @param lostReplies how many answers never arrive, to requests that did
- * @param duplicates how many requests arrive twice, the second time up to {@code lateDelay} later
- * @param watchCuts how many watch events are lost with their connection, so that the watch resumes
- * @param requestTimeout the longest a client waits for an answer
+ * @param delay the maximum normal latency
+ * @param slow the probability that a message, and those behind it, is slow
+ * @param slowDelay the maximum latency of a slow message
+ * @param lostRequests the probability that a request is dropped
+ * @param lateRequests the probability that a request arrives after its timeout
+ * @param lateDelay the maximum latency of a late or duplicate request
+ * @param lostReplies the probability that a reply is dropped
+ * @param duplicates the probability that a request arrives twice
+ * @param watchCuts the probability that a watch disconnects at an event
+ * @param requestTimeout how long a client waits for a reply
  */
 public record FaultPlan(
     Duration delay,
@@ -31,12 +30,12 @@ public record FaultPlan(
     double duplicates,
     double watchCuts,
     Duration requestTimeout) {
-  /** Everything arrives at once. */
+  /** No delays and no faults. */
   public static final FaultPlan NONE =
       new FaultPlan(
           Duration.ZERO, 0, Duration.ZERO, 0, 0, Duration.ZERO, 0, 0, 0, Duration.ofSeconds(5));
 
-  /** A network on a bad day: everything that can go wrong does so every few dozen messages. */
+  /** Each kind of fault occurs every few dozen messages. */
   public static final FaultPlan HARSH =
       new FaultPlan(
           Duration.ofMillis(20),
@@ -64,16 +63,16 @@ public record FaultPlan(
       }
     }
     if (requestTimeout.isNegative() || requestTimeout.isZero()) {
-      throw new IllegalArgumentException("request time-out must be positive: " + requestTimeout);
+      throw new IllegalArgumentException("request timeout must be positive: " + requestTimeout);
     }
   }
 
-  /** The same delays with nothing lost, late, doubled or cut. */
+  /** Returns a plan with the same normal latency and no faults. */
   public FaultPlan withoutLosses() {
     return new FaultPlan(delay, 0, slowDelay, 0, 0, lateDelay, 0, 0, 0, requestTimeout);
   }
 
-  /** This plan with every probability multiplied by {@code factor}, at most 1. */
+  /** Returns a plan with each probability multiplied by {@code factor} and capped at 1. */
   public FaultPlan scaledBy(double factor) {
     return new FaultPlan(
         delay,

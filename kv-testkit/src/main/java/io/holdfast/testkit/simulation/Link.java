@@ -6,8 +6,8 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
 /**
- * What lies between one client and the server: a channel each way, and the seeded draws that decide
- * what befalls each message. Confined to the thread that runs the simulation.
+ * The connection between a client and the server, with seeded faults. Confined to the simulation
+ * thread.
  */
 final class Link {
   private final VirtualScheduler world;
@@ -18,7 +18,7 @@ final class Link {
   private final Channel replies;
   private boolean up = true;
 
-  /** {@code script} tells what becomes of the next request; empty: that is drawn. */
+  /** Creates a link. {@code script} can override the random fate of each request. */
   Link(
       VirtualScheduler world,
       SplittableRandom random,
@@ -71,27 +71,27 @@ final class Link {
     return probability > 0 && random.nextDouble() < probability;
   }
 
-  /** A random part of {@code longest}. */
+  /** Returns a random duration up to {@code longest}. */
   Duration drawUpTo(Duration longest) {
     return longest.isZero() ? longest : Duration.ofNanos(random.nextLong(longest.toNanos() + 1));
   }
 
-  /** Brings {@code arrival} to the server in order, unless the link is down then. */
+  /** Delivers a request in order, unless the link is down on arrival. */
   void request(Runnable arrival) {
     requests.send(drawDelay(), () -> deliver(arrival));
   }
 
-  /** Brings {@code arrival} to the server some time, out of order. */
+  /** Delivers a request late and out of order. */
   void lateRequest(Runnable arrival) {
     world.schedule(drawUpTo(plan.get().lateDelay()), () -> deliver(arrival));
   }
 
-  /** Brings {@code arrival} to the client in order, unless the link is down then. */
+  /** Delivers a reply in order, unless the link is down on arrival. */
   void reply(Runnable arrival) {
     reply(arrival, () -> {});
   }
 
-  /** The same; {@code lost} runs when the link is down then. */
+  /** Delivers a reply, or runs {@code lost} if the link is down on arrival. */
   void reply(Runnable arrival, Runnable lost) {
     replies.send(drawDelay(), up(arrival, lost));
   }

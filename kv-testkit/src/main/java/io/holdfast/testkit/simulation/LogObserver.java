@@ -6,18 +6,18 @@ import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.watch.StoreView;
 
 /**
- * Sees every log entry as it is applied, on the thread that runs the simulation, before anybody
- * hears of it. It must not change the world.
+ * Receives each applied log entry on the simulation thread, before any client sees it. Must not
+ * change the simulation.
  */
 @FunctionalInterface
 public interface LogObserver {
   /**
-   * One entry was applied.
+   * Called after an entry is applied.
    *
-   * @param header its place and times
+   * @param header the entry's index, term and timestamps
    * @param command its only command
-   * @param outcome what it came to
-   * @param after the state after it
+   * @param outcome the command's result
+   * @param after the resulting state
    */
   void applied(EntryHeader header, Command command, Outcome outcome, StoreView after);
 }

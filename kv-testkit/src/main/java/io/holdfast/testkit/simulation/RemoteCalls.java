@@ -16,11 +16,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests and answers between one client and the server, with all that befalls them. A write whose
- * answer is missing fails with {@link IndeterminateException}, since the client cannot know, and so
- * does one that was refused for the moment while another copy of it is still on its way; a read,
- * and what was certainly never sent, with {@link UnavailableException}. Confined to the thread that
- * runs the simulation.
+ * Sends a client's requests over the faulty link. A write that may still take effect fails with
+ * {@link IndeterminateException}; reads and unsent requests fail with {@link UnavailableException}.
+ * Confined to the simulation thread.
  */
 final class RemoteCalls {
   private final ClientScheduler client;
@@ -33,9 +31,9 @@ final class RemoteCalls {
   private boolean closed;
 
   /**
-   * The calls of {@code client}.
+   * Creates the request sender of a client.
    *
-   * @param recognised whether a write that arrives twice takes effect once
+   * @param recognised whether the server deduplicates writes
    */
   RemoteCalls(
       ClientScheduler client, SimulatedServer server, Link link, Trace trace, boolean recognised) {
@@ -70,7 +68,7 @@ final class RemoteCalls {
     return call.answer;
   }
 
-  /** Fails what is under way. Idempotent. */
+  /** Fails all pending requests. Idempotent. */
   void close() {
     closed = true;
     List.copyOf(underWay).forEach(call -> call.giveUp("the client was closed"));
@@ -90,7 +88,7 @@ final class RemoteCalls {
     private final CompletableFuture<T> answer = new CompletableFuture<>();
     private Cancellation timer = () -> {};
 
-    /** Whether it was sent twice and the server has yet to meet the second one. */
+    /** Whether a duplicate is still in flight. */
     private boolean copyUnderWay;
 
     Call(Effect effect, Supplier<String> what, Request<T> request) {

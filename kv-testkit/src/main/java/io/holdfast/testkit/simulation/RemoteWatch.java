@@ -11,9 +11,8 @@ import io.holdfast.kv.time.Mailbox;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's end of a watch: it survives the loss of its connection by opening another one from
- * where it stands, and drops what it has seen already (guarantee G21). Confined to the thread that
- * runs the simulation.
+ * The client side of a watch. It resumes from its last revision after a disconnect and drops
+ * duplicates (guarantee G21). Confined to the simulation thread.
  */
 final class RemoteWatch implements Watch {
   private final RemoteWatches watches;
@@ -51,7 +50,7 @@ final class RemoteWatch implements Watch {
     }
   }
 
-  /** Ends it from this side, and tells the listener. */
+  /** Closes the watch and notifies the listener. */
   void end(HoldfastException why) {
     mailbox.execute(
         () -> {
@@ -62,9 +61,7 @@ final class RemoteWatch implements Watch {
         });
   }
 
-  /**
-   * Opens a connection from where this watch stands; what an earlier one still brings is dropped.
-   */
+  /** Reconnects at the current position. Events from the old connection are dropped. */
   void connect() {
     if (closed) {
       return;
@@ -86,7 +83,7 @@ final class RemoteWatch implements Watch {
     }
   }
 
-  /** Takes an event of {@code source} to the listener, in order. */
+  /** Delivers an event in order, if {@code source} is the current connection. */
   void arrived(WatchFeed source, Runnable event) {
     mailbox.execute(
         () -> {
@@ -130,7 +127,7 @@ final class RemoteWatch implements Watch {
     listener.onClosed(why);
   }
 
-  /** An initial state that was cut off is listed again, since it has no place to go on from. */
+  /** An interrupted initial listing cannot be resumed, so it is repeated. */
   private Start resumeAt() {
     if (synced) {
       return Start.from(position + 1);

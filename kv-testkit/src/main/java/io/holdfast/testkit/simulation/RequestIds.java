@@ -4,8 +4,8 @@ import io.holdfast.kv.command.MessageId;
 import java.util.TreeSet;
 
 /**
- * Numbers the writes of one client's life, and knows below which all are answered. Confined to the
- * thread that runs the simulation.
+ * Numbers a client's writes and tracks the oldest unanswered one. Confined to the simulation
+ * thread.
  */
 final class RequestIds {
   private final String client;

@@ -39,7 +39,7 @@ final class ServerSession {
   }
 
   void end() {
-    // The watches first, in the order they came: the store keeps them in none.
+    // End the watches first, because the store would close them in a nondeterministic order.
     List.copyOf(onEnd).forEach(Runnable::run);
     onEnd.clear();
     store.close();

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** One bucket as a simulated client reaches it: each method is one request to the server's own. */
+/** A bucket handle that sends each call over the simulated network. */
 final class SimulatedBucket implements Bucket {
   private final String name;
   private final RemoteCalls calls;
@@ -162,7 +162,7 @@ final class SimulatedBucket implements Bucket {
   }
 
   private InvalidArgumentException lacking(String what) {
-    return new InvalidArgumentException(capabilities.description() + " does not know " + what);
+    return new InvalidArgumentException(capabilities.description() + " does not support " + what);
   }
 
   private <T> CompletionStage<T> read(

@@ -6,8 +6,8 @@ import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.KeyValueStore;
 
 /**
- * One simulated process: its threads and clocks, and the store as it reaches it. Confined to the
- * thread that runs the simulation.
+ * A simulated process with its own scheduler, clocks and store connection. Confined to the
+ * simulation thread.
  */
 public final class SimulatedClient {
   private final ClientScheduler scheduler;
@@ -31,39 +31,39 @@ public final class SimulatedClient {
         capabilities);
   }
 
-  /** Its name. */
+  /** Returns the client's name. */
   public String name() {
     return scheduler.name();
   }
 
-  /** Its threads and clocks; pause, suspend and kill it there. */
+  /** Returns the scheduler, through which the process can be paused, suspended or killed. */
   public ClientScheduler scheduler() {
     return scheduler;
   }
 
-  /** The store, over its own connection. */
+  /** Returns this client's connection to the store. */
   public KeyValueStore store() {
     return store;
   }
 
   /**
-   * The store as a NATS server would give it: it refuses keys that a lease owns and transactions,
-   * and takes a request that arrives twice for two.
+   * Returns a connection that behaves like plain NATS: no owned keys, transactions or
+   * deduplication.
    *
-   * @param ttl {@code NONE}: a server before 2.11
+   * @param ttl the per-key TTL precision; {@code NONE} models servers before 2.11
    */
   public KeyValueStore plainStore(TtlPrecision ttl) {
     return reached(
         new Capabilities("simulated NATS server", false, false, ttl, Durability.UNKNOWN));
   }
 
-  /** Cuts it off from the server: what would arrive meanwhile, either way, is lost. */
+  /** Drops all messages in both directions until {@link #reconnect}. */
   public void disconnect() {
     trace.add(name(), () -> "is cut off");
     link.setUp(false);
   }
 
-  /** Ends {@link #disconnect}. */
+  /** Restores the connection. */
   public void reconnect() {
     trace.add(name(), () -> "is connected again");
     link.setUp(true);

@@ -18,11 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A log whose leaders come and go: each command is an entry, applied at the virtual instant it
- * arrives while somebody leads, and refused while nobody does. Lease time stands still between two
- * leaders (guarantee G25). What expires does so at its deadline, the earliest that is allowed, so
- * that nobody is spared by a log that looks at the time now and then. Confined to the thread that
- * runs the simulation.
+ * A log that applies each command immediately, or rejects it while there is no leader. Lease time
+ * stops between leaders (guarantee G25). Keys expire exactly at their deadline, the worst case for
+ * clients. Confined to the simulation thread.
  */
 final class SimulatedLog implements CommandLog {
   private final StateMachine state;
@@ -51,13 +49,13 @@ final class SimulatedLog implements CommandLog {
     return led;
   }
 
-  /** The leader is gone, with its clock. */
+  /** Removes the leader and stops lease time. */
   void stopLeading() {
     led = false;
     nextTick.cancel();
   }
 
-  /** A new leader goes on from the last entry, and what the one before it still sends is void. */
+  /** Starts a new term, and replays a stale expiry command, which must have no effect. */
   void lead() {
     led = true;
     term++;
@@ -141,6 +139,6 @@ final class SimulatedLog implements CommandLog {
 
   private static <T> CompletableFuture<T> noLeader() {
     return CompletableFuture.failedFuture(
-        new UnavailableException("nobody leads the simulated log at this moment: try again"));
+        new UnavailableException("the simulated log has no leader: try again"));
   }
 }

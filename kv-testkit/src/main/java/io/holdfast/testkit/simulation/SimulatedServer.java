@@ -12,9 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The store that every simulated client talks to: the real state machine behind a log whose leader
- * can go, in a process that can go down and come back with its state. Confined to the thread that
- * runs the simulation.
+ * The real state machine behind a simulated log, with leader changes and restarts. Confined to the
+ * simulation thread.
  */
 public final class SimulatedServer {
   private final VirtualScheduler world;
@@ -33,29 +32,29 @@ public final class SimulatedServer {
     this.log = new SimulatedLog(state, node);
   }
 
-  /** The state as applied so far. */
+  /** Returns the applied state. */
   public StoreView view() {
     return state.view();
   }
 
-  /** The store as an operator of the server reaches it, past every network. */
+  /** Returns a store that bypasses the simulated network. */
   public LocalStore store() {
     return new LogBackedStore("simulated server", log, state, node);
   }
 
-  /** Shows every log entry to {@code observer} from now on. */
+  /** Registers an observer for all later log entries. */
   public void observe(LogObserver observer) {
     log.observe(observer);
   }
 
-  /** Lets the leader's monotonic clock run fast or slow; see {@link ClientScheduler#clockRate}. */
+  /** Sets the rate of the leader's monotonic clock; see {@link ClientScheduler#clockRate}. */
   public void clockRate(long partsPerMillion) {
     node.clockRate(partsPerMillion);
   }
 
   /**
-   * Takes the leader away, and gives a new one after {@code gap}. Connections and watches stay;
-   * what arrives meanwhile is refused.
+   * Simulates an election that takes {@code gap}. Connections and watches survive, but requests are
+   * rejected meanwhile.
    */
   public void changeLeader(Duration gap) {
     trace.add("server", () -> "leader lost for " + gap);
@@ -75,13 +74,13 @@ public final class SimulatedServer {
     leadAgainAfter(downTime);
   }
 
-  /** Ends the process for ever: what goes on from here on is the clients'. */
+  /** Stops the server permanently. */
   public void kill() {
     up = false;
     node.kill();
   }
 
-  /** Whether it serves at this moment. */
+  /** Returns whether the server is up and has a leader. */
   public boolean serving() {
     return up && log.led();
   }

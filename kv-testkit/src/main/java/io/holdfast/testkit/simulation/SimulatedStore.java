@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The store as one simulated client reaches it. Confined to the thread that runs the simulation:
- * waiting methods need another thread that runs it.
+ * A client's connection to the simulated store. Confined to the simulation thread; blocking methods
+ * need another thread to drive the simulation.
  */
 final class SimulatedStore implements KeyValueStore {
   private final RemoteCalls calls;

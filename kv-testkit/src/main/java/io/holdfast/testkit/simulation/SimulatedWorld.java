@@ -31,37 +31,37 @@ public final class SimulatedWorld {
     this.server = new SimulatedServer(time, trace);
   }
 
-  /** A world without faults so far, whose every draw follows from {@code seed}. */
+  /** Creates a simulation without faults whose random choices derive from {@code seed}. */
   public static SimulatedWorld of(long seed) {
     return new SimulatedWorld(seed, false);
   }
 
-  /** The same world, which also writes its {@link #trace}. */
+  /** Creates a simulation that also records a {@link #trace}. */
   public static SimulatedWorld recording(long seed) {
     return new SimulatedWorld(seed, true);
   }
 
-  /** Virtual time; run it to make anything happen. */
+  /** Returns the scheduler that drives the simulation. */
   public VirtualScheduler time() {
     return time;
   }
 
-  /** The store's other end. */
+  /** Returns the server. */
   public SimulatedServer server() {
     return server;
   }
 
-  /** What happened so far; empty unless recording. */
+  /** Returns the event trace, which is empty unless recording. */
   public Trace trace() {
     return trace;
   }
 
-  /** A source of seeded numbers of its own, for a script that runs in this world. */
+  /** Returns an independent seeded generator for the test's own choices. */
   public SplittableRandom randomForScript() {
     return random.split();
   }
 
-  /** One more client, connected. */
+  /** Adds a connected client. */
   public SimulatedClient client(String name) {
     ClientScheduler sender = time.client(name);
     var link = new Link(time, random.split(), () -> faults, () -> script.apply(sender));
@@ -69,15 +69,14 @@ public final class SimulatedWorld {
   }
 
   /**
-   * Has {@code script} tell what becomes of each request from now on, in the order they are sent,
-   * so that a test can try one misfortune after another. It is given the process that sends, which
-   * it may pause, too. Where it tells nothing, the fate is drawn.
+   * Scripts the fate of each request, in send order. The script receives the sender, which it may
+   * also pause. An empty result selects a random fate.
    */
   public void fates(Function<ClientScheduler, Optional<Fate>> script) {
     this.script = script;
   }
 
-  /** What the network does from now on. */
+  /** Sets the network faults for later messages. */
   public void faults(FaultPlan plan) {
     faults = plan;
   }

@@ -10,9 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The log as one connection sees it: a write carries the request id that its client gave it, so
- * that a request which arrives twice is recognised. Confined to the thread that runs the
- * simulation.
+ * Attaches the client's request ID to each write so that duplicates are detected. Confined to the
+ * simulation thread.
  */
 final class StampingLog implements CommandLog {
   private final CommandLog log;
@@ -22,7 +21,7 @@ final class StampingLog implements CommandLog {
     this.log = log;
   }
 
-  /** Runs {@code work}, whose writes are those of request {@code id}. */
+  /** Runs {@code work}, tagging its writes with {@code id}. */
   <T> T during(MessageId id, Supplier<T> work) {
     var before = current;
     current = id;
@@ -36,7 +35,7 @@ final class StampingLog implements CommandLog {
   @Override
   public CompletableFuture<Outcome> submit(Command command) {
     if (command instanceof Command.Write write && !current.equals(MessageId.NONE)) {
-      // The same bytes each time: what the server would add of its own is not part of the request.
+      // Omit the server's deadline so that duplicates are byte-identical.
       return log.submit(
           new Command.Write(
               write.bucket(), write.conditions(), write.operations(), current, LeaseTime.NEVER));
@@ -64,7 +63,7 @@ final class StampingLog implements CommandLog {
     return log.durability();
   }
 
-  /** The log stays: it serves other connections. */
+  /** Does nothing, because other connections share the log. */
   @Override
   public void close() {}
 }

@@ -18,14 +18,14 @@ public final class Trace {
     this.recording = recording;
   }
 
-  /** Adds a line; {@code event} is asked for it only while recording. */
+  /** Adds a line. The supplier is called only while recording. */
   public void add(String who, Supplier<String> event) {
     if (recording) {
       lines.add(String.format("%12.6f  %-8s  %s", world.clock().nanos() / 1e9, who, event.get()));
     }
   }
 
-  /** All lines so far. */
+  /** Returns the recorded lines. */
   public List<String> lines() {
     return List.copyOf(lines);
   }

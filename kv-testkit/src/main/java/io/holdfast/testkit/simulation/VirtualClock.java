@@ -3,7 +3,7 @@ package io.holdfast.testkit.simulation;
 import io.holdfast.kv.time.Clock;
 import java.time.Instant;
 
-/** Time that is moved by hand. Read by any thread; written by the one that runs the simulation. */
+/** A manual clock. Written by the simulation thread and read by any thread. */
 final class VirtualClock implements Clock {
   private volatile long nanos;
   private volatile Instant wallAtZero = VirtualScheduler.EPOCH;

@@ -10,22 +10,18 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scheduler whose time moves only when somebody runs it: a task takes no time, and between tasks
- * the clock jumps to the next one. Tasks due at the same instant run in an order that the seed
- * decides, so the same seed and the same calls give the same run, and other seeds give other
- * interleavings.
+ * A deterministic scheduler in virtual time. Tasks take no time, and the clock jumps to the next
+ * due task. The seed decides the order of simultaneous tasks.
  *
- * <p>Thread-safe: the queue is guarded by this object, the clock is volatile. Tasks run on the
- * thread that calls {@link #step}, {@link #run}, {@link #runUntil} or {@link #advance}; call these
- * from one thread at a time. A run repeats exactly only where that one thread makes all the calls.
- *
- * <p>What a task throws comes out of the method that ran it.
+ * <p>Tasks run on the thread that calls {@link #step}, {@link #run}, {@link #runUntil} or {@link
+ * #advance}, and their exceptions propagate to it. Only one thread may call those methods at a
+ * time. Any thread may submit tasks, but only single-threaded runs are reproducible.
  */
 public final class VirtualScheduler implements Scheduler {
-  /** Where wall time starts: 2026-01-01T00:00:00Z. */
+  /** The initial wall time, 2026-01-01T00:00:00Z. */
   public static final Instant EPOCH = Instant.ofEpochSecond(1_767_225_600L);
 
-  /** Tasks that one {@link #run} may take: periodic work would go on for ever. */
+  /** Bounds {@link #run}, which periodic tasks would keep busy forever. */
   private static final long LONGEST_RUN = 10_000_000;
 
   private final VirtualClock clock = new VirtualClock();
@@ -33,7 +29,7 @@ public final class VirtualScheduler implements Scheduler {
   private final PriorityQueue<Task> tasks = new PriorityQueue<>();
   private long created;
 
-  /** A scheduler at time zero whose ties are broken by {@code seed}. */
+  /** Creates a scheduler at time zero that breaks ties by {@code seed}. */
   public VirtualScheduler(long seed) {
     this.order = new SplittableRandom(seed);
   }
@@ -43,7 +39,7 @@ public final class VirtualScheduler implements Scheduler {
     return clock;
   }
 
-  /** Runs {@code task} at the present instant, among whatever else is due then. */
+  /** Schedules a task for the current instant. */
   @Override
   public void execute(Runnable task) {
     enqueue(0, task);
@@ -55,30 +51,30 @@ public final class VirtualScheduler implements Scheduler {
     return () -> remove(queued);
   }
 
-  /** Another node of the same world: a scheduler that can be paused, suspended and killed. */
+  /** Returns a scheduler for one simulated process, which can be paused, suspended and killed. */
   public ClientScheduler client(String name) {
     return new ClientScheduler(name, this);
   }
 
-  /** Makes the wall clock jump to {@code now}, either way; the monotonic clock does not notice. */
+  /** Sets the wall clock without affecting the monotonic clock. */
   public void setWallTime(Instant now) {
     clock.setWallTime(now);
   }
 
-  /** Virtual time since the beginning. */
+  /** Returns the elapsed virtual time. */
   public Duration elapsed() {
     return Duration.ofNanos(clock.nanos());
   }
 
-  /** Moves to the next task and runs it; false when there is none. */
+  /** Runs the next task, or returns false if there is none. */
   public boolean step() {
     return step(Long.MAX_VALUE);
   }
 
   /**
-   * Runs until nothing is left.
+   * Runs until no task is left.
    *
-   * @throws IllegalStateException when that does not come about within ten million tasks
+   * @throws IllegalStateException after ten million tasks
    */
   public void run() {
     for (long ran = 0; step(); ran++) {
@@ -92,10 +88,10 @@ public final class VirtualScheduler implements Scheduler {
   }
 
   /**
-   * Runs until {@code condition} holds, which is asked after each task.
+   * Runs until a condition is true, checking it after each task.
    *
-   * @param bound the longest virtual time to run for
-   * @return whether it came to hold; if not, time has moved on by {@code bound}
+   * @param bound the maximum virtual time to run
+   * @return false if {@code bound} elapsed first
    */
   public boolean runUntil(BooleanSupplier condition, Duration bound) {
     long end = sum(clock.nanos(), nanosOf(bound));
@@ -108,9 +104,7 @@ public final class VirtualScheduler implements Scheduler {
     return true;
   }
 
-  /**
-   * Runs everything that is due within {@code time}, and leaves the clock exactly that much later.
-   */
+  /** Advances the clock by exactly {@code time}, running all tasks that become due. */
   public void advance(Duration time) {
     runUntil(() -> false, time);
   }
@@ -158,10 +152,7 @@ public final class VirtualScheduler implements Scheduler {
     return sum < nanos ? Long.MAX_VALUE : sum;
   }
 
-  /**
-   * By time, then by the seed's draw. Equality is identity: a task is cancelled as the object it
-   * is.
-   */
+  /** Ordered by due time and then by a seeded random value. Equality is by identity. */
   private static final class Task implements Comparable<Task> {
     final long dueNanos;
     final long tieBreak;

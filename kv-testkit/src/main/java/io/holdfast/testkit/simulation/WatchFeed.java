@@ -37,7 +37,7 @@ final class WatchFeed implements WatchListener {
     this.link = watches.link;
   }
 
-  /** Asks the server for the watch; without an answer in time the client asks again. */
+  /** Requests the watch, and retries after a timeout. */
   void request() {
     if (link.drawFate() != Fate.LOST) {
       link.request(this::open);
@@ -51,7 +51,7 @@ final class WatchFeed implements WatchListener {
         });
   }
 
-  /** The client has no use for it any more; the server hears of it later. */
+  /** Sends a request to close the watch. */
   void abandon() {
     link.request(this::stop);
   }
@@ -128,7 +128,7 @@ final class WatchFeed implements WatchListener {
     }
   }
 
-  /** What comes after a lost event never arrives on the same connection. */
+  /** Drops all events after a lost one, as a broken connection would. */
   private void arrive(Runnable event) {
     if (!gap) {
       target.arrived(this, event);

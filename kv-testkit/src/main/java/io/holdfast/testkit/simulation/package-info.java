@@ -1,6 +1,6 @@
 /**
- * A world in which a whole distributed run is one thread and one seed: virtual time, clients that
- * pause and die, a network that delays and loses, and a store behind it whose log can be replayed.
+ * Deterministic, single-threaded simulation of a server and its clients, with virtual time, process
+ * pauses and network faults.
  */
 @NullMarked
 package io.holdfast.testkit.simulation;

@@ -18,7 +18,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects HTTP requests that have a stale fencing token. Thread-safe. <table><caption>Error responses</caption> <tr><td>412</td><td>The filter has seen a newer token, or the handler threw {@link StaleTokenException}</td></tr> <tr><td>428</td><td>The token is missing; GET, HEAD and OPTIONS need none</td></tr> <tr><td>400</td><td>The token is malformed</td></tr> </table> <p>The final write must check the token too. An admitted request can be overtaken by a newer holder, and each service instance has its own guard.
+ * Rejects HTTP requests that have a stale fencing token. Thread-safe.
+ *
+ * <table>
+ * <caption>Error responses</caption> <tr><td>412</td><td>The filter has seen a newer token, or the handler threw {@link StaleTokenException}</td></tr> <tr><td>428</td><td>The token is missing; GET, HEAD and OPTIONS need none</td></tr> <tr><td>400</td><td>The token is malformed</td></tr>
+ * </table>
+ *
+ * <p>The final write must check the token too. An admitted request can be overtaken by a newer
+ * holder, and each service instance has its own guard.
  */
 public final class FenceFilter implements Filter {
   private static final int PRECONDITION_REQUIRED = 428;
@@ -27,32 +34,33 @@ public final class FenceFilter implements Filter {
 
   private final Admission admission;
 
-  /**
- * Checks the token of a request. Must be thread-safe.
- */
+  /** Checks the token of a request. Must be thread-safe. */
   @FunctionalInterface
   public interface Admission {
     /**
- * Accepts or rejects a request.
- * @param request the request
- * @param token its token
- * @throws StaleTokenException if the token is stale
- */
+     * Accepts or rejects a request.
+     *
+     * @param request the request
+     * @param token its token
+     * @throws StaleTokenException if the token is stale
+     */
     void admit(HttpServletRequest request, FencingToken token);
   }
 
   /**
- * Creates a filter for one resource.
- * @param guard the resource's guard
- */
+   * Creates a filter for one resource.
+   *
+   * @param guard the resource's guard
+   */
   public FenceFilter(FenceGuard guard) {
     this((request, token) -> guard.admit(token));
   }
 
   /**
- * Creates a filter for several resources.
- * @param admission selects the resource and checks the token
- */
+   * Creates a filter for several resources.
+   *
+   * @param admission selects the resource and checks the token
+   */
   public FenceFilter(Admission admission) {
     this.admission = admission;
   }

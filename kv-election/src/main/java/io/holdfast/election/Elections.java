@@ -2,6 +2,7 @@ package io.holdfast.election;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.election.internal.ElectionClient;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Waiting;
 import io.holdfast.locks.Locks;

@@ -7,10 +7,10 @@ import java.time.Instant;
  * A clock that a test sets. Volatile, so that setting it happens-before what a reader of the new
  * time sees.
  */
-final class TestClock implements Clock {
+public final class TestClock implements Clock {
   private volatile long nanos;
 
-  void moveTo(long newNanos) {
+  public void moveTo(long newNanos) {
     nanos = newNanos;
   }
 

@@ -1,6 +1,10 @@
 package io.holdfast.locks;
 
-import io.holdfast.locks.LeaseTerm.Moment;
+import io.holdfast.locks.internal.hold.HoldPhase;
+import io.holdfast.locks.internal.hold.HoldSpan;
+import io.holdfast.locks.internal.hold.HoldTimes;
+import io.holdfast.locks.internal.session.LeaseTerm;
+import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
 import java.time.Duration;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Expect;
@@ -24,7 +28,7 @@ public class TwoReleasesTest {
               new TestClock(),
               Duration.ofNanos(110),
               Duration.ofNanos(10),
-              new Moment(0, 0),
+              new Timestamp(0, 0),
               () -> {},
               () -> {}),
           new HoldSpan(new TestClock(), HoldTimes.ANY));

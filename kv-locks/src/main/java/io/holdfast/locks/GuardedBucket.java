@@ -7,6 +7,8 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.protocol.LockRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +25,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class GuardedBucket {
   /** A retry is needed only if the holder changes its value concurrently. */
-  private static final int TRIES = 8;
+  private static final int MAX_ATTEMPTS = 8;
 
   private final Bucket bucket;
   private final MutexHandle held;
@@ -45,7 +47,7 @@ public final class GuardedBucket {
    * Commits a transaction if the lock is still held.
    *
    * <p>Fails with {@link LockLostException} if the hold has ended, or with {@link
-   * WrongRevisionException} if the holder changed its value during each of {@value #TRIES}
+   * WrongRevisionException} if the holder changed its value during each of {@value #MAX_ATTEMPTS}
    * attempts. Nothing is written in either case.
    *
    * @param transaction the transaction; two of the {@value Transaction#MAX_OPERATIONS} allowed
@@ -53,7 +55,7 @@ public final class GuardedBucket {
    * @return the result, as for {@link Bucket#commitAsync}
    */
   public CompletionStage<Result> commitAsync(Transaction transaction) {
-    return attempt(transaction, TRIES);
+    return attempt(transaction, MAX_ATTEMPTS);
   }
 
   /**

@@ -4,6 +4,24 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.locks.internal.barrier.CountedLatch;
+import io.holdfast.locks.internal.barrier.LeasedBarrier;
+import io.holdfast.locks.internal.barrier.NamedBarrier;
+import io.holdfast.locks.internal.barrier.NamedLatch;
+import io.holdfast.locks.internal.hold.Eviction;
+import io.holdfast.locks.internal.hold.HeldLock;
+import io.holdfast.locks.internal.hold.HoldRegistry;
+import io.holdfast.locks.internal.hold.HoldTimes;
+import io.holdfast.locks.internal.mutex.HolderWatch;
+import io.holdfast.locks.internal.mutex.LockListing;
+import io.holdfast.locks.internal.mutex.OrderedMultiLock;
+import io.holdfast.locks.internal.mutex.QueuedMutex;
+import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.protocol.LockRecord;
+import io.holdfast.locks.internal.protocol.SharedKeys;
+import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.shared.QueuedReadWriteLock;
+import io.holdfast.locks.internal.shared.QueuedSemaphore;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,7 +66,7 @@ final class LockClient implements Locks {
     this.session = new Session(store, options);
     this.holds = new HoldRegistry(session);
     this.afterClose = afterClose;
-    if (session.plain()) {
+    if (session.isPlain()) {
       log.info(
           "Store '{}' supports only mutexes, without strict FIFO order; see docs/locks.md",
           store.capabilities().description());
@@ -66,38 +84,38 @@ final class LockClient implements Locks {
 
   @Override
   public MultiLock multiLock(String... names) {
-    session.refuseWherePlain("multi-locks");
+    session.requireTransactions("multi-locks");
     return new OrderedMultiLock(holds, names);
   }
 
   @Override
   public ReadWriteLock readWriteLock(String name) {
-    session.refuseWherePlain("read-write locks");
+    session.requireTransactions("read-write locks");
     return QueuedReadWriteLock.fair(holds, SharedKeys.readWriteLock(name));
   }
 
   @Override
   public Semaphore semaphore(String name, int permits) {
-    session.refuseWherePlain("semaphores");
+    session.requireTransactions("semaphores");
     return QueuedSemaphore.of(holds, SharedKeys.semaphore(name), permits);
   }
 
   @Override
   public Latch latch(String name, int count) {
-    session.refuseWherePlain("latches");
+    session.requireTransactions("latches");
     return new CountedLatch(session, NamedLatch.of(name, count));
   }
 
   @Override
   public CyclicBarrier cyclicBarrier(String name, int parties) {
-    session.refuseWherePlain("barriers");
+    session.requireTransactions("barriers");
     return new LeasedBarrier(session, NamedBarrier.of(name, parties));
   }
 
   @Override
   public CompletableFuture<LockStatus> statusAsync(String name) {
     var keys = LockKeys.of(name);
-    return session.askAsync(
+    return session.requestAsync(
         bucket -> bucket.entriesAsync(keys.lock(), keys.tickets()),
         found -> new LockListing(found).status(keys));
   }
@@ -105,14 +123,14 @@ final class LockClient implements Locks {
   @Override
   public CompletableFuture<Optional<LockStatus.Holder>> holderAsync(String name) {
     var keys = LockKeys.of(name);
-    return session.askAsync(
+    return session.requestAsync(
         bucket -> bucket.getAsync(keys.lock()), lock -> lock.map(LockRecord::holder));
   }
 
   @Override
   public CompletableFuture<WaitChain> whyAsync(String name) {
     var keys = LockKeys.of(name);
-    return session.askAsync(
+    return session.requestAsync(
         bucket -> bucket.entriesAsync(LockKeys.allFilters()),
         found -> new LockListing(found).chain(keys));
   }
@@ -129,12 +147,12 @@ final class LockClient implements Locks {
 
   @Override
   public Optional<Throwable> silence() {
-    return session.silence();
+    return session.reachability();
   }
 
   @Override
   public CompletableFuture<List<String>> namesAsync() {
-    return session.askAsync(
+    return session.requestAsync(
         bucket -> bucket.keysAsync(LockKeys.allFilters()), found -> LockKeys.names(found.items()));
   }
 
@@ -183,7 +201,7 @@ final class LockClient implements Locks {
   @Override
   public void drainOnShutdown(Duration longest) {
     checkNotNegative(longest);
-    var hook = new ShutdownDrain(this, Session.untilNever(longest), session.options.closeTimeout());
+    var hook = new ShutdownDrain(this, Session.clamp(longest), session.options.closeTimeout());
     var before = onShutdown.getAndSet(hook);
     if (before != null) {
       before.unregister();
@@ -215,13 +233,13 @@ final class LockClient implements Locks {
   }
 
   private void ended(DrainReport report) {
-    holds.all().forEach(HeldLock::goneWithClient);
+    holds.all().forEach(HeldLock::onClientClosed);
     answer(() -> closed(report));
   }
 
   private void closed(DrainReport report) {
     closed.complete(report);
-    session.promises.end();
+    session.futures.end();
     var hook = onShutdown.get();
     if (hook != null) {
       hook.unregister();
@@ -244,6 +262,6 @@ final class LockClient implements Locks {
 
   /** Completes a caller's future outside the mailbox. */
   private void answer(Runnable completion) {
-    session.beside(completion);
+    session.runOutside(completion);
   }
 }

@@ -55,7 +55,7 @@ public interface Locks extends AutoCloseable {
    * @return a client, which the caller must close
    */
   static Locks on(KeyValueStore store, UnaryOperator<LocksOptions> adjust) {
-    var scheduler = OwnThreads.scheduler();
+    var scheduler = DefaultScheduler.scheduler();
     return new LockClient(store, adjust.apply(LocksOptions.on(scheduler)), scheduler::close);
   }
 

@@ -4,6 +4,9 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.internal.session.CallerContext;
+import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SynchronizedRandom;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -169,7 +172,7 @@ public final class LocksOptions {
         owner,
         leaseTtl,
         safetyMargin,
-        Session.untilNever(longest),
+        Session.clamp(longest),
         random,
         meters,
         context);
@@ -191,7 +194,7 @@ public final class LocksOptions {
         leaseTtl,
         safetyMargin,
         closeTimeout,
-        new GuardedRandom(source),
+        new SynchronizedRandom(source),
         meters,
         context);
   }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * One client's way to a store, which a test can cut or make lose what it carries. Used by one
  * thread.
  */
-final class Link {
+public final class Link {
   /** What may happen to a request. */
   enum Fault {
     /** It never arrives; the caller cannot know. */
@@ -59,7 +59,7 @@ final class Link {
   }
 
   /** The store as this client sees it. */
-  KeyValueStore store() {
+  public KeyValueStore store() {
     return proxy(KeyValueStore.class, this::callStore);
   }
 

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.locks.internal.protocol.HostLabel;
+import io.holdfast.locks.internal.protocol.LeaseRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
 /** A store and lock clients in virtual time. Used by one thread. */
-final class LockWorld {
+public final class LockWorld {
   static final Duration TTL = Duration.ofSeconds(10);
   static final Duration LONG = Duration.ofMinutes(5);
 
@@ -24,16 +24,16 @@ final class LockWorld {
   final KeyValueStore store;
   private final RandomGenerator random;
 
-  LockWorld(long seed) {
+  public LockWorld(long seed) {
     time = new VirtualScheduler(seed);
     store = InMemoryStore.open(time);
     random = new SplittableRandom(seed);
   }
 
   /** A process with locks of its own. */
-  final class Peer {
-    final ClientScheduler scheduler;
-    final Link link = new Link(store, time);
+  public final class Peer {
+    public final ClientScheduler scheduler;
+    public final Link link = new Link(store, time);
     final Locks locks;
 
     private Peer(String name) {
@@ -59,24 +59,24 @@ final class LockWorld {
     }
   }
 
-  Peer peer(String name) {
+  public Peer peer(String name) {
     return new Peer(name);
   }
 
   /** Lets everything that is due happen. */
-  void settle() {
+  public void settle() {
     time.advance(Duration.ofMillis(1));
   }
 
   /** Runs until {@code stage} is complete; its value. */
-  <T> T get(CompletionStage<T> stage) {
+  public <T> T get(CompletionStage<T> stage) {
     var future = stage.toCompletableFuture();
     assertTrue(
         time.runUntil(future::isDone, BOUND), "not done within " + BOUND + " of virtual time");
     return future.join();
   }
 
-  Bucket bucket() {
+  public Bucket bucket() {
     return get(store.bucketAsync("locks"));
   }
 
@@ -85,7 +85,7 @@ final class LockWorld {
     return get(bucket().statusAsync()).entries();
   }
 
-  long lastRevision() {
+  public long lastRevision() {
     return get(bucket().statusAsync()).lastRevision();
   }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.locks.internal.protocol.HostLabel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,6 +11,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.locks.internal.protocol.HostLabel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A clock that moves when it is told to; its wall time moves along. Thread-safe. */
-final class SteppingClock implements Clock {
+public final class SteppingClock implements Clock {
   private final AtomicLong nanos = new AtomicLong();
 
-  void step(long by) {
+  public void step(long by) {
     nanos.addAndGet(by);
   }
 

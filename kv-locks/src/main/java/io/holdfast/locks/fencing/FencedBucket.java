@@ -27,7 +27,7 @@ import java.util.function.Function;
  */
 public final class FencedBucket {
   /** The maximum number of compare-and-set attempts. */
-  private static final int TRIES = 16;
+  private static final int MAX_ATTEMPTS = 16;
 
   private final Bucket bucket;
 
@@ -44,9 +44,9 @@ public final class FencedBucket {
    * Atomically updates a key, calling {@code change} again after each conflict.
    *
    * <p>Fails with {@link StaleTokenException} if the entry has a newer token, with {@link
-   * WrongRevisionException} or {@link AlreadyExistsException} after {@value #TRIES} conflicts, or
-   * with any {@link Bucket} error. Only an {@link io.holdfast.kv.IndeterminateException} leaves the
-   * outcome unknown.
+   * WrongRevisionException} or {@link AlreadyExistsException} after {@value #MAX_ATTEMPTS}
+   * conflicts, or with any {@link Bucket} error. Only an {@link
+   * io.holdfast.kv.IndeterminateException} leaves the outcome unknown.
    *
    * @param key the key
    * @param token the caller's token
@@ -55,7 +55,7 @@ public final class FencedBucket {
    */
   public CompletionStage<Long> updateAsync(
       String key, FencingToken token, Function<Optional<Entry>, Bytes> change) {
-    return attempt(key, token, change, TRIES);
+    return attempt(key, token, change, MAX_ATTEMPTS);
   }
 
   /**

@@ -29,7 +29,7 @@ public final class JdbcFence {
   public static final int TOKEN_LENGTH = 39;
 
   /** A retry is needed only if the row changes between two statements. */
-  private static final int TRIES = 4;
+  private static final int MAX_ATTEMPTS = 4;
 
   private static final Pattern NAME =
       Pattern.compile(
@@ -95,7 +95,7 @@ public final class JdbcFence {
   }
 
   private boolean write(RowWrite write, boolean insert) throws SQLException {
-    for (int i = 0; i < TRIES; i++) {
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
       if (write.update()) {
         return true;
       }

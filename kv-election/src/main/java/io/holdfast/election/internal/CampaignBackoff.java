@@ -1,0 +1,55 @@
+package io.holdfast.election.internal;
+
+import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.time.Clock;
+import io.holdfast.locks.LocksOptions;
+import java.time.Duration;
+
+/** Delays the next attempt after campaigns, terms or tasks that end quickly. Not thread-safe. */
+final class CampaignBackoff {
+  /**
+   * The number of TTLs after which a run counts as stable; longer than it takes to lose a lease.
+   */
+  private static final int LASTING = 3;
+
+  private final LocksOptions options;
+  private final Clock clock;
+  private Backoff pauses;
+  private int consecutive;
+  private long began;
+
+  CampaignBackoff(LocksOptions options) {
+    this.options = options;
+    this.clock = options.scheduler().clock();
+    this.pauses = freshPauses();
+  }
+
+  private Backoff freshPauses() {
+    Duration ttl = options.leaseTtl();
+    return new Backoff(ttl.dividedBy(100), ttl, options.random());
+  }
+
+  /** Records the start of a run. */
+  void begin() {
+    began = clock.nanos();
+  }
+
+  /**
+   * Records the end of a run and returns the delay before the next, which is zero after a stable
+   * run.
+   */
+  Duration end() {
+    if (clock.nanos() - began >= options.leaseTtl().toNanos() * LASTING) {
+      consecutive = 0;
+      pauses = freshPauses();
+      return Duration.ZERO;
+    }
+    consecutive++;
+    return pauses.next();
+  }
+
+  /** Returns the number of consecutive short runs. */
+  int consecutive() {
+    return consecutive;
+  }
+}

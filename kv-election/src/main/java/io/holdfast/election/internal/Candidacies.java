@@ -1,0 +1,54 @@
+package io.holdfast.election.internal;
+
+import io.holdfast.election.Candidacy;
+import io.holdfast.election.LeaderTask;
+import io.holdfast.election.RunPolicy;
+import io.holdfast.election.TermListener;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.locks.LocksOptions;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The open candidacies of one client. Thread-safe: a candidacy is added before the closed flag is
+ * read, and closing sets the flag before it reads the set.
+ */
+final class Candidacies {
+  private final LocksOptions options;
+  private final Set<CandidacyHandle> open = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  Candidacies(LocksOptions options) {
+    this.options = options;
+  }
+
+  Candidacy stand(MutexElection election, Bytes value, TermListener listener) {
+    return stand(
+        election, value, new TermCallbacks(election.name(), listener, options.scheduler()));
+  }
+
+  Candidacy stand(MutexElection election, Bytes value, LeaderTask task, RunPolicy policy) {
+    return stand(election, value, new TermTask(task, policy, options));
+  }
+
+  private Candidacy stand(MutexElection election, Bytes value, TermHandler terms) {
+    var candidacy = new CandidacyHandle(election, value, terms, options, open::remove);
+    open.add(candidacy);
+    if (closed) {
+      open.remove(candidacy);
+      throw new UnavailableException(
+          "cannot campaign in election '" + election.name() + "': the election client is closed");
+    }
+    candidacy.begin();
+    return candidacy;
+  }
+
+  /** Closes all candidacies, and completes when each has released its leadership. Idempotent. */
+  CompletableFuture<Void> closeAsync() {
+    closed = true;
+    return CompletableFuture.allOf(
+        open.stream().map(CandidacyHandle::closeAsync).toArray(CompletableFuture<?>[]::new));
+  }
+}

@@ -1,0 +1,75 @@
+package io.holdfast.election.internal;
+
+import io.holdfast.election.Election;
+import io.holdfast.election.Elections;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.locks.DrainReport;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.LocksOptions;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements each election as a mutex whose holder is the leader and whose token is the epoch.
+ * Thread-safe.
+ */
+public final class ElectionClient implements Elections {
+  private static final Logger log = LoggerFactory.getLogger(ElectionClient.class);
+
+  private final Locks locks;
+  private final Duration closeTimeout;
+  private final Candidacies candidacies;
+  private final Function<String, ElectionListener> listening;
+  private final Map<String, ElectionListener> listeners = new ConcurrentHashMap<>();
+
+  public ElectionClient(Locks locks, LocksOptions options) {
+    this.locks = locks;
+    this.closeTimeout = options.closeTimeout();
+    this.candidacies = new Candidacies(options);
+    this.listening =
+        name ->
+            options.meters().isEmpty() ? ElectionListener.NONE : ElectionMeters.of(options, name);
+  }
+
+  @Override
+  public Election election(String name) {
+    var leadership = locks.mutex(name);
+    var events = listeners.computeIfAbsent(name, listening);
+    return new MutexElection(locks, leadership, events, candidacies);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> drainAsync(Duration longest) {
+    if (longest.isNegative()) {
+      throw new InvalidArgumentException(
+          "drain timeout must be zero or more, got " + DurationText.of(longest));
+    }
+    var unused = candidacies.closeAsync();
+    return locks.drainAsync(longest).thenApply(DrainReport::isComplete);
+  }
+
+  @Override
+  public void close() {
+    try {
+      candidacies
+          .closeAsync()
+          .get(TimeUnit.NANOSECONDS.convert(closeTimeout), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      log.warn(
+          "A term listener did not return within the close timeout; releasing leadership anyway");
+    }
+    locks.close();
+    listeners.values().forEach(ElectionListener::closed);
+  }
+}

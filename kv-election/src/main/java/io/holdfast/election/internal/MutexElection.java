@@ -1,0 +1,157 @@
+package io.holdfast.election.internal;
+
+import io.holdfast.election.Candidacy;
+import io.holdfast.election.Election;
+import io.holdfast.election.ElectionObserver;
+import io.holdfast.election.Leader;
+import io.holdfast.election.LeaderTask;
+import io.holdfast.election.Leadership;
+import io.holdfast.election.RunPolicy;
+import io.holdfast.election.TermListener;
+import io.holdfast.kv.Bytes;
+import io.holdfast.locks.HolderObserver;
+import io.holdfast.locks.LockStatus;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.Mutex;
+import io.holdfast.locks.MutexHandle;
+import io.holdfast.locks.Observation;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** An election backed by a mutex. */
+final class MutexElection implements Election {
+  /** An effectively infinite timeout. */
+  private static final Duration UNTIL_ELECTED = Duration.ofDays(36_500);
+
+  private final Locks locks;
+  private final Mutex mutex;
+  private final ElectionListener events;
+  private final Candidacies candidacies;
+
+  MutexElection(Locks locks, Mutex mutex, ElectionListener events, Candidacies candidacies) {
+    this.locks = locks;
+    this.mutex = mutex;
+    this.events = events;
+    this.candidacies = candidacies;
+  }
+
+  ElectionListener events() {
+    return events;
+  }
+
+  @Override
+  public String name() {
+    return mutex.name();
+  }
+
+  @Override
+  public Candidacy stand(Bytes value, TermListener listener) {
+    return candidacies.stand(this, value, listener);
+  }
+
+  @Override
+  public Candidacy runWhileLeader(Bytes value, LeaderTask task, RunPolicy policy) {
+    return candidacies.stand(this, value, task, policy);
+  }
+
+  @Override
+  public CompletableFuture<Leadership> campaignAsync(Bytes value) {
+    return elect(value, MutexLeadership::new);
+  }
+
+  /** Campaigns on behalf of a candidacy. */
+  CompletableFuture<MutexLeadership> elect(Bytes value) {
+    return elect(value, MutexLeadership::new);
+  }
+
+  private <T> CompletableFuture<T> elect(Bytes value, Function<MutexHandle, T> term) {
+    var campaign = events.campaigning();
+    var granted = mutex.showing(value).acquireAsync(UNTIL_ELECTED);
+    var elected = granted.whenComplete(campaign::ended).thenApply(term);
+    var unused =
+        elected.whenComplete(
+            (leadership, error) -> {
+              if (elected.isCancelled()) {
+                withdraw(granted);
+              }
+            });
+    return elected;
+  }
+
+  private static void withdraw(CompletableFuture<MutexHandle> granted) {
+    if (!granted.cancel(false)) {
+      var unused = granted.thenCompose(MutexHandle::releaseAsync);
+    }
+  }
+
+  @Override
+  public Leadership campaign(Bytes value) throws InterruptedException {
+    return campaign(value, UNTIL_ELECTED).orElseThrow();
+  }
+
+  @Override
+  public Optional<Leadership> campaign(Bytes value, Duration longest) throws InterruptedException {
+    var campaign = events.campaigning();
+    try {
+      var granted = mutex.showing(value).tryAcquire(longest);
+      campaign.ended(granted.orElse(null), null);
+      return granted.map(MutexLeadership::new);
+    } catch (RuntimeException | InterruptedException e) {
+      campaign.ended(null, e);
+      throw e;
+    }
+  }
+
+  /** Finds the first waiting candidate with the given owner label. */
+  CompletableFuture<Optional<LockStatus.Waiter>> waiting(String owner) {
+    return locks
+        .statusAsync(name())
+        .thenApply(
+            status ->
+                status.waiters().stream().filter(next -> next.owner().equals(owner)).findFirst());
+  }
+
+  /** Returns why the store is unreachable, or empty if it responds. */
+  Optional<Throwable> silence() {
+    return locks.silence();
+  }
+
+  @Override
+  public CompletableFuture<Optional<Leader>> leaderAsync() {
+    return locks
+        .holderAsync(name())
+        .thenApply(holder -> holder.filter(MutexElection::leads).map(MutexElection::leader));
+  }
+
+  @Override
+  public Observation observe(ElectionObserver observer) {
+    return locks.observe(
+        name(),
+        new HolderObserver() {
+          @Override
+          public void onHolder(LockStatus.Holder holder) {
+            if (leads(holder)) {
+              observer.onLeader(leader(holder));
+            } else {
+              observer.onVacancy();
+            }
+          }
+
+          @Override
+          public void onFree() {
+            observer.onVacancy();
+          }
+        });
+  }
+
+  /** A foreign entry blocks the election but is not a leader. */
+  private static boolean leads(LockStatus.Holder holder) {
+    return holder.grip() == LockStatus.Grip.HELD;
+  }
+
+  private static Leader leader(LockStatus.Holder holder) {
+    return new Leader(holder.token(), holder.value(), holder.owner());
+  }
+}

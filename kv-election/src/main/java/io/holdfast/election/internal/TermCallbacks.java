@@ -1,0 +1,51 @@
+package io.holdfast.election.internal;
+
+import io.holdfast.election.Leadership;
+import io.holdfast.election.Revocation;
+import io.holdfast.election.TermListener;
+import io.holdfast.kv.time.ListenerCall;
+import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.time.Scheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls a candidacy's listener in order in its own mailbox, so that a blocking listener delays only
+ * the next term. Thread-safe.
+ */
+final class TermCallbacks implements TermHandler {
+  private final TermListener listener;
+  private final ListenerCall calls;
+  private final Mailbox mailbox;
+  private volatile @Nullable Thread caller;
+
+  TermCallbacks(String election, TermListener listener, Scheduler scheduler) {
+    this.listener = listener;
+    this.calls = new ListenerCall("election '" + election + "'", scheduler.clock());
+    this.mailbox = new Mailbox(scheduler);
+  }
+
+  @Override
+  public void elected(TermLoop loop, Leadership term) {
+    mailbox.execute(() -> notifyListener("its election", () -> listener.onElected(term)));
+  }
+
+  @Override
+  public void revoked(Leadership term, Revocation reason, Runnable afterwards) {
+    mailbox.execute(
+        () -> {
+          notifyListener(reason, () -> listener.onRevoked(term, reason));
+          afterwards.run();
+        });
+  }
+
+  private void notifyListener(Object event, Runnable call) {
+    caller = Thread.currentThread();
+    calls.tell(event, call);
+    caller = null;
+  }
+
+  @Override
+  public boolean isWorker() {
+    return Thread.currentThread() == caller;
+  }
+}

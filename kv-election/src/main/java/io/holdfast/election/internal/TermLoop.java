@@ -1,0 +1,269 @@
+package io.holdfast.election.internal;
+
+import io.holdfast.election.Candidacy;
+import io.holdfast.election.CandidacyState;
+import io.holdfast.election.Revocation;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.HoldState;
+import io.holdfast.locks.LocksOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cycle of a candidacy: campaign, lead, stop the work, release, repeat. A request to pause or
+ * close ends the current step, and {@link #settle} then applies it.
+ *
+ * <p>Thread-safe: all but the volatile fields are confined to its mailbox.
+ */
+final class TermLoop {
+  private static final Logger log = LoggerFactory.getLogger(TermLoop.class);
+
+  /** The state that the application requested. */
+  private enum Target {
+    CAMPAIGN,
+    PAUSE,
+    CLOSE
+  }
+
+  private final MutexElection election;
+  private final Bytes value;
+  private final TermHandler terms;
+  private final Runnable whenClosed;
+  private final Scheduler scheduler;
+  private final Mailbox mailbox;
+
+  private final CampaignBackoff backoff;
+  private final List<CompletableFuture<Void>> settling = new ArrayList<>();
+  private Target target = Target.CAMPAIGN;
+  private CompletableFuture<MutexLeadership> campaign = new CompletableFuture<>();
+  private Scheduler.Cancellation retry = () -> {};
+
+  private volatile CandidacyState state = new CandidacyState.Campaigning();
+  private volatile @Nullable MutexLeadership term;
+
+  TermLoop(
+      MutexElection election,
+      Bytes value,
+      TermHandler terms,
+      LocksOptions options,
+      Runnable whenClosed) {
+    this.election = election;
+    this.value = value;
+    this.terms = terms;
+    this.whenClosed = whenClosed;
+    this.scheduler = options.scheduler();
+    this.mailbox = new Mailbox(scheduler);
+    this.backoff = new CampaignBackoff(options);
+  }
+
+  /** Returns the state. A campaign is reported as hindered while the store is unreachable. */
+  CandidacyState state() {
+    CandidacyState now = state;
+    return now instanceof CandidacyState.Campaigning
+        ? election
+            .silence()
+            .<CandidacyState>map(error -> new CandidacyState.Hindered(error, 0))
+            .orElse(now)
+        : now;
+  }
+
+  /** Returns the current term, or null. */
+  @Nullable MutexLeadership term() {
+    return term;
+  }
+
+  void begin() {
+    election.events().candidacyStarted(this);
+    mailbox.run(this::campaign);
+  }
+
+  private void campaign() {
+    state = new CandidacyState.Campaigning();
+    backoff.begin();
+    campaign = election.elect(value);
+    var unused =
+        campaign.whenComplete(
+            (leadership, error) ->
+                mailbox.run(
+                    () -> {
+                      if (error == null) {
+                        elected(leadership);
+                      } else {
+                        notElected(Waiting.causeOf(error));
+                      }
+                    }));
+  }
+
+  private void notElected(Throwable error) {
+    if (target != Target.CAMPAIGN || error instanceof CancellationException) {
+      settle();
+      return;
+    }
+    Duration pause = backoff.end();
+    // Log only at powers of two, so that a long outage does not flood the log.
+    if (Integer.bitCount(backoff.consecutive()) <= 1) {
+      log.warn(
+          "A campaign in election '{}' failed; retrying in {}",
+          election.name(),
+          DurationText.display(pause),
+          error);
+    }
+    campaignIn(pause, new CandidacyState.Hindered(error, backoff.consecutive()));
+  }
+
+  private void campaignIn(Duration pause, CandidacyState meanwhile) {
+    state = meanwhile;
+    retry = scheduler.schedule(pause, () -> mailbox.run(this::retry));
+  }
+
+  private void retry() {
+    if (state instanceof CandidacyState.Hindered || state instanceof CandidacyState.CoolingDown) {
+      campaign();
+    }
+  }
+
+  private void elected(MutexLeadership leadership) {
+    if (target == Target.CAMPAIGN) {
+      backoff.begin();
+      term = leadership;
+      state = new CandidacyState.Leading(leadership.epoch());
+      log.info("This process leads '{}' in epoch {}", leadership.election(), leadership.epoch());
+      terms.elected(this, leadership);
+      leadership.onState(now -> mailbox.run(() -> follow(leadership, now)));
+    } else {
+      release(leadership, this::settle);
+    }
+  }
+
+  private void follow(MutexLeadership leadership, HoldState now) {
+    if (now instanceof HoldState.Lost lost) {
+      end(leadership, new Revocation.Lost(lost.reason()));
+    } else if (now instanceof HoldState.Released) {
+      end(leadership, new Revocation.Resigned());
+    }
+  }
+
+  private void end(MutexLeadership leadership, Revocation reason) {
+    if (term == leadership) {
+      leadership.stepDown();
+      term = null;
+      state = new CandidacyState.Ending(reason);
+      terms.revoked(
+          leadership, reason, () -> mailbox.run(() -> release(leadership, this::onTermEnded)));
+    }
+  }
+
+  /** Releases leadership. After a loss this completes immediately. */
+  private void release(MutexLeadership leadership, Runnable next) {
+    var unused = leadership.resignAsync().whenComplete((outcome, refused) -> mailbox.run(next));
+  }
+
+  /** Backs off after a short term, so that other candidates can lead. */
+  private void onTermEnded() {
+    Duration pause = backoff.end();
+    if (target == Target.CAMPAIGN && !pause.isZero()) {
+      campaignIn(pause, new CandidacyState.CoolingDown(backoff.consecutive()));
+      notifySettled();
+    } else {
+      settle();
+    }
+  }
+
+  /** Moves to the requested state once no step is in progress. */
+  private void settle() {
+    switch (target) {
+      case CAMPAIGN -> campaign();
+      case PAUSE -> state = new CandidacyState.Paused();
+      case CLOSE -> {
+        state = new CandidacyState.Closed();
+        election.events().candidacyClosed(this);
+        whenClosed.run();
+      }
+    }
+    notifySettled();
+  }
+
+  private void notifySettled() {
+    settling.forEach(this::complete);
+    settling.clear();
+  }
+
+  /** Completes on another thread, because dependent stages may block. */
+  private void complete(CompletableFuture<Void> settled) {
+    new Mailbox(scheduler).execute(() -> settled.complete(null));
+  }
+
+  /** Ends the current step, after which {@link #settle} runs. */
+  private void interrupt(Revocation reason) {
+    MutexLeadership leading = term;
+    if (leading != null) {
+      end(leading, reason);
+    } else if (state instanceof CandidacyState.Campaigning) {
+      campaign.cancel(false);
+    } else if (!(state instanceof CandidacyState.Ending)) {
+      retry.cancel();
+      settle();
+    }
+  }
+
+  private CompletableFuture<Void> target(Target wished, Revocation reason) {
+    var settled = new CompletableFuture<Void>();
+    mailbox.run(
+        () -> {
+          if (target != Target.CLOSE) {
+            target = wished;
+          }
+          settling.add(settled);
+          interrupt(reason);
+        });
+    return settled;
+  }
+
+  /** See {@link Candidacy#pauseAsync}. */
+  CompletableFuture<Void> pause() {
+    return target(Target.PAUSE, new Revocation.Paused());
+  }
+
+  /** See {@link Candidacy#closeAsync}. */
+  CompletableFuture<Void> close() {
+    return target(Target.CLOSE, new Revocation.Closed());
+  }
+
+  /** See {@link Candidacy#resignAsync}. */
+  CompletableFuture<Void> resign() {
+    var settled = new CompletableFuture<Void>();
+    mailbox.run(
+        () -> {
+          if (term != null || state instanceof CandidacyState.Ending) {
+            settling.add(settled);
+            interrupt(new Revocation.Resigned());
+          } else {
+            complete(settled);
+          }
+        });
+    return settled;
+  }
+
+  /** See {@link Candidacy#resume}. */
+  void resume() {
+    mailbox.run(
+        () -> {
+          if (target == Target.PAUSE) {
+            target = Target.CAMPAIGN;
+            if (state instanceof CandidacyState.Paused) {
+              settle();
+            }
+          }
+        });
+  }
+}

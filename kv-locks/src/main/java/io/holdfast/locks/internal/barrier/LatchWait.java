@@ -1,0 +1,146 @@
+package io.holdfast.locks.internal.barrier;
+
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.Listing;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.kv.time.Backoff;
+import io.holdfast.locks.internal.flow.LocalQueues;
+import io.holdfast.locks.internal.session.KeyWatcher;
+import io.holdfast.locks.internal.session.LockListener;
+import io.holdfast.locks.internal.session.PendingCall;
+import io.holdfast.locks.internal.session.Session;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One {@code await} call on a latch. Confined to the session's mailbox. */
+final class LatchWait extends PendingCall<Boolean> {
+  private final NamedLatch latch;
+  private final Backoff backoff;
+  private final KeyWatcher watcher;
+  private @Nullable Throwable lastError;
+
+  /** Null until the latch was found closed. The waiters of one client share one watch. */
+  private LocalQueues.@Nullable Place place;
+
+  private long closedAt;
+  private long openedAt;
+
+  LatchWait(Session session, NamedLatch latch, Duration timeout) {
+    super(session, timeout);
+    this.latch = latch;
+    this.backoff = session.backoff();
+    this.watcher = new KeyWatcher(session, this::changed, this::refresh, this::refreshLater);
+  }
+
+  @Override
+  protected void begin() {
+    refresh();
+  }
+
+  private void refresh() {
+    session.windows.acquires().submit(latch.name(), this::read);
+  }
+
+  private void read(FairLimiter.Permit permit) {
+    if (over()) {
+      permit.release();
+    } else {
+      session.request(
+          permit, bucket -> bucket.entriesAsync(latch.key()), this::decide, this::onRetry);
+    }
+  }
+
+  private void refreshLater() {
+    session.after(backoff.next(), this::refresh);
+  }
+
+  private void decide(Listing<Entry> found) {
+    if (over()) {
+      return;
+    }
+    lastError = null;
+    try {
+      if (LatchState.of(latch, found.items().isEmpty() ? null : found.items().get(0)).left() == 0) {
+        opened(found.revision());
+      } else if (isOverdue()) {
+        complete(false);
+      } else {
+        waitFrom(found.revision());
+      }
+    } catch (HoldfastException otherLatch) {
+      fail(otherLatch);
+    }
+  }
+
+  private void waitFrom(long revision) {
+    closedAt = revision;
+    if (place == null) {
+      // Through the mailbox, since each waiter that ends activates the next.
+      place = session.latchWaiters.joinLast(latch.key(), at -> session.run(() -> activate(at)));
+    }
+    if (place.isActive()) {
+      watcher.waitFor(List.of(latch.key()), revision);
+    }
+  }
+
+  private void activate(long openRevision) {
+    if (openRevision > closedAt) {
+      opened(openRevision);
+    } else {
+      refresh();
+    }
+  }
+
+  private void opened(long revision) {
+    openedAt = revision;
+    complete(true);
+  }
+
+  private void changed(Entry entry) {
+    if (LatchState.isOpen(entry)) {
+      opened(entry.revision());
+    }
+  }
+
+  private void onRetry(Throwable error) {
+    lastError = error;
+    if (Session.isRetryable(error) || error instanceof NotFoundException) {
+      refreshLater();
+    } else {
+      fail(error);
+    }
+  }
+
+  @Override
+  protected void timedOut() {
+    if (place == null && lastError == null && awaitFirstReply()) {
+      return;
+    }
+    var trouble =
+        place != null ? session.storeError(lastError) : session.unanswered(lastError, elapsed());
+    if (trouble == null) {
+      complete(false);
+    } else {
+      fail(
+          new UnavailableException(
+              "it is not known whether " + latch + " is open: " + trouble.getMessage(), trouble));
+    }
+  }
+
+  @Override
+  protected void ended(LockListener.Outcome outcome) {
+    watcher.end();
+    if (place != null) {
+      place.leave(openedAt);
+    }
+  }
+
+  @Override
+  protected String description() {
+    return latch.toString();
+  }
+}

@@ -1,0 +1,76 @@
+package io.holdfast.locks.internal.flow;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The waiters of one client, by queue and ticket revision. Only the oldest waiter in each queue is
+ * active: it reads and watches the store. The others cannot be served before it, so they send
+ * nothing until it leaves. Confined to the session's mailbox.
+ */
+public final class LocalQueues {
+  /** A waiter that can be activated. */
+  public interface Waiter {
+    /**
+     * Called when this waiter becomes the oldest of its client in the queue.
+     *
+     * @param servedAt the revision at which the previous waiter was served, or 0 if it gave up
+     */
+    void activate(long servedAt);
+  }
+
+  private final Map<String, NavigableMap<Long, Place>> queues = new HashMap<>();
+
+  /** Adds a waiter whose ticket under the prefix {@code queue} has {@code revision}. */
+  public Place join(String queue, long revision, Waiter waiter) {
+    var places = queues.computeIfAbsent(queue, unused -> new TreeMap<>());
+    var place = new Place(queue, revision, waiter);
+    places.put(revision, place);
+    place.active = places.firstKey() == revision;
+    return place;
+  }
+
+  /** Adds a waiter that has no ticket to the end of {@code queue}. */
+  public Place joinLast(String queue, Waiter waiter) {
+    var places = queues.get(queue);
+    return join(queue, places == null ? 0 : places.lastKey() + 1, waiter);
+  }
+
+  /** The position of one waiter. */
+  public final class Place {
+    private final String queue;
+    private final long revision;
+    private final Waiter waiter;
+    private boolean active;
+
+    private Place(String queue, long revision, Waiter waiter) {
+      this.queue = queue;
+      this.revision = revision;
+      this.waiter = waiter;
+    }
+
+    /** Returns whether the waiter must watch the store. An active waiter stays active. */
+    public boolean isActive() {
+      return active;
+    }
+
+    /** Removes the waiter and activates the oldest remaining one. Idempotent. */
+    public void leave(long servedAt) {
+      var places = queues.get(queue);
+      if (places == null || !places.remove(revision, this)) {
+        return;
+      }
+      if (places.isEmpty()) {
+        queues.remove(queue);
+        return;
+      }
+      Place next = places.firstEntry().getValue();
+      if (!next.active) {
+        next.active = true;
+        next.waiter.activate(servedAt);
+      }
+    }
+  }
+}

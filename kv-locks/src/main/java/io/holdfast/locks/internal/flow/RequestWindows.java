@@ -1,0 +1,29 @@
+package io.holdfast.locks.internal.flow;
+
+import io.holdfast.kv.internal.FairLimiter;
+
+/**
+ * Limits the requests that one lock client has in flight, so that a burst of callers waits in the
+ * client instead of ahead of a lease renewal. Renewals use no window. Each window is keyed by lock
+ * name, so a busy lock does not delay the others.
+ *
+ * @param acquires attempts that are neither queued in the store nor finished
+ * @param releases releases; they never wait behind acquires or cancellations
+ * @param cancellations removals of tickets whose callers gave up
+ * @param plainWaiters waiters on a plain NATS server, where each renews its own ticket and lists
+ *     the queue
+ */
+public record RequestWindows(
+    FairLimiter acquires,
+    FairLimiter releases,
+    FairLimiter cancellations,
+    FairLimiter plainWaiters) {
+  /** Creates the windows of one client. */
+  public RequestWindows() {
+    this(
+        new FairLimiter(16, 256),
+        new FairLimiter(64, 256),
+        new FairLimiter(16, 128),
+        new FairLimiter(8, Long.MAX_VALUE));
+  }
+}

@@ -1,0 +1,5 @@
+/** Client-side queueing and flow control. */
+@NullMarked
+package io.holdfast.locks.internal.flow;
+
+import org.jspecify.annotations.NullMarked;

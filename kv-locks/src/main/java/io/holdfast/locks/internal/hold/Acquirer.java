@@ -1,0 +1,164 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.locks.Hold;
+import io.holdfast.locks.LockTimeoutException;
+import io.holdfast.locks.MutexHandle;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements the blocking, asynchronous and try variants of acquire for all lock types.
+ *
+ * @param <H> the handle type returned to callers
+ * @param view converts a grant to the caller's handle
+ * @param releaseUnclaimed releases a grant whose caller was interrupted
+ */
+public record Acquirer<H>(
+    HoldRegistry registry, Function<MutexHandle, H> view, Consumer<H> releaseUnclaimed) {
+
+  public CompletableFuture<H> acquireAsync(Acquisition.Request request, Duration timeout) {
+    check(request, timeout);
+    return new Acquisition<>(registry, request, new OrTimeout<>(request, timeout, view), timeout)
+        .start();
+  }
+
+  public CompletableFuture<Optional<H>> tryAcquireAsync(
+      Acquisition.Request request, Duration timeout) {
+    check(request, timeout);
+    return new Acquisition<>(registry, request, new OrEmpty<>(request, timeout, view), timeout)
+        .start();
+  }
+
+  /** Tries a request that does not queue. */
+  public CompletableFuture<Optional<H>> tryAcquireAsync(Acquisition.Request request) {
+    return tryAcquireAsync(request, longestTry());
+  }
+
+  /** Starts {@link #acquire} for a caller that will block on the future. */
+  public CompletableFuture<H> begin(Acquisition.Request request, Duration timeout) {
+    check(request, timeout);
+    return new Acquisition<>(registry, request, new OrTimeout<>(request, timeout, view), timeout)
+        .startBlocking();
+  }
+
+  /** Starts a request that does not queue, for a caller that will block on the future. */
+  public CompletableFuture<Optional<H>> beginTry(Acquisition.Request request) {
+    return beginTry(request, longestTry());
+  }
+
+  private CompletableFuture<Optional<H>> beginTry(Acquisition.Request request, Duration longest) {
+    return new Acquisition<>(registry, request, new OrEmpty<>(request, longest, view), longest)
+        .startBlocking();
+  }
+
+  public H acquire(Acquisition.Request request, Duration timeout) throws InterruptedException {
+    return await(begin(request, timeout), releaseUnclaimed);
+  }
+
+  public Optional<H> tryAcquire(Acquisition.Request request, Duration timeout)
+      throws InterruptedException {
+    check(request, timeout);
+    return awaitIfAny(beginTry(request, timeout));
+  }
+
+  /** Tries a request that does not queue. */
+  public Optional<H> tryAcquire(Acquisition.Request request) throws InterruptedException {
+    return awaitIfAny(beginTry(request));
+  }
+
+  private Optional<H> awaitIfAny(CompletableFuture<Optional<H>> result)
+      throws InterruptedException {
+    return await(result, held -> held.ifPresent(releaseUnclaimed));
+  }
+
+  /** Waits for the result. On interruption, cancels the call and releases a concurrent grant. */
+  public static <T> T await(CompletableFuture<T> result, Consumer<T> releaseUnclaimed)
+      throws InterruptedException {
+    try {
+      return Waiting.on(result);
+    } catch (InterruptedException e) {
+      if (!result.cancel(false)) {
+        var unused = result.thenAccept(releaseUnclaimed);
+      }
+      throw e;
+    }
+  }
+
+  /** Releases a hold that no caller received, ignoring its minimum hold time. */
+  public static void releaseUnclaimed(Hold unclaimed) {
+    ((HeldLock) unclaimed).releaseUnclaimed();
+  }
+
+  /** Bounds how long a request that does not queue waits for the store. */
+  private Duration longestTry() {
+    return registry.session().options.leaseTtl();
+  }
+
+  /** Rejects a timeout that is not positive. */
+  public static void check(Acquisition.Request request, Duration timeout) {
+    if (timeout.isNegative() || timeout.isZero()) {
+      throw new InvalidArgumentException(
+          "timeout for "
+              + request.description()
+              + " must be positive, got "
+              + DurationText.of(timeout)
+              + "; tryAcquire() does not wait");
+    }
+  }
+
+  private record OrTimeout<H>(
+      Acquisition.Request request, Duration timeout, Function<MutexHandle, H> view)
+      implements Acquisition.ResultMapper<H> {
+    @Override
+    public H granted(MutexHandle held) {
+      return view.apply(held);
+    }
+
+    @Override
+    public H notGranted(@Nullable Throwable lastError) {
+      throw new LockTimeoutException(
+          request.description()
+              + " was not granted within "
+              + DurationText.display(timeout)
+              + (lastError == null
+                  ? ": " + request.blockedReason()
+                  : ", last error: " + lastError.getMessage()),
+          request.name(),
+          timeout,
+          lastError);
+    }
+  }
+
+  /** Returns empty for a busy lock, but throws if the store is unreachable. */
+  private record OrEmpty<H>(
+      Acquisition.Request request, Duration longest, Function<MutexHandle, H> view)
+      implements Acquisition.ResultMapper<Optional<H>> {
+    @Override
+    public Optional<H> granted(MutexHandle held) {
+      return Optional.of(view.apply(held));
+    }
+
+    @Override
+    public Optional<H> notGranted(@Nullable Throwable lastError) {
+      if (lastError != null) {
+        throw new UnavailableException(
+            "cannot check whether "
+                + request.description()
+                + " is available within "
+                + DurationText.display(longest)
+                + ": "
+                + lastError.getMessage(),
+            lastError);
+      }
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,392 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.LeaseRef;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.HoldState;
+import io.holdfast.locks.LockLostException;
+import io.holdfast.locks.LockStatus;
+import io.holdfast.locks.LossReason;
+import io.holdfast.locks.LossRecord;
+import io.holdfast.locks.MutexHandle;
+import io.holdfast.locks.ReleaseOutcome;
+import io.holdfast.locks.internal.protocol.HoldKeys;
+import io.holdfast.locks.internal.session.EvictionMonitor;
+import io.holdfast.locks.internal.session.Lease;
+import io.holdfast.locks.internal.session.LeaseListener;
+import io.holdfast.locks.internal.session.LeaseTerm;
+import io.holdfast.locks.internal.session.LockListener;
+import io.holdfast.locks.internal.session.Session;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The handle of any granted lock or permit. State shared between threads is in {@link HoldPhase},
+ * {@link LeaseTerm} and {@link StateCallbacks}; the rest is confined to the session's mailbox.
+ */
+public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonitor.Monitored {
+  private static final Logger log = LoggerFactory.getLogger(HeldLock.class);
+
+  private final HoldRegistry registry;
+  private final Session session;
+  private final Lease lease;
+  private final HoldKeys keys;
+  private final String attempt;
+  private final FencingToken token;
+  private final HoldSpan span;
+  private final HoldPhase phase;
+  private final StateCallbacks callbacks;
+  private final HoldEntry entry;
+
+  /** Completed in the mailbox, so dependent stages must not block. */
+  private final CompletableFuture<ReleaseOutcome> released = new CompletableFuture<>();
+
+  private final RenewalWaiters renewalWaiters;
+  private LockListener.Span hold = LockListener.Span.NONE;
+  private Scheduler.Cancellation end = () -> {};
+  private volatile @Nullable LossRecord loss;
+
+  private HeldLock(
+      HoldRegistry registry, Granted granted, HoldTimes times, FencingToken token, long revision) {
+    this.registry = registry;
+    this.session = registry.session();
+    this.lease = granted.lease();
+    this.keys = granted.keys();
+    this.token = token;
+    this.span = new HoldSpan(session.clock, times);
+    this.phase = new HoldPhase(lease.term(), span);
+    this.callbacks = new StateCallbacks(keys.name(), session.scheduler, session::runOutside);
+    this.attempt = granted.id();
+    this.entry = granted.entry(token, revision, span);
+    this.renewalWaiters = new RenewalWaiters(session, this, lease, span);
+  }
+
+  /** Creates and registers the handle of a grant, and starts tracking its lease. */
+  public static HeldLock begin(
+      HoldRegistry registry, Granted granted, HoldTimes times, FencingToken token, long revision) {
+    var held = new HeldLock(registry, granted, times, token, revision);
+    registry.register(held);
+    held.track();
+    return held;
+  }
+
+  private void track() {
+    hold = session.events.holding();
+    // On plain NATS, each renewal already verifies ownership.
+    if (!session.isPlain()) {
+      lease.evictionMonitor().add(attempt, this);
+    }
+    lease.add(this);
+    watchTime();
+  }
+
+  /** Ends the hold at its maximum hold time, if it has one. */
+  private void watchTime() {
+    Duration left = span.left();
+    if (left == null) {
+      return;
+    }
+    // The time may run out between the two clock reads.
+    if (left.isZero() || isOver()) {
+      timeUp();
+    } else {
+      end = session.after(left, this::watchTime);
+    }
+  }
+
+  /** Notifies the holder, then releases the lock after the safety margin. */
+  private void timeUp() {
+    if (phase.now() instanceof HoldState.Lost lost && lost.reason() instanceof LossReason.TimeUp) {
+      lost(lost.reason());
+      session.after(lease.margin(), this::releaseExpired);
+    }
+  }
+
+  /** Releases the entry of a hold that has reached its maximum time. */
+  private void releaseExpired() {
+    entry.startRelease(outcome -> {}, refused -> {});
+  }
+
+  @Override
+  public String name() {
+    return keys.name();
+  }
+
+  @Override
+  public HoldKeys keys() {
+    return keys;
+  }
+
+  public LeaseRef owner() {
+    return lease.ref();
+  }
+
+  /** Returns the time a holder has to stop after a loss that does not end its lease. */
+  public Duration margin() {
+    return lease.margin();
+  }
+
+  @Override
+  public FencingToken token() {
+    return token;
+  }
+
+  @Override
+  public boolean held() {
+    return phase.held();
+  }
+
+  @Override
+  public Duration safeFor() {
+    return isOver() ? Duration.ZERO : span.atMost(lease.term().remaining());
+  }
+
+  @Override
+  public Instant safeUntil() {
+    // Read the wall clock first, so that a pause here makes the result earlier, not later.
+    Instant now = session.clock.wallTime();
+    return now.plus(safeFor());
+  }
+
+  @Override
+  public HoldState state() {
+    HoldState now = phase.now();
+    return now instanceof HoldState.Held ? lease.alive(lease.term().remaining()) : now;
+  }
+
+  @Override
+  public Optional<LossRecord> loss() {
+    return Optional.ofNullable(loss);
+  }
+
+  @Override
+  public void onLost(Consumer<LossReason> listener) {
+    callbacks.onLost(session.context.around(listener));
+  }
+
+  @Override
+  public void onState(Consumer<HoldState> listener) {
+    callbacks.onState(session.context.around(listener));
+  }
+
+  @Override
+  public CompletionStage<LossReason> lost() {
+    return session.context.around(callbacks.lost());
+  }
+
+  @Override
+  public CompletableFuture<Void> ensureAsync(Duration least) {
+    if (least.compareTo(lease.safeTime().dividedBy(2)) > 0) {
+      throw new InvalidArgumentException(
+          "lock '"
+              + name()
+              + "' cannot be ensured for "
+              + DurationText.of(least)
+              + ": a renewal gives "
+              + DurationText.of(lease.safeTime())
+              + "; request at most half of that, or increase the lease TTL");
+    }
+    if (isOver()) {
+      return CompletableFuture.failedFuture(notHeld());
+    }
+    CompletableFuture<Void> ensured = session.futures.create();
+    session.post(() -> renewalWaiters.ensure(least, ensured));
+    return session.context.around(ensured);
+  }
+
+  @Override
+  public void ensure(Duration least) throws InterruptedException {
+    Waiting.on(ensureAsync(least));
+  }
+
+  @Override
+  public CompletableFuture<Void> showAsync(Bytes value) {
+    if (isOver()) {
+      return CompletableFuture.failedFuture(notHeld());
+    }
+    CompletableFuture<Void> shown = session.futures.create();
+    session.post(
+        () ->
+            entry.publish(
+                value,
+                () -> !isOver(),
+                () -> answer(() -> shown.complete(null)),
+                error ->
+                    answer(() -> shown.completeExceptionally(error == null ? notHeld() : error))));
+    return session.context.around(shown);
+  }
+
+  /** Returns whether the hold was released or lost. */
+  public boolean isOver() {
+    return !(phase.now() instanceof HoldState.Held);
+  }
+
+  LockLostException notHeld() {
+    return new LockLostException(name(), token, phase.now());
+  }
+
+  @Override
+  public CompletableFuture<ReleaseOutcome> releaseAsync() {
+    release(session::post);
+    if (released.isDone()) {
+      return released.copy();
+    }
+    // Complete outside the mailbox because dependent stages may block.
+    var result = new CompletableFuture<ReleaseOutcome>();
+    var unused =
+        released.whenComplete(
+            (outcome, refusal) ->
+                answer(
+                    () -> {
+                      if (refusal == null) {
+                        result.complete(outcome);
+                      } else {
+                        result.completeExceptionally(refusal);
+                      }
+                    }));
+    return session.context.around(result);
+  }
+
+  @Override
+  public CompletableFuture<ReleaseOutcome> releaseToAsync(LockStatus.Waiter next) {
+    session.post(() -> entry.chooseSuccessor(next.lease()));
+    return releaseAsync();
+  }
+
+  private void release(Executor mailbox) {
+    HoldState before = phase.release();
+    if (before == null) {
+      callbacks.publish(new HoldState.Released());
+      mailbox.execute(this::releaseEntry);
+    } else if (before instanceof HoldState.Lost lost) {
+      released.complete(ReleaseOutcome.LOST);
+      if (lost.reason() instanceof LossReason.TimeUp) {
+        mailbox.execute(() -> stopped(lost.reason()));
+      }
+    }
+  }
+
+  /** Releases without waiting for the margin, because the expired holder has stopped. */
+  private void stopped(LossReason timeUp) {
+    lost(timeUp);
+    releaseExpired();
+  }
+
+  /** Completes a pending release after closing the client has ended the lease. */
+  public void onClientClosed() {
+    released.complete(ReleaseOutcome.RELEASED);
+  }
+
+  /** Releases a grant whose caller has already cancelled. */
+  public void releaseUnclaimed() {
+    session.post(entry::skipMinimumTime);
+    release(session::post);
+  }
+
+  /** Adds a state listener without propagating the caller's context. */
+  public void addStateListener(Consumer<HoldState> listener) {
+    callbacks.onState(listener);
+  }
+
+  private void releaseEntry() {
+    stopTracking();
+    renewalWaiters.recheck();
+    entry.startRelease(
+        outcome -> {
+          registry.unregister(this);
+          released.complete(outcome);
+        },
+        refused -> answer(() -> released.completeExceptionally(refused)));
+  }
+
+  /** Completes a future outside the mailboxes, because a listener may be waiting for it. */
+  private void answer(Runnable completion) {
+    session.runOutside(completion);
+  }
+
+  @Override
+  public ReleaseOutcome release() throws InterruptedException {
+    release(session::run);
+    return Waiting.on(released);
+  }
+
+  @Override
+  public void close() {
+    release(session::run);
+    awaitQuietly(released, name(), session.options.closeTimeout());
+  }
+
+  /** Waits at most {@code longest} for a release, and logs failures instead of throwing. */
+  public static void awaitQuietly(Future<ReleaseOutcome> released, String name, Duration longest) {
+    try {
+      released.get(longest.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (TimeoutException e) {
+      log.warn("Release of lock '{}' is not confirmed yet and continues in the background", name);
+    } catch (ExecutionException e) {
+      log.warn(
+          "Release of lock '{}' was rejected and will be retried until its lease ends: {}",
+          name,
+          String.valueOf(e.getCause()));
+    }
+  }
+
+  @Override
+  public void confirmed() {
+    callbacks.publish(new HoldState.Held());
+    renewalWaiters.recheck();
+  }
+
+  @Override
+  public void atRisk() {
+    callbacks.publish(new HoldState.AtRisk(lease.term().remaining()));
+  }
+
+  @Override
+  public void lost(LossReason reason) {
+    stopTracking();
+    registry.unregisterLost(this);
+    phase.lose(reason);
+    // Notify once, with the first reason; another thread may have recorded one already.
+    if (loss == null && phase.now() instanceof HoldState.Lost first) {
+      notifyLoss(first);
+    }
+    renewalWaiters.recheck();
+  }
+
+  private void notifyLoss(HoldState.Lost how) {
+    var record = lease.lossOf(name(), token, how.reason());
+    loss = record;
+    callbacks.publish(how);
+    session.events.lost(how.reason());
+    if (!(how.reason() instanceof LossReason.Closed)) {
+      log.warn("{}", record);
+    }
+  }
+
+  private void stopTracking() {
+    hold.end();
+    if (!session.isPlain()) {
+      lease.evictionMonitor().remove(attempt);
+    }
+    end.cancel();
+    lease.remove(this);
+  }
+}

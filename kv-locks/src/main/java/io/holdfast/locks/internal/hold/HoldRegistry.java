@@ -1,0 +1,65 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.locks.internal.session.Session;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The active holds of one client. Modified only in the session's mailbox. */
+public final class HoldRegistry {
+  private final Session session;
+  private final Set<HeldLock> holds = new LinkedHashSet<>();
+  private final ThreadHolds threadHolds = new ThreadHolds();
+  private final ReadWriteHolds readWriteHolds = new ReadWriteHolds();
+  private @Nullable Runnable onEmpty;
+
+  public HoldRegistry(Session session) {
+    this.session = session;
+  }
+
+  public Session session() {
+    return session;
+  }
+
+  public ThreadHolds threadHolds() {
+    return threadHolds;
+  }
+
+  public ReadWriteHolds readWriteHolds() {
+    return readWriteHolds;
+  }
+
+  /** Returns a copy of the holds, oldest first. */
+  public List<HeldLock> all() {
+    return List.copyOf(holds);
+  }
+
+  /** Runs {@code action} after the last hold has ended. */
+  public void whenEmpty(Runnable action) {
+    onEmpty = action;
+  }
+
+  void register(HeldLock held) {
+    holds.add(held);
+    readWriteHolds.add(held);
+  }
+
+  void unregister(HeldLock released) {
+    if (removeLast(released) && onEmpty != null) {
+      session.post(onEmpty);
+    }
+  }
+
+  void unregisterLost(HeldLock lost) {
+    if (removeLast(lost) && onEmpty != null) {
+      // Ending the lease frees the lock, so first give the holder the safety margin to stop.
+      session.after(session.margin, onEmpty);
+    }
+  }
+
+  private boolean removeLast(HeldLock held) {
+    readWriteHolds.remove(held);
+    return holds.remove(held) && holds.isEmpty();
+  }
+}

@@ -1,0 +1,56 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.locks.internal.session.Lease;
+import io.holdfast.locks.internal.session.Session;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Defers an attempt until the session's lease is ready. Confined to the session's mailbox. */
+public final class LeasedAttempt implements AcquireAttempt {
+  private final Session session;
+  private final AttemptListener listener;
+  private final Function<Lease, AcquireAttempt> attempt;
+  private @Nullable AcquireAttempt begun;
+  private boolean over;
+
+  public LeasedAttempt(
+      Session session, AttemptListener listener, Function<Lease, AcquireAttempt> attempt) {
+    this.session = session;
+    this.listener = listener;
+    this.attempt = attempt;
+  }
+
+  @Override
+  public void start() {
+    var lease = session.lease();
+    lease.whenReady(() -> begin(lease), listener::retrying, this::noLease);
+  }
+
+  private void begin(Lease lease) {
+    if (!over) {
+      begun = attempt.apply(lease);
+      begun.start();
+    }
+  }
+
+  private void noLease(Throwable error) {
+    if (over) {
+      return;
+    }
+    over = true;
+    if (Session.isRetryable(error)) {
+      listener.retrying(error);
+      listener.restart();
+    } else {
+      listener.failed(error);
+    }
+  }
+
+  @Override
+  public void cancel() {
+    over = true;
+    if (begun != null) {
+      begun.cancel();
+    }
+  }
+}

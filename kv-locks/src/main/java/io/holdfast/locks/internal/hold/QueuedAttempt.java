@@ -1,0 +1,209 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Condition;
+import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.Transaction;
+import io.holdfast.kv.Transaction.Result;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.LossReason;
+import io.holdfast.locks.internal.flow.LocalQueues;
+import io.holdfast.locks.internal.protocol.LockRecord;
+import io.holdfast.locks.internal.protocol.RequesterId;
+import io.holdfast.locks.internal.session.AttemptRequests;
+import io.holdfast.locks.internal.session.Lease;
+import io.holdfast.locks.internal.session.LeaseListener;
+import io.holdfast.locks.internal.session.Session;
+import java.util.ArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An attempt with one ID under the session's lease. Implements the queueing, cancellation and
+ * cleanup steps shared by all lock types. Confined to the session's mailbox.
+ */
+public abstract class QueuedAttempt implements AcquireAttempt, Granted, LeaseListener {
+  public final Session session;
+  public final Lease lease;
+  public final LockRecord record;
+  public final AttemptListener listener;
+  public final AttemptRequests requests;
+  private LocalQueues.@Nullable Place place;
+
+  public QueuedAttempt(
+      Session session, Lease lease, RequesterId requester, Bytes value, AttemptListener listener) {
+    this.session = session;
+    this.lease = lease;
+    this.listener = listener;
+    this.record =
+        new LockRecord(session.newId(requester), lease.ref(), session.options.owner(), value);
+    this.requests = new AttemptRequests(session, lease, listener::retrying, this::failed);
+  }
+
+  /** Sends the first request. */
+  public abstract void begin();
+
+  /** Cancels this attempt's watches and timers. */
+  public abstract void stopWaiting();
+
+  /** Registers the ticket among those of this lease, unless that was done before. */
+  public final void joinLocalQueue(String queue, long ticketRevision, LocalQueues.Waiter waiter) {
+    if (place == null) {
+      place = lease.queues().join(queue, ticketRevision, waiter);
+    }
+  }
+
+  /** Returns whether an older waiter of this lease watches the queue instead of this one. */
+  public final boolean isParked() {
+    return place != null && !place.isActive();
+  }
+
+  /** Returns whether this is a registered waiter that watches the queue. */
+  public final boolean isActive() {
+    return place != null && place.isActive();
+  }
+
+  private void leaveLocalQueue(long servedAt) {
+    if (place != null && lease.term().ended() == null) {
+      place.leave(servedAt);
+    }
+  }
+
+  /** Writes a ticket, or fails the attempt if the queue under {@code queue} is full. */
+  public final void enqueue(
+      String queue,
+      Transaction ticket,
+      Consumer<Result.Committed> committed,
+      Consumer<Result.Refused> refused,
+      Runnable retry) {
+    var conditions = new ArrayList<>(ticket.conditions());
+    conditions.add(new Condition.FewerUnder(queue, Locks.MAX_WAITERS));
+    requests.commit(
+        new Transaction(conditions, ticket.operations()),
+        committed,
+        why -> {
+          if (why.conditionIndex() < ticket.conditions().size()) {
+            refused.accept(why);
+          } else {
+            failed(
+                new OverloadedException(
+                    "cannot wait for '"
+                        + keys().name()
+                        + "': it already has "
+                        + Locks.MAX_WAITERS
+                        + " waiters; retry later or split the lock",
+                    Locks.MAX_WAITERS));
+          }
+        },
+        retry,
+        error -> requests.retryOrFail(error, retry));
+  }
+
+  final LockRecord record() {
+    return record;
+  }
+
+  @Override
+  public final Lease lease() {
+    return lease;
+  }
+
+  @Override
+  public final String id() {
+    return record.attempt();
+  }
+
+  @Override
+  public final HoldEntry entry(FencingToken token, long revision, HoldSpan span) {
+    return new OwnedEntry(this, token, revision, span);
+  }
+
+  @Override
+  public final void start() {
+    lease.add(this);
+    if (!requests.over()) {
+      begin();
+    }
+  }
+
+  @Override
+  public final void cancel() {
+    if (!requests.over()) {
+      finish();
+      // The next waiter is activated only then, or it would find this ticket ahead of it.
+      AttemptSealer.cancel(session, keys(), record, lease.term(), () -> leaveLocalQueue(0));
+    }
+  }
+
+  /** Resolves an unknown outcome by sealing the attempt and then reading the lock. */
+  public final void resolveOutcome() {
+    new AttemptSealer(
+            session,
+            keys(),
+            record,
+            lease.term(),
+            found -> {
+              // If the attempt was cancelled, its own cleanup releases the grant.
+              if (!requests.over() && found.isPresent()) {
+                granted(LockRecord.token(found.get()), found.get().revision());
+              } else if (!requests.over()) {
+                finish();
+                listener.restart();
+              }
+            })
+        .seal();
+  }
+
+  /**
+   * Restarts after finding neither hold nor ticket. A ticket may still be in flight, so the attempt
+   * is sealed.
+   */
+  public final void onTicketMissing() {
+    lease.verify();
+    cancel();
+    listener.restart();
+  }
+
+  @Override
+  public final void lost(LossReason reason) {
+    if (!requests.over()) {
+      finish();
+      listener.restart();
+    }
+  }
+
+  /** Completes the attempt with the grant written at {@code revision}. */
+  public final void granted(FencingToken token, long revision) {
+    if (requests.over()) {
+      return;
+    }
+    if (lease.term().ended() != null) {
+      // A grant seen after the lease deadline is void and ends with the lease (guarantee G29).
+      lost(new LossReason.Expired());
+      return;
+    }
+    finish();
+    listener.granted(this, token, revision);
+    leaveLocalQueue(revision);
+  }
+
+  /** Ends an attempt that found the lock unavailable and must not queue. */
+  public final void busy() {
+    finish();
+    listener.busy();
+  }
+
+  public final void failed(Throwable error) {
+    cancel();
+    listener.failed(error);
+    // The same error may prevent the ticket's removal, and the next waiter must see it too.
+    leaveLocalQueue(0);
+  }
+
+  private void finish() {
+    requests.end();
+    lease.remove(this);
+    stopWaiting();
+  }
+}

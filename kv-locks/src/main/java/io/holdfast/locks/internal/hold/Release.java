@@ -1,0 +1,166 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.kv.Condition;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.LeaseRef;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.Operation;
+import io.holdfast.kv.Transaction;
+import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.kv.time.Backoff;
+import io.holdfast.locks.LossReason;
+import io.holdfast.locks.ReleaseOutcome;
+import io.holdfast.locks.internal.protocol.HoldKeys;
+import io.holdfast.locks.internal.protocol.LockRecord;
+import io.holdfast.locks.internal.session.Session;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Releases a hold, retrying until the outcome is known or the lease ends. Confined to the session's
+ * mailbox.
+ */
+final class Release {
+  private final Session session;
+  private final HoldKeys keys;
+  private final String attempt;
+  private final LeaseRef lease;
+  private final Supplier<@Nullable LossReason> ended;
+  private final Consumer<ReleaseOutcome> done;
+  private final Backoff backoff;
+  private Consumer<Throwable> refused = error -> {};
+  private Supplier<Operation> step;
+  private long revision;
+
+  /** Whether an earlier request may have been applied. */
+  private boolean uncertain;
+
+  /**
+   * Creates the release of a hold last seen at {@code revision}.
+   *
+   * @param lease the owner, checked because a recreated bucket may have another hold at the same
+   *     revision
+   * @param ended supplies why the lease ended, or null while it is alive
+   */
+  Release(
+      Session session,
+      HoldKeys keys,
+      String attempt,
+      LeaseRef lease,
+      long revision,
+      Supplier<@Nullable LossReason> ended,
+      Consumer<ReleaseOutcome> done) {
+    this.session = session;
+    this.keys = keys;
+    this.attempt = attempt;
+    this.lease = lease;
+    this.revision = revision;
+    this.ended = ended;
+    this.done = done;
+    this.backoff = session.backoff();
+    this.step = keys::release;
+  }
+
+  /** Replaces the release operation. The supplier is called before each attempt. */
+  Release by(Supplier<Operation> otherStep) {
+    step = otherStep;
+    return this;
+  }
+
+  /**
+   * Sets the callback for errors that are not transient. Retries continue, because nothing else
+   * frees the lock while the lease is alive.
+   */
+  Release whenRefused(Consumer<Throwable> told) {
+    refused = told;
+    return this;
+  }
+
+  /** Sends one write that hands the lock to the first waiter or frees it. */
+  void begin() {
+    session.windows.releases().submit(keys.name(), this::send);
+  }
+
+  private void send(FairLimiter.Permit permit) {
+    Operation operation = step.get();
+    var handOver =
+        Transaction.when(new Condition.KeyAt(keys.lock(), revision))
+            .and(new Condition.LeaseAlive(lease))
+            .then(operation)
+            .build();
+    session.request(
+        permit,
+        bucket -> bucket.commitAsync(handOver),
+        result -> {
+          if (result instanceof Transaction.Result.Committed
+              && operation instanceof Operation.Put) {
+            done.accept(ReleaseOutcome.RESTING);
+          } else if (result instanceof Transaction.Result.Committed committed) {
+            released(committed.revisions() > 1);
+          } else {
+            refresh();
+          }
+        },
+        error -> {
+          uncertain |= error instanceof IndeterminateException;
+          tryAgain(error);
+        });
+  }
+
+  private void released(boolean handedOver) {
+    if (handedOver) {
+      session.busy.add(keys);
+    } else {
+      session.busy.remove(keys);
+    }
+    done.accept(handedOver ? ReleaseOutcome.HANDED_OVER : ReleaseOutcome.RELEASED);
+  }
+
+  private void refresh() {
+    session.request(bucket -> bucket.getAsync(keys.lock()), this::decide, this::tryAgain);
+  }
+
+  /** Resolves a conflict: the entry was rewritten, already released, or lost. */
+  private void decide(Optional<Entry> lock) {
+    boolean ours = lock.isPresent() && LockRecord.belongsTo(lock.get(), attempt);
+    if (ours && LockRecord.isResting(lock.get())) {
+      done.accept(ReleaseOutcome.RESTING);
+    } else if (ours) {
+      revision = lock.get().revision();
+      begin();
+    } else if (uncertain) {
+      released(lock.isPresent());
+    } else {
+      gone();
+    }
+  }
+
+  private void gone() {
+    done.accept(wentSince(ended.get()) ? ReleaseOutcome.RELEASED : ReleaseOutcome.LOST);
+  }
+
+  /**
+   * Returns whether the lease ended only after the release began, so that the hold counts as
+   * released.
+   */
+  static boolean wentSince(@Nullable LossReason reason) {
+    return reason instanceof LossReason.UnreachablePastDeadline
+        || reason instanceof LossReason.Closed;
+  }
+
+  private void tryAgain(Throwable error) {
+    if (error instanceof NotFoundException) {
+      done.accept(ReleaseOutcome.LOST);
+    } else if (ended.get() != null) {
+      gone();
+    } else {
+      if (!Session.isRetryable(error)) {
+        refused.accept(error);
+      }
+      session.after(backoff.next(), this::refresh);
+    }
+  }
+}

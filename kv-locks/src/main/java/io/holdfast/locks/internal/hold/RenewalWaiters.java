@@ -1,0 +1,59 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.locks.internal.session.Lease;
+import io.holdfast.locks.internal.session.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The pending {@code ensure} calls of one hold. Confined to the session's mailbox. */
+final class RenewalWaiters {
+  private final Session session;
+  private final HeldLock held;
+  private final Lease lease;
+  private final HoldSpan span;
+  private final List<Runnable> waiting = new ArrayList<>();
+
+  RenewalWaiters(Session session, HeldLock held, Lease lease, HoldSpan span) {
+    this.session = session;
+    this.held = held;
+    this.lease = lease;
+    this.span = span;
+  }
+
+  /**
+   * Completes {@code ensured} when the hold is safe for {@code least}, or fails it when the hold
+   * ends.
+   */
+  void ensure(Duration least, CompletableFuture<Void> ensured) {
+    if (held.isOver()) {
+      session.runOutside(() -> ensured.completeExceptionally(held.notHeld()));
+    } else if (span.atMost(least).compareTo(least) < 0) {
+      session.runOutside(() -> ensured.completeExceptionally(tooShort(least)));
+    } else if (lease.term().remaining().compareTo(least) >= 0) {
+      session.runOutside(() -> ensured.complete(null));
+    } else {
+      waiting.add(() -> ensure(least, ensured));
+      lease.renewNow();
+    }
+  }
+
+  private InvalidArgumentException tooShort(Duration least) {
+    return new InvalidArgumentException(
+        "lock '"
+            + held.name()
+            + "' cannot be ensured for "
+            + DurationText.of(least)
+            + ": its maximum hold time ends earlier");
+  }
+
+  /** Rechecks the pending calls after a renewal or the end of the hold. */
+  void recheck() {
+    var looking = List.copyOf(waiting);
+    waiting.clear();
+    looking.forEach(Runnable::run);
+  }
+}

@@ -1,0 +1,45 @@
+package io.holdfast.locks.internal.mutex;
+
+import io.holdfast.kv.Entry;
+import io.holdfast.locks.internal.session.KeyWatcher;
+import io.holdfast.locks.internal.session.Session;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A watcher for plain NATS, which may not report expiry. A live key is renewed every third of its
+ * TTL, so after half a TTL without an event the waiter polls frequently.
+ */
+final class ExpiryKeyWatcher extends KeyWatcher {
+  private static final int POLLS_PER_TTL = 10;
+
+  private boolean renewalOverdue;
+
+  ExpiryKeyWatcher(Session session, Consumer<Entry> onChange, Runnable onPoll) {
+    super(session, onChange, onPoll, onPoll);
+  }
+
+  void waitFor(String key, long revision) {
+    var keys = List.of(key);
+    renewalOverdue &= isWatching(keys);
+    waitFor(keys, revision);
+  }
+
+  @Override
+  protected void onEntry(Entry entry) {
+    renewalOverdue = false;
+    schedulePoll();
+    super.onEntry(entry);
+  }
+
+  @Override
+  protected void schedulePoll() {
+    schedule(
+        session.options.leaseTtl().dividedBy(renewalOverdue ? POLLS_PER_TTL : 2),
+        () -> {
+          renewalOverdue = true;
+          schedulePoll();
+          poll();
+        });
+  }
+}

@@ -1,0 +1,58 @@
+package io.holdfast.locks.internal.mutex;
+
+import io.holdfast.kv.internal.InterruptibleTask;
+import io.holdfast.locks.GuardedTask;
+import io.holdfast.locks.HoldState;
+import io.holdfast.locks.LockLostException;
+import io.holdfast.locks.MutexHandle;
+import io.holdfast.locks.internal.session.Session;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a task on the calling thread, and interrupts it if the lock is lost. */
+public final class GuardedSection {
+  private static final Logger log = LoggerFactory.getLogger(GuardedSection.class);
+
+  private final MutexHandle held;
+  private final InterruptibleTask execution;
+
+  public GuardedSection(Session session, MutexHandle held) {
+    this.execution = new InterruptibleTask(session.scheduler, session.margin, this::logOverrun);
+    this.held = held;
+  }
+
+  public <T, X extends Exception> T run(GuardedTask<T, X> task) throws X, InterruptedException {
+    execution.enter();
+    held.onLost(reason -> execution.stop());
+    T result;
+    try {
+      result = task.run(held);
+    } catch (Throwable thrown) {
+      execution.exit();
+      if (isLost()) {
+        var lost = new LockLostException(held.name(), held.token(), held.state());
+        lost.addSuppressed(thrown);
+        throw lost;
+      }
+      throw thrown;
+    }
+    execution.exit();
+    if (isLost()) {
+      throw new LockLostException(held.name(), held.token(), held.state());
+    }
+    return result;
+  }
+
+  /** Counts a hold in doubt as lost, but not one that the task released. */
+  private boolean isLost() {
+    return !held.held() && !(held.state() instanceof HoldState.Released);
+  }
+
+  private void logOverrun(Throwable stack) {
+    log.error(
+        "Lock '{}' was lost, but its task is still running; only token {} protects its writes",
+        held.name(),
+        held.token(),
+        stack);
+  }
+}

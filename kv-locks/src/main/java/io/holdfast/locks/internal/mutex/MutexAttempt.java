@@ -1,0 +1,283 @@
+package io.holdfast.locks.internal.mutex;
+
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.MarkerReason;
+import io.holdfast.kv.Transaction;
+import io.holdfast.kv.Transaction.Result;
+import io.holdfast.locks.internal.hold.AttemptListener;
+import io.holdfast.locks.internal.hold.QueuedAttempt;
+import io.holdfast.locks.internal.protocol.HoldKeys;
+import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.protocol.LockRecord;
+import io.holdfast.locks.internal.protocol.MutexWrites;
+import io.holdfast.locks.internal.protocol.QueueSnapshot;
+import io.holdfast.locks.internal.session.Lease;
+import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.TicketWatch;
+
+/**
+ * One attempt to acquire a mutex; see "Acquiring" in {@code docs/lock-protocol.md}. Confined to the
+ * session's mailbox.
+ */
+final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
+  /**
+   * How often the attempt alternates between acquiring and queueing behind a holder before it
+   * queues unconditionally.
+   */
+  private static final int MAX_TURNS = 2;
+
+  private final LockKeys keys;
+  private final boolean queueing;
+  private final String ticketKey;
+  private final MutexWrites writes;
+  private final DeferredKeyWatcher watcher;
+
+  /** Whether the lease of the holder or of the preceding waiter has ended. */
+  private boolean orphaned;
+
+  private int turns;
+  private long ticketRevision;
+
+  MutexAttempt(Session session, Lease lease, MutexRequest request, AttemptListener ending) {
+    super(session, lease, request.requester(), request.value(), ending);
+    this.keys = request.keys();
+    this.queueing = request.queueing();
+    this.ticketKey = keys.ticket(lease.ref(), record.attempt());
+    this.writes = new MutexWrites(keys, record, ticketKey);
+    this.watcher =
+        new DeferredKeyWatcher(
+            session,
+            keys,
+            ticketKey,
+            this::refresh,
+            this::event,
+            () -> requests.retryLater(this::refresh));
+  }
+
+  @Override
+  public HoldKeys keys() {
+    return keys;
+  }
+
+  @Override
+  public void begin() {
+    if (queueing && session.busy.contains(keys)) {
+      queueBehind();
+    } else {
+      tryImmediate();
+    }
+  }
+
+  @Override
+  public void stopWaiting() {
+    lease.tickets().remove(ticketKey);
+    watcher.end();
+  }
+
+  /** Returns the transaction that acquires the free lock, for inclusion in a multi-lock write. */
+  Transaction immediateTransaction() {
+    return writes.tryImmediate();
+  }
+
+  private void tryImmediate() {
+    requests.commit(
+        writes.tryImmediate(),
+        this::acquiredImmediately,
+        this::notTaken,
+        this::tryImmediate,
+        this::immediateFailed);
+  }
+
+  private void acquiredImmediately(Result.Committed committed) {
+    session.busy.remove(keys);
+    granted(committed.token(0), committed.firstRevision());
+  }
+
+  private void notTaken(Result.Refused why) {
+    session.busy.add(keys);
+    if (!queueing) {
+      session.foreign.suspect(keys);
+      busy();
+    } else if (MutexWrites.wasHeld(why) && turns++ < MAX_TURNS) {
+      queueBehind();
+    } else {
+      queue();
+    }
+  }
+
+  private void immediateFailed(Throwable error) {
+    if (!(error instanceof IndeterminateException)) {
+      requests.retryOrFail(error, this::tryImmediate);
+    } else if (queueing) {
+      queue();
+    } else {
+      resolveOutcome();
+    }
+  }
+
+  /**
+   * Queues only if the lock is held. The holder's release will find the ticket, so no read is
+   * needed.
+   */
+  private void queueBehind() {
+    lease.tickets().add(ticketKey, this);
+    enqueue(
+        keys.queue(),
+        writes.queueBehind(),
+        committed -> {
+          ticketRevision = committed.firstRevision();
+          waitFor(keys.lock(), ticketRevision);
+        },
+        why -> {
+          if (MutexWrites.isQueued(why)) {
+            queuedAt(why.actualRevision());
+          } else {
+            tryImmediate();
+          }
+        },
+        this::queue);
+  }
+
+  /** Queues regardless of the lock's state. */
+  private void queue() {
+    lease.tickets().add(ticketKey, this);
+    // A refusal means that an earlier request was applied.
+    enqueue(
+        keys.queue(),
+        writes.queue(),
+        committed -> queuedAt(committed.firstRevision()),
+        why -> queuedAt(why.actualRevision()),
+        this::queue);
+  }
+
+  private void queuedAt(long revision) {
+    ticketRevision = revision;
+    refresh();
+  }
+
+  /** Waits behind {@code key}, the lock or a ticket, which was live at revision {@code seen}. */
+  private void waitFor(String key, long seen) {
+    joinLocalQueue(keys.queue(), ticketRevision, this::activate);
+    listener.queued();
+    if (!isParked()) {
+      watcher.waitFor(key, seen);
+    }
+  }
+
+  private void activate(long servedAt) {
+    if (requests.over()) {
+      return;
+    }
+    if (servedAt > 0) {
+      // The lock is held, so the situation is the same as just after queueing behind a holder.
+      watcher.waitFor(keys.lock(), servedAt);
+    } else {
+      watcher.shorten();
+      refresh();
+    }
+  }
+
+  @Override
+  public void resync() {
+    if (!isParked()) {
+      refresh();
+    }
+  }
+
+  @Override
+  public void refresh() {
+    requests.cancelRetry();
+    if (requests.over()) {
+      return;
+    }
+    long assumed = ticketRevision;
+    session.request(
+        bucket ->
+            bucket.rangesAsync(QueueSnapshot.ranges(keys.lock(), ticketKey, keys.queue(), assumed)),
+        found -> decide(QueueSnapshot.of(found), assumed),
+        error -> requests.retryOrFail(error, this::refresh));
+  }
+
+  private void decide(QueueSnapshot line, long assumedRevision) {
+    if (requests.over()) {
+      return;
+    }
+
+    Entry lock = line.lock();
+    Entry mine = line.mine();
+    Entry before = line.before();
+    if (lock != null && LockRecord.belongsTo(lock, record.attempt())) {
+      if (mine == null) {
+        granted(LockRecord.token(lock), lock.revision());
+      } else {
+        remove(mine);
+      }
+    } else if (mine == null) {
+      onTicketMissing();
+    } else if (mine.revision() != assumedRevision) {
+      queuedAt(mine.revision());
+    } else {
+      if (lock != null) {
+        session.foreign.check(keys, lock);
+      } else if (before != null && isActive()) {
+        // No release will hand a free lock over.
+        watcher.watchAtOnce();
+      }
+      if (before != null && LockRecord.isForeignTicket(before)) {
+        remove(before);
+      } else if (before != null) {
+        waitFor(before.key(), line.revision());
+      } else if (lock != null) {
+        waitFor(keys.lock(), line.revision());
+      } else {
+        acquireAsHead();
+      }
+    }
+  }
+
+  /** Removes a blocking ticket, such as one written after a delayed request acquired the lock. */
+  private void remove(Entry ticket) {
+    requests.commit(
+        MutexWrites.remove(ticket),
+        committed -> refresh(),
+        why -> refresh(),
+        this::refresh,
+        error -> requests.retryOrFail(error, this::refresh));
+  }
+
+  private void acquireAsHead() {
+    requests.commit(
+        writes.acquireAsHead(ticketRevision),
+        this::acquiredAsHead,
+        why -> refresh(),
+        this::refresh,
+        error -> requests.retryOrFail(error, this::refresh));
+  }
+
+  private void acquiredAsHead(Result.Committed committed) {
+    if (orphaned) {
+      session.events.takenOver();
+    }
+    granted(committed.token(0), committed.firstRevision());
+  }
+
+  /** Handles a change of the lock or of the preceding ticket. */
+  private void event(Entry entry) {
+    orphaned |= entry.isMarker() && entry.reason() == MarkerReason.LEASE_ENDED;
+    if (entry.key().equals(keys.lock()) && !entry.isMarker()) {
+      if (LockRecord.belongsTo(entry, record.attempt())) {
+        granted(LockRecord.token(entry), entry.revision());
+      } else {
+        session.foreign.check(keys, entry);
+      }
+    } else if (entry.key().equals(keys.lock())) {
+      acquireAsHead();
+    } else if (LockRecord.grantBefore(entry) > 0) {
+      // The predecessor was granted the lock, so this waiter is now first.
+      watcher.waitFor(keys.lock(), entry.revision());
+    } else {
+      refresh();
+    }
+  }
+}

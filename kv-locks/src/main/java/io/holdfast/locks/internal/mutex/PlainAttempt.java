@@ -1,0 +1,324 @@
+package io.holdfast.locks.internal.mutex;
+
+import io.holdfast.kv.AlreadyExistsException;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.Listing;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.LossReason;
+import io.holdfast.locks.internal.hold.AcquireAttempt;
+import io.holdfast.locks.internal.hold.AttemptListener;
+import io.holdfast.locks.internal.hold.Granted;
+import io.holdfast.locks.internal.hold.HoldEntry;
+import io.holdfast.locks.internal.hold.HoldSpan;
+import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.protocol.LockRecord;
+import io.holdfast.locks.internal.protocol.PlainRecord;
+import io.holdfast.locks.internal.protocol.QueueSnapshot;
+import io.holdfast.locks.internal.session.Lease;
+import io.holdfast.locks.internal.session.LeaseListener;
+import io.holdfast.locks.internal.session.Session;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to acquire a mutex without transactions or owned keys; see "On a plain NATS server"
+ * in {@code docs/lock-protocol.md}. Confined to the session's mailbox.
+ */
+final class PlainAttempt implements AcquireAttempt, LeaseListener {
+  /** On average, the client queues after this many grants that bypassed the queue. */
+  private static final int GRANTS_PER_TICKET = 8;
+
+  private final Session session;
+  private final MutexRequest request;
+  private final LockKeys keys;
+  private final AttemptListener listener;
+  private final String ticketKey;
+  private final ExpiryKeyWatcher watcher;
+  private final Backoff backoff;
+
+  private FairLimiter.@Nullable Permit slot;
+  private @Nullable Lease ticket;
+  private @Nullable Lease lock;
+
+  /** Whether a create request for the lock is in flight. */
+  private boolean taking;
+
+  /** The step to run if that request finds the lock held. */
+  private Runnable next = () -> {};
+
+  private boolean over;
+  private Scheduler.Cancellation pause = () -> {};
+
+  PlainAttempt(Session session, MutexRequest request, AttemptListener listener) {
+    this.session = session;
+    this.request = request;
+    this.keys = request.keys();
+    this.listener = listener;
+    this.ticketKey = keys.plainTicket(session.newId());
+    this.watcher = new ExpiryKeyWatcher(session, this::event, this::refresh);
+    this.backoff = session.backoff();
+  }
+
+  private record Taken(Session session, LockKeys keys, PlainRecord record, Lease lease)
+      implements Granted {
+    @Override
+    public String id() {
+      return record.id();
+    }
+
+    @Override
+    public HoldEntry entry(FencingToken token, long revision, HoldSpan span) {
+      return new PlainEntry(session, record, lease);
+    }
+  }
+
+  @Override
+  public void start() {
+    if (!request.queueing()) {
+      take();
+      return;
+    }
+    FairLimiter waiters = session.windows.plainWaiters();
+    slot = waiters.submit(keys.name(), permit -> begin());
+    if (waiters.waiting(keys.name()) > 0) {
+      listener.queued();
+    }
+  }
+
+  private void begin() {
+    if (over) {
+      return;
+    }
+    if (session.busy.contains(keys)) {
+      queue();
+    } else {
+      take();
+    }
+  }
+
+  private void take() {
+    taking = true;
+    next = () -> {};
+    var record =
+        new PlainRecord(
+            keys.lock(), session.newId(request.requester()), request.value(), session.options);
+    var lease = session.lease(record);
+    lock = lease;
+    var taken = new Taken(session, keys, record, lease);
+    lease.whenReady(() -> confirm(taken), listener::retrying, this::notTaken);
+  }
+
+  /** Reads the entry back to learn the bucket incarnation, which is part of the token. */
+  private void confirm(Taken taken) {
+    session.request(
+        bucket -> bucket.getAsync(keys.lock()),
+        found -> confirmed(taken, found.filter(taken.record()::wrote)),
+        error -> {
+          if (!over && taken.lease().term().ended() == null && Session.isRetryable(error)) {
+            listener.retrying(error);
+            later(() -> confirm(taken));
+          } else {
+            failed(error);
+          }
+        });
+  }
+
+  private void confirmed(Taken taken, Optional<Entry> found) {
+    if (over) {
+      return;
+    }
+    if (found.isEmpty() || taken.lease().term().ended() != null) {
+      // A grant seen after the lease deadline is void (guarantee G29).
+      gone();
+      return;
+    }
+    if (ticket == null && session.options.random().nextInt(GRANTS_PER_TICKET) == 0) {
+      // Otherwise a client that reacquires immediately would starve the waiters.
+      session.busy.add(keys);
+    }
+    lock = null;
+    end();
+    listener.granted(taken, LockRecord.token(found.get()), found.get().revision());
+  }
+
+  private void notTaken(Throwable error) {
+    taking = false;
+    if (over) {
+      return;
+    }
+    if (error instanceof AlreadyExistsException) {
+      session.busy.add(keys);
+      queueOrFail();
+    } else if (!Session.isRetryable(error)) {
+      failed(error);
+    } else if (ticket == null) {
+      listener.retrying(error);
+      later(this::take);
+    } else {
+      // The store was unreachable or the holder has just left, so keep the ticket.
+      listener.retrying(error);
+      refresh();
+    }
+  }
+
+  private void queueOrFail() {
+    if (!request.queueing()) {
+      end();
+      listener.busy();
+    } else if (ticket == null) {
+      queue();
+    } else {
+      listener.queued();
+      next.run();
+    }
+  }
+
+  private void queue() {
+    var record =
+        new PlainRecord(
+            ticketKey, session.newId(request.requester()), Bytes.EMPTY, session.options);
+    var lease = session.lease(record);
+    ticket = lease;
+    lease.whenReady(
+        () -> {
+          lease.add(this);
+          refresh();
+        },
+        listener::retrying,
+        this::failed);
+  }
+
+  private void refresh() {
+    if (taking) {
+      next = this::refresh;
+    } else if (!over) {
+      session.request(
+          bucket -> bucket.entriesAsync(keys.lock(), keys.tickets()), this::decide, this::again);
+    }
+  }
+
+  private void decide(Listing<Entry> found) {
+    if (over || taking) {
+      return;
+    }
+    var line = QueueSnapshot.byPlace(found, keys, ticketKey);
+    Entry before = line.before();
+    if (line.mine() == null) {
+      // The ticket was removed or is not visible yet; verifying its lease decides.
+      ready(ticket).verify();
+      later(this::refresh);
+      return;
+    }
+    if (before != null || line.lock() != null) {
+      listener.queued();
+    }
+    if (before != null) {
+      watcher.waitFor(before.key(), line.revision());
+      return;
+    }
+    watcher.waitFor(keys.lock(), line.revision());
+    if (line.lock() == null) {
+      if (found.items().size() == 1) {
+        session.busy.remove(keys);
+      }
+      take();
+    }
+  }
+
+  /** Handles a change of the watched key. */
+  private void event(Entry entry) {
+    if (!entry.key().equals(keys.lock())) {
+      if (entry.isMarker()) {
+        refresh();
+      }
+    } else if (taking) {
+      next = entry.isMarker() ? this::take : () -> {};
+    } else if (entry.isMarker()) {
+      take();
+    }
+  }
+
+  private void again(Throwable error) {
+    if (taking) {
+      next = this::refresh;
+    } else if (over) {
+      return;
+    } else if (Session.isRetryable(error)) {
+      listener.retrying(error);
+      later(this::refresh);
+    } else {
+      failed(error);
+    }
+  }
+
+  private void later(Runnable step) {
+    pause.cancel();
+    pause =
+        session.after(
+            backoff.next(),
+            () -> {
+              if (!over) {
+                step.run();
+              }
+            });
+  }
+
+  /** Restarts the attempt because its ticket expired or was removed. */
+  @Override
+  public void lost(LossReason reason) {
+    gone();
+  }
+
+  private void gone() {
+    if (!over) {
+      cancel();
+      listener.restart();
+    }
+  }
+
+  private void failed(Throwable error) {
+    if (over) {
+      return;
+    }
+    if (Session.isRetryable(error) || error instanceof NotFoundException) {
+      listener.retrying(error);
+      gone();
+    } else {
+      cancel();
+      listener.failed(error);
+    }
+  }
+
+  @Override
+  public void cancel() {
+    end();
+    if (lock != null) {
+      var unused = lock.close();
+    }
+  }
+
+  private void end() {
+    over = true;
+    pause.cancel();
+    watcher.end();
+    if (slot != null) {
+      session.run(slot::release);
+    }
+    if (ticket != null) {
+      ticket.remove(this);
+      var unused = ticket.close();
+    }
+  }
+
+  private static Lease ready(@Nullable Lease lease) {
+    if (lease == null) {
+      throw new IllegalStateException("not queued");
+    }
+    return lease;
+  }
+}

@@ -1,0 +1,130 @@
+package io.holdfast.locks.internal.mutex;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.locks.GuardedTask;
+import io.holdfast.locks.Mutex;
+import io.holdfast.locks.MutexHandle;
+import io.holdfast.locks.ThreadOwnedLock;
+import io.holdfast.locks.internal.hold.Acquirer;
+import io.holdfast.locks.internal.hold.Acquisition;
+import io.holdfast.locks.internal.hold.HoldRegistry;
+import io.holdfast.locks.internal.hold.HoldTimes;
+import io.holdfast.locks.internal.hold.ThreadHolds;
+import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.protocol.RequesterId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A mutex with a FIFO queue of tickets; see {@code docs/lock-protocol.md}. */
+public final class QueuedMutex implements Mutex {
+  private final HoldRegistry registry;
+  private final LockKeys keys;
+  private final Bytes value;
+  private final HoldTimes times;
+  private final Acquirer<MutexHandle> acquirer;
+
+  public QueuedMutex(HoldRegistry registry, LockKeys keys, Bytes value, HoldTimes times) {
+    this.registry = registry;
+    this.keys = keys;
+    this.value = value;
+    this.times = times;
+    this.acquirer = new Acquirer<>(registry, held -> held, Acquirer::releaseUnclaimed);
+  }
+
+  @Override
+  public String name() {
+    return keys.name();
+  }
+
+  @Override
+  public Mutex showing(Bytes newValue) {
+    return new QueuedMutex(registry, keys, newValue, times);
+  }
+
+  @Override
+  public Mutex atMost(Duration longest) {
+    return new QueuedMutex(registry, keys, value, times.atMost(name(), longest));
+  }
+
+  @Override
+  public Mutex atLeast(Duration shortest) {
+    registry.session().requireTransactions("minimum hold times");
+    return new QueuedMutex(registry, keys, value, times.atLeast(name(), shortest));
+  }
+
+  private Acquisition.Request waiting(RequesterId requester) {
+    return new MutexRequest(keys, value, true, times, requester);
+  }
+
+  private Acquisition.Request trying(RequesterId requester) {
+    return new MutexRequest(keys, value, false, times, requester);
+  }
+
+  /** Creates the request of a blocking call, after checking for self-deadlock. */
+  private Acquisition.Request blocking(Duration timeout) {
+    var request = waiting(RequesterId.thisThread());
+    Acquirer.check(request, timeout);
+    registry.threadHolds().checkMayWait(name());
+    return request;
+  }
+
+  @Override
+  public CompletableFuture<MutexHandle> acquireAsync(Duration timeout) {
+    return acquirer.acquireAsync(waiting(RequesterId.UNKNOWN), timeout);
+  }
+
+  @Override
+  public CompletableFuture<Optional<MutexHandle>> tryAcquireAsync(Duration timeout) {
+    return acquirer.tryAcquireAsync(waiting(RequesterId.UNKNOWN), timeout);
+  }
+
+  @Override
+  public CompletableFuture<Optional<MutexHandle>> tryAcquireAsync() {
+    return acquirer.tryAcquireAsync(trying(RequesterId.UNKNOWN));
+  }
+
+  @Override
+  public MutexHandle acquire(Duration timeout) throws InterruptedException {
+    return acquirer.acquire(blocking(timeout), timeout);
+  }
+
+  /** Starts {@link #acquire} for a caller that will block on the future. */
+  CompletableFuture<MutexHandle> begin(Duration timeout) {
+    return acquirer.begin(blocking(timeout), timeout);
+  }
+
+  @Override
+  public Optional<MutexHandle> tryAcquire() throws InterruptedException {
+    return acquirer.tryAcquire(trying(RequesterId.thisThread()));
+  }
+
+  /** Starts {@link #tryAcquire()} for a caller that will block on the future. */
+  CompletableFuture<Optional<MutexHandle>> beginTry() {
+    return acquirer.beginTry(trying(RequesterId.thisThread()));
+  }
+
+  @Override
+  public Optional<MutexHandle> tryAcquire(Duration timeout) throws InterruptedException {
+    return acquirer.tryAcquire(blocking(timeout), timeout);
+  }
+
+  @Override
+  public <T, X extends Exception> T whileHeld(Duration timeout, GuardedTask<T, X> task)
+      throws X, InterruptedException {
+    var holds = registry.threadHolds();
+    try (var held = acquire(timeout)) {
+      var own = holds.enter(held, ThreadHolds.Source.GUARDED_SECTION);
+      try {
+        return new GuardedSection(registry.session(), held).run(task);
+      } finally {
+        holds.leave(own);
+      }
+    }
+  }
+
+  @Override
+  public ThreadOwnedLock asLock() {
+    return new MutexLockView(this, registry.threadHolds());
+  }
+}

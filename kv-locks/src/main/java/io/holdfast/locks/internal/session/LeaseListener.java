@@ -1,0 +1,15 @@
+package io.holdfast.locks.internal.session;
+
+import io.holdfast.locks.LossReason;
+
+/** Receives lease events in the session's mailbox. */
+public interface LeaseListener {
+  /** Called when a renewal is confirmed. */
+  default void confirmed() {}
+
+  /** Called when renewals are late. */
+  default void atRisk() {}
+
+  /** Called once, when the lease ends. */
+  void lost(LossReason reason);
+}

@@ -1,0 +1,223 @@
+package io.holdfast.locks.internal.session;
+
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.LossReason;
+import io.holdfast.locks.internal.protocol.LeaseRecord;
+import io.holdfast.locks.internal.protocol.LeasedKey;
+import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Renews a lease every third of its TTL, without waiting for late replies (guarantees G25, G29).
+ * Confined to the session's mailbox, except for {@link #inDoubt}.
+ */
+final class LeaseRenewal {
+  private static final Logger log = LoggerFactory.getLogger(LeaseRenewal.class);
+
+  private final Session session;
+  private final LeasedKey record;
+  private final LeaseTerm term;
+  private final Runnable onConfirmed;
+  private final AtomicBoolean doubtPosted = new AtomicBoolean();
+
+  /** The send times of unconfirmed renewals, by sequence number. */
+  private final TreeMap<Long, Timestamp> sent = new TreeMap<>();
+
+  private final long creationRevision;
+  private long revision;
+  private long renewals;
+  private long lastConfirmed;
+  private boolean over;
+  private Timestamp confirmed;
+  private Backoff backoff;
+  private Scheduler.Cancellation timer = () -> {};
+
+  /**
+   * Creates the renewal loop without starting it.
+   *
+   * @param created when the create request was first sent
+   * @param revision the revision at which the lease was created
+   * @param onConfirmed called when the term is extended
+   */
+  LeaseRenewal(
+      Session session,
+      LeasedKey record,
+      LeaseTerm term,
+      Timestamp created,
+      long revision,
+      Runnable onConfirmed) {
+    this.session = session;
+    this.record = record;
+    this.term = term;
+    this.confirmed = created;
+    this.creationRevision = revision;
+    this.revision = revision;
+    this.onConfirmed = onConfirmed;
+    this.backoff = session.backoff();
+  }
+
+  void begin() {
+    schedule(pause(confirmed));
+  }
+
+  void end() {
+    over = true;
+    timer.cancel();
+  }
+
+  /** Returns the last known revision of the lease key. */
+  long revision() {
+    return revision;
+  }
+
+  /** Returns the time since the last confirmed renewal was sent. */
+  Duration sinceConfirmed() {
+    return since(confirmed);
+  }
+
+  /** Requests a renewal after an apparent machine suspend. Thread-safe. */
+  void inDoubt() {
+    if (doubtPosted.compareAndSet(false, true)) {
+      session.post(this::renewNow);
+    }
+  }
+
+  /** Sends a renewal now, unless one has just been sent. */
+  void renewNow() {
+    boolean recent =
+        !sent.isEmpty()
+            && session.clock.nanos() - sent.lastEntry().getValue().nanos()
+                < record.ttl().toNanos() / 20;
+    if (!recent) {
+      renew();
+    }
+    doubtPosted.set(false);
+  }
+
+  /** Sends a renewal unconditionally and returns its sequence number. */
+  long forceRenewal() {
+    renew();
+    return renewals;
+  }
+
+  /** Returns the sequence number of the last confirmed renewal, or 0 if there is none. */
+  long lastConfirmed() {
+    return lastConfirmed;
+  }
+
+  private Duration pause(Timestamp from) {
+    double third = record.ttl().toNanos() / 3.0;
+    double jittered = third * (0.9 + 0.2 * session.options.random().nextDouble());
+    return Duration.ofNanos((long) jittered - (session.clock.nanos() - from.nanos()));
+  }
+
+  private void schedule(Duration pause) {
+    timer.cancel();
+    timer = session.after(pause, this::renew);
+  }
+
+  private void renew() {
+    if (over || term.ended() != null) {
+      return;
+    }
+    var now = Timestamp.now(session.clock);
+    sent.values().removeIf(earlier -> now.nanos() - earlier.nanos() > record.ttl().toNanos());
+    long number = ++renewals;
+    sent.put(number, now);
+    schedule(pause(now));
+    var value = record.value();
+    session.request(
+        bucket ->
+            bucket.updateAsync(
+                record.key(), value, revision, record.options(number, creationRevision)),
+        newRevision -> {
+          session.events.renewed(true, since(now));
+          renewed(number, newRevision);
+        },
+        error -> {
+          session.events.renewed(false, since(now));
+          if (!over && isRefusal(error)) {
+            record.refused(value, error);
+          }
+          failed(error);
+        });
+  }
+
+  /** Returns whether the store rejected the value itself. */
+  private static boolean isRefusal(Throwable error) {
+    return !Session.isRetryable(error)
+        && !(error instanceof WrongRevisionException)
+        && !(error instanceof NotFoundException);
+  }
+
+  private Duration since(Timestamp moment) {
+    return Duration.ofNanos(session.clock.nanos() - moment.nanos());
+  }
+
+  private void renewed(long number, long newRevision) {
+    revision = Math.max(revision, newRevision);
+    var first = sent.get(number);
+    sent.headMap(number, true).clear();
+    if (over || first == null || !term.confirm(first)) {
+      return;
+    }
+    confirmed = first;
+    lastConfirmed = number;
+    backoff = session.backoff();
+    onConfirmed.run();
+  }
+
+  private void failed(Throwable error) {
+    if (over) {
+      return;
+    }
+    if (error instanceof WrongRevisionException) {
+      verify();
+    } else if (error instanceof NotFoundException) {
+      // The bucket is gone, and every lease with it.
+      term.end(new LossReason.Forced());
+    } else {
+      log.debug("Renewal of lease {} failed, trying again", record.key(), error);
+      schedule(backoff.next());
+    }
+  }
+
+  /** Reads the lease to find its last applied renewal, or that it has ended. */
+  void verify() {
+    if (!over) {
+      session.request(bucket -> bucket.getAsync(record.key()), this::verified, this::failed);
+    }
+  }
+
+  private void verified(Optional<Entry> found) {
+    if (found.isEmpty()) {
+      session.request(
+          bucket -> bucket.historyAsync(record.key()),
+          history -> term.end(LeaseRecord.reasonIn(history.items())),
+          unknown -> term.end(new LossReason.Expired()));
+      return;
+    }
+    if (!record.wrote(found.get())) {
+      term.end(new LossReason.Expired());
+      return;
+    }
+    long number = LeaseRecord.renewalOf(found.get());
+    if (number == 0 && found.get().revision() != creationRevision) {
+      // The lease expired and a delayed create request then recreated the key. That entry owns
+      // nothing and will expire.
+      term.end(new LossReason.Expired());
+      return;
+    }
+    renewed(number, found.get().revision());
+    schedule(sent.isEmpty() ? pause(Timestamp.now(session.clock)) : backoff.next());
+  }
+}

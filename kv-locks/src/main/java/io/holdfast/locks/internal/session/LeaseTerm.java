@@ -1,0 +1,136 @@
+package io.holdfast.locks.internal.session;
+
+import io.holdfast.kv.time.Clock;
+import io.holdfast.locks.LossReason;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The local deadline of a lease (guarantee G29).
+ *
+ * <p>Lock-free. The first thread that sees the deadline pass ends the term, and a later
+ * confirmation cannot revive it. Ending the term happens-before any observation that it has ended.
+ */
+public final class LeaseTerm {
+  private final Clock clock;
+  private final long ttlNanos;
+  private final long marginNanos;
+  private final AtomicReference<Phase> phase;
+  private final Runnable afterEnd;
+  private final Runnable inDoubt;
+
+  /**
+   * Creates a term confirmed by a request that was first sent at {@code sent}.
+   *
+   * @param afterEnd called once by the thread that ends the term; must not block
+   * @param inDoubt called by readers after an apparent machine suspend; must not block
+   */
+  public LeaseTerm(
+      Clock clock,
+      Duration ttl,
+      Duration margin,
+      Timestamp sent,
+      Runnable afterEnd,
+      Runnable inDoubt) {
+    this.clock = clock;
+    this.ttlNanos = ttl.toNanos();
+    this.marginNanos = margin.toNanos();
+    this.afterEnd = afterEnd;
+    this.inDoubt = inDoubt;
+    this.phase = new AtomicReference<>(alive(sent));
+  }
+
+  /** A reading of the monotonic clock and the wall clock. */
+  public record Timestamp(long nanos, long wallNanos) {
+    public static Timestamp now(Clock clock) {
+      var wall = clock.wallTime();
+      return new Timestamp(clock.nanos(), wall.getEpochSecond() * 1_000_000_000L + wall.getNano());
+    }
+  }
+
+  public boolean held() {
+    return !remaining().isZero();
+  }
+
+  /** Returns the time until the deadline, or zero if the term has ended or is in doubt. */
+  public Duration remaining() {
+    while (phase.get() instanceof Alive alive) {
+      var now = Timestamp.now(clock);
+      long left = alive.deadlineNanos - now.nanos;
+      if (left > 0) {
+        if (suspendedSince(alive.sent, now)) {
+          inDoubt.run();
+          return Duration.ZERO;
+        }
+        return Duration.ofNanos(left);
+      }
+      endAt(alive);
+    }
+    return Duration.ZERO;
+  }
+
+  /** Returns the time until the deadline, ignoring suspends; zero or less once it has passed. */
+  long nanosLeft() {
+    return phase.get() instanceof Alive alive ? alive.deadlineNanos - clock.nanos() : 0;
+  }
+
+  /** Extends the term from the send time of a confirmed renewal. Returns false if it has ended. */
+  boolean confirm(Timestamp sent) {
+    while (phase.get() instanceof Alive alive) {
+      if (alive.deadlineNanos - clock.nanos() <= 0) {
+        endAt(alive);
+      } else if (sent.nanos - alive.sent.nanos < 0 || phase.compareAndSet(alive, alive(sent))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Ends the term and returns whether this call ended it. */
+  public boolean end(LossReason reason) {
+    while (phase.get() instanceof Alive alive) {
+      if (phase.compareAndSet(alive, new Ended(reason))) {
+        afterEnd.run();
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Checks the deadline and returns why the term ended, or null if it has not. */
+  public @Nullable LossReason ended() {
+    while (phase.get() instanceof Alive alive) {
+      if (alive.deadlineNanos - clock.nanos() > 0) {
+        return null;
+      }
+      endAt(alive);
+    }
+    return phase.get() instanceof Ended ended ? ended.reason : null;
+  }
+
+  private void endAt(Alive overdue) {
+    var silence = Duration.ofNanos(overdue.deadlineNanos - overdue.sent.nanos);
+    if (phase.compareAndSet(overdue, new Ended(new LossReason.UnreachablePastDeadline(silence)))) {
+      afterEnd.run();
+    }
+  }
+
+  private Alive alive(Timestamp sent) {
+    return new Alive(sent, sent.nanos + ttlNanos - marginNanos);
+  }
+
+  /**
+   * Monotonic time may stand still while a machine is suspended; the store's does not. Half of the
+   * margin is left for clocks of different rates.
+   */
+  private boolean suspendedSince(Timestamp sent, Timestamp now) {
+    return (now.wallNanos - sent.wallNanos) - (now.nanos - sent.nanos) > marginNanos / 2;
+  }
+
+  private sealed interface Phase {}
+
+  private record Alive(Timestamp sent, long deadlineNanos) implements Phase {}
+
+  private record Ended(LossReason reason) implements Phase {}
+}

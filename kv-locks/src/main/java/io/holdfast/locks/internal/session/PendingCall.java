@@ -1,0 +1,183 @@
+package io.holdfast.locks.internal.session;
+
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.Locks;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * A call that waits until it completes, times out, is cancelled, or the client closes. Confined to
+ * the session's mailbox once started.
+ *
+ * @param <T> the result type
+ */
+public abstract class PendingCall<T> {
+  /** How long a call waits for the store's first reply, even if its own timeout is shorter. */
+  private static final Duration FIRST_REPLY_TIMEOUT = Duration.ofSeconds(3);
+
+  protected final Session session;
+  protected final Duration timeout;
+  protected final long startNanos;
+  private final CompletableFuture<T> result = new CompletableFuture<>();
+  private Executor completer = Runnable::run;
+  private Scheduler.Cancellation deadline = () -> {};
+  private boolean overdue;
+  private boolean over;
+
+  protected PendingCall(Session session, Duration timeout) {
+    this.session = session;
+    this.timeout = timeout;
+    this.startNanos = session.clock.nanos();
+  }
+
+  /** Describes what the call waits for, for error messages. */
+  protected abstract String description();
+
+  /** Sends the first request. */
+  protected abstract void begin();
+
+  /** Handles the deadline. Must end the call within a bounded time. */
+  protected abstract void timedOut();
+
+  /** Releases the call's resources. Called once. */
+  protected abstract void ended(LockListener.Outcome outcome);
+
+  /** Starts the call. Dependent stages run outside the mailbox, in the caller's context. */
+  public final CompletableFuture<T> start() {
+    completer = session.context.running(session::runOutside);
+    return startOn(session::post);
+  }
+
+  /**
+   * Starts the call for a thread that will block on the result. To save thread switches the future
+   * completes in the mailbox, so dependent stages must not block.
+   */
+  public final CompletableFuture<T> startBlocking() {
+    return startOn(session::run);
+  }
+
+  private CompletableFuture<T> startOn(Executor mailbox) {
+    if (timeout.isNegative() || timeout.isZero()) {
+      throw new InvalidArgumentException(
+          "timeout for " + description() + " must be positive, got " + DurationText.of(timeout));
+    }
+    mailbox.execute(this::register);
+    var unused =
+        result.whenComplete(
+            (value, error) -> {
+              if (result.isCancelled()) {
+                session.post(() -> end(LockListener.Outcome.CANCELLED));
+              }
+            });
+    return result;
+  }
+
+  private void register() {
+    if (!session.calls.add(this)) {
+      closed();
+    } else if (session.calls.size() > Locks.MAX_PENDING_CALLS) {
+      fail(
+          new OverloadedException(
+              "cannot wait for "
+                  + description()
+                  + ": this client already has "
+                  + Locks.MAX_PENDING_CALLS
+                  + " waiting calls; retry later or limit concurrency",
+              Locks.MAX_PENDING_CALLS));
+    } else {
+      deadline = session.after(timeout, this::onDeadline);
+      begin();
+    }
+  }
+
+  private void onDeadline() {
+    if (!over) {
+      timedOut();
+    }
+  }
+
+  /**
+   * Extends a short deadline once, so that a slow first reply is not mistaken for contention.
+   * Returns false if no time is left.
+   */
+  protected final boolean awaitFirstReply() {
+    Duration left = FIRST_REPLY_TIMEOUT.minus(elapsed());
+    if (overdue || left.compareTo(Duration.ZERO) <= 0) {
+      return false;
+    }
+    overdue = true;
+    deadline = session.after(left, this::onDeadline);
+    return true;
+  }
+
+  /** Returns whether the timeout has expired and only the first reply is awaited. */
+  protected final boolean isOverdue() {
+    return overdue;
+  }
+
+  protected final boolean over() {
+    return over;
+  }
+
+  protected final Duration elapsed() {
+    return Duration.ofNanos(session.clock.nanos() - startNanos);
+  }
+
+  /** Fails the call because the client is closing. */
+  final void closed() {
+    fail(
+        LockListener.Outcome.CLOSED,
+        new UnavailableException(
+            "cannot wait for " + description() + ": the lock client is closed"));
+  }
+
+  protected final void complete(T value) {
+    if (end(LockListener.Outcome.GRANTED)) {
+      completer.execute(() -> result.complete(value));
+    }
+  }
+
+  protected final void fail(Throwable error) {
+    fail(LockListener.Outcome.FAILED, error);
+  }
+
+  private void fail(LockListener.Outcome outcome, Throwable error) {
+    if (end(outcome)) {
+      completer.execute(() -> result.completeExceptionally(error));
+    }
+  }
+
+  /** Ends the call without completing its future. Returns false if it had already ended. */
+  protected final boolean end(LockListener.Outcome outcome) {
+    if (over) {
+      return false;
+    }
+    over = true;
+    deadline.cancel();
+    session.calls.remove(this);
+    ended(outcome);
+    return true;
+  }
+
+  /** Completes the future of an ended call, or runs {@code unclaimed} if it was cancelled. */
+  protected final void deliver(Supplier<T> value, Runnable unclaimed) {
+    completer.execute(
+        () -> {
+          boolean claimed;
+          try {
+            claimed = result.complete(value.get());
+          } catch (RuntimeException e) {
+            claimed = result.completeExceptionally(e);
+          }
+          if (!claimed) {
+            unclaimed.run();
+          }
+        });
+  }
+}

@@ -1,0 +1,41 @@
+package io.holdfast.locks.internal.session;
+
+import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.UnavailableException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tracks futures that have no deadline and fails them when the client closes, because retries stop
+ * then. Thread-safe: a future is added before the closed flag is checked.
+ */
+public final class PendingFutures {
+  /** Keyed by identity, because futures do not define equality. */
+  private final Map<Object, CompletableFuture<?>> open = new ConcurrentHashMap<>();
+
+  private volatile boolean ended;
+
+  public <T> CompletableFuture<T> create() {
+    var promise = new CompletableFuture<T>();
+    var key = new Object();
+    open.put(key, promise);
+    var unused = promise.whenComplete((value, error) -> open.remove(key));
+    if (ended) {
+      promise.completeExceptionally(new UnavailableException("the lock client is closed"));
+    }
+    return promise;
+  }
+
+  /** Fails all open futures. Dependent stages run on this thread and may block. */
+  public void end() {
+    ended = true;
+    List.copyOf(open.values())
+        .forEach(
+            promise ->
+                promise.completeExceptionally(
+                    new IndeterminateException(
+                        "the lock client was closed before the store had answered")));
+  }
+}

@@ -1,0 +1,357 @@
+package io.holdfast.locks.internal.session;
+
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.Capabilities;
+import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.StoreClosedException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.time.Clock;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.LocksOptions;
+import io.holdfast.locks.internal.flow.LocalQueues;
+import io.holdfast.locks.internal.flow.RecentContention;
+import io.holdfast.locks.internal.flow.RequestWindows;
+import io.holdfast.locks.internal.protocol.LeaseRecord;
+import io.holdfast.locks.internal.protocol.LeasedKey;
+import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.protocol.PlainRecord;
+import io.holdfast.locks.internal.protocol.RequesterId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The mailbox, bucket and lease shared by all operations of one lock client. The mailbox is a
+ * serial executor whose tasks must not block. Requests, leases and queue state are confined to it.
+ */
+public final class Session {
+  /** An effectively infinite duration that still fits in a {@code long} of nanoseconds. */
+  public static final Duration NEVER = Duration.ofDays(36_500);
+
+  public final LocksOptions options;
+  public final Scheduler scheduler;
+  public final Clock clock;
+  public final LockListener events;
+  public final CallerContext context;
+  public final Duration margin;
+  public final CallRegistry calls = new CallRegistry();
+  public final BusyLocks busy = new BusyLocks();
+  public final ForeignEntries foreign = new ForeignEntries(this);
+  public final LeaseStatusReporter reports;
+  public final PendingFutures futures = new PendingFutures();
+  public final RecentContention contention = new RecentContention();
+  public final LocalQueues latchWaiters = new LocalQueues();
+  public final RequestWindows windows = new RequestWindows();
+
+  private final KeyValueStore store;
+  private final Capabilities capabilities;
+  private final Mailbox mailbox;
+  private @Nullable CompletionStage<Bucket> bucket;
+  private @Nullable Lease lease;
+
+  /** Leases that have not been deleted from the store yet. */
+  private final Set<Lease> leases = new LinkedHashSet<>();
+
+  /** Timers to cancel on close. */
+  private final Set<Scheduler.Cancellation> untilClosed = new HashSet<>();
+
+  private boolean closed;
+
+  private final StoreReachability reachability;
+
+  public Session(KeyValueStore store, LocksOptions options) {
+    this.store = store;
+    this.capabilities = store.capabilities();
+    this.options = options;
+    this.scheduler = options.scheduler();
+    this.clock = scheduler.clock();
+    this.events =
+        options
+            .meters()
+            .<LockListener>map(meters -> new FailSafeListener(new LockMeters(meters)))
+            .orElse(LockListener.NONE);
+    this.context = new CallerContext(options.context());
+    this.margin = Duration.ofNanos((long) (options.leaseTtl().toNanos() * options.safetyMargin()));
+    this.mailbox = new Mailbox(scheduler);
+    this.reports = new LeaseStatusReporter(scheduler);
+    this.reachability = new StoreReachability(clock);
+  }
+
+  /**
+   * Returns whether the store lacks owned keys or transactions, as plain NATS does. Each lock is
+   * then its own lease.
+   */
+  public boolean isPlain() {
+    return !capabilities.ownedKeys() || !capabilities.transactions();
+  }
+
+  /** Rejects a feature, named in the plural, if the store is {@link #isPlain}. */
+  public void requireTransactions(String description) {
+    capabilities.requireOwnedKeysAndTransactions(description);
+  }
+
+  /** Runs a task in the mailbox, on another thread. */
+  public void post(Runnable task) {
+    mailbox.execute(task);
+  }
+
+  /**
+   * Runs a task in the mailbox, on the calling thread if the mailbox is idle. An interrupted thread
+   * only posts it, because sending may need an interruptible lock.
+   */
+  public void run(Runnable task) {
+    if (Thread.currentThread().isInterrupted()) {
+      mailbox.execute(task);
+    } else {
+      mailbox.run(task);
+    }
+  }
+
+  /**
+   * Runs a task outside the mailbox. Falls back to the calling thread after the scheduler has
+   * closed, because a caller may be waiting.
+   */
+  public void runOutside(Runnable task) {
+    try {
+      scheduler.execute(task);
+    } catch (RejectedExecutionException schedulerClosed) {
+      task.run();
+    }
+  }
+
+  /** Runs a task in the mailbox after a delay. */
+  public Scheduler.Cancellation after(Duration delay, Runnable task) {
+    return scheduler.schedule(clamp(delay), () -> mailbox.run(task));
+  }
+
+  /** Schedules a task that is cancelled on close. Must be called in the mailbox. */
+  public void afterUnlessClosed(Duration delay, Runnable task) {
+    if (closed) {
+      return;
+    }
+    var timer = new Scheduler.Cancellation[1];
+    timer[0] =
+        after(
+            delay,
+            () -> {
+              untilClosed.remove(timer[0]);
+              task.run();
+            });
+    untilClosed.add(timer[0]);
+  }
+
+  /** Limits a duration to {@link #NEVER} to avoid overflow. */
+  public static Duration clamp(Duration time) {
+    return time.compareTo(NEVER) < 0 ? time : NEVER;
+  }
+
+  public Backoff backoff() {
+    Duration ttl = options.leaseTtl();
+    return new Backoff(ttl.dividedBy(100), ttl.dividedBy(5), options.random());
+  }
+
+  /** Returns a random 128-bit ID. */
+  public String newId() {
+    return newId(RequesterId.UNKNOWN);
+  }
+
+  /** Returns a new attempt ID for a requester. */
+  public String newId(RequesterId requester) {
+    return requester.newId(options.random());
+  }
+
+  /** Returns the current lease, creating one if necessary. */
+  public Lease lease() {
+    if (lease == null) {
+      var record = new LeaseRecord(LockKeys.lease(newId()), options.owner(), options.leaseTtl());
+      lease = begin(record);
+    }
+    return lease;
+  }
+
+  /** Creates a separate lease for one key on plain NATS. */
+  public Lease lease(PlainRecord key) {
+    return begin(key);
+  }
+
+  private Lease begin(LeasedKey key) {
+    var begun = new Lease(this, key);
+    leases.add(begun);
+    var unused = begun.gone().thenAccept(alive -> leases.remove(begun));
+    begun.create();
+    return begun;
+  }
+
+  /** Starts reporting a newly created lease if it is the session's own. */
+  void ready(Lease begun) {
+    if (lease == begun) {
+      reports.follow(begun);
+    }
+  }
+
+  void forget(Lease ended) {
+    if (lease == ended) {
+      lease = null;
+    }
+  }
+
+  /** Closes all leases, and completes when they are deleted or left to expire. */
+  public CompletableFuture<Void> close() {
+    closed = true;
+    untilClosed.forEach(Scheduler.Cancellation::cancel);
+    untilClosed.clear();
+    var ending = new ArrayList<CompletableFuture<?>>();
+    for (var each : List.copyOf(leases)) {
+      boolean lost = each.isLost();
+      var gone = each.close();
+      // A lost lease will expire, so do not wait for a store that may be down.
+      if (!lost) {
+        ending.add(gone);
+      }
+    }
+    return CompletableFuture.allOf(ending.toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Sends a request and handles the reply in the mailbox. */
+  public <T> void request(
+      Function<Bucket, CompletionStage<T>> request,
+      Consumer<T> onValue,
+      Consumer<Throwable> onError) {
+    reachability.onRequest();
+    CompletionStage<T> answer;
+    try {
+      var open = openBucket().toCompletableFuture();
+      answer =
+          open.isDone() && !open.isCompletedExceptionally()
+              ? request.apply(open.join())
+              : open.thenCompose(request);
+    } catch (RuntimeException refused) {
+      answer = CompletableFuture.failedStage(refused);
+    }
+    var unused =
+        answer.whenComplete(
+            (value, error) ->
+                run(
+                    () -> {
+                      if (error == null) {
+                        reachability.onReply();
+                        onValue.accept(value);
+                      } else {
+                        onError.accept(recordFailure(error));
+                      }
+                    }));
+  }
+
+  /** Sends a request, and releases {@code permit} when it has ended. */
+  public <T> void request(
+      FairLimiter.Permit permit,
+      Function<Bucket, CompletionStage<T>> request,
+      Consumer<T> onValue,
+      Consumer<Throwable> onError) {
+    request(
+        request,
+        value -> {
+          permit.release();
+          onValue.accept(value);
+        },
+        error -> {
+          permit.release();
+          onError.accept(error);
+        });
+  }
+
+  /** Sends one request from any thread and returns its reply, converted by {@code view}. */
+  public <A, T> CompletableFuture<T> requestAsync(
+      Function<Bucket, CompletionStage<A>> request, Function<A, T> view) {
+    var result = new CompletableFuture<T>();
+    post(
+        () ->
+            request(
+                request,
+                reply -> runOutside(() -> complete(result, () -> view.apply(reply))),
+                error -> runOutside(() -> result.completeExceptionally(error))));
+    return context.around(result);
+  }
+
+  private static <T> void complete(CompletableFuture<T> result, Supplier<T> value) {
+    try {
+      result.complete(value.get());
+    } catch (RuntimeException unreadable) {
+      result.completeExceptionally(unreadable);
+    }
+  }
+
+  private Throwable recordFailure(Throwable error) {
+    Throwable cause = Waiting.causeOf(error);
+    if (isRetryable(cause) || cause instanceof StoreClosedException) {
+      reachability.onFailure(cause);
+    } else {
+      reachability.onReply();
+    }
+    if (cause instanceof NotFoundException || bucketFailed()) {
+      bucket = null;
+    }
+    return cause;
+  }
+
+  /** Returns {@code lastError}, or an error if the store has stopped responding, or null. */
+  public @Nullable Throwable storeError(@Nullable Throwable lastError) {
+    return lastError == null ? reachability.overdueError() : lastError;
+  }
+
+  /**
+   * Like {@link #storeError}, for a call that the store has not answered at all in {@code waited}.
+   */
+  public Throwable unanswered(@Nullable Throwable lastError, Duration waited) {
+    Throwable known = storeError(lastError);
+    return known != null
+        ? known
+        : new UnavailableException(
+            "the store did not answer within "
+                + DurationText.display(waited)
+                + "; it is slow or overloaded, retry later");
+  }
+
+  /** See {@link Locks#silence}. Thread-safe. */
+  public Optional<Throwable> reachability() {
+    return reachability.reason();
+  }
+
+  private boolean bucketFailed() {
+    return bucket != null && bucket.toCompletableFuture().isCompletedExceptionally();
+  }
+
+  private CompletionStage<Bucket> openBucket() {
+    if (bucket == null) {
+      bucket = LockBucket.open(store, options, isPlain()).thenApply(Bucket::direct);
+    }
+    return bucket;
+  }
+
+  /** Returns whether a retry may succeed or reveal the outcome. */
+  public static boolean isRetryable(Throwable error) {
+    return error instanceof IndeterminateException
+        || (error instanceof UnavailableException && !(error instanceof StoreClosedException))
+        || error instanceof OverloadedException;
+  }
+}

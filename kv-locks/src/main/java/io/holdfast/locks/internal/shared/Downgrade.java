@@ -1,0 +1,91 @@
+package io.holdfast.locks.internal.shared;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.LeaseRef;
+import io.holdfast.locks.internal.hold.AcquireAttempt;
+import io.holdfast.locks.internal.hold.Acquisition;
+import io.holdfast.locks.internal.hold.AttemptListener;
+import io.holdfast.locks.internal.hold.LeasedAttempt;
+import io.holdfast.locks.internal.hold.QueuedAttempt;
+import io.holdfast.locks.internal.protocol.HoldKeys;
+import io.holdfast.locks.internal.protocol.RequesterId;
+import io.holdfast.locks.internal.protocol.SharedKeys;
+import io.holdfast.locks.internal.session.Lease;
+import io.holdfast.locks.internal.session.Session;
+
+/**
+ * Acquires a read hold while the same owner still has the write hold, so that no other writer can
+ * intervene. Confined to the session's mailbox.
+ */
+final class Downgrade extends QueuedAttempt {
+  private final HoldKeys own;
+  private final SharedWrites writes;
+  private final HoldKeys writer;
+  private final LeaseRef owner;
+
+  private Downgrade(Session session, Lease lease, Request request, AttemptListener ending) {
+    super(session, lease, request.requester(), Bytes.EMPTY, ending);
+    var keys = request.keys();
+    this.own = keys.of(record.attempt(), keys.readers());
+    this.writes =
+        new SharedWrites(keys, record, own.lock(), own.ticket(lease.ref(), record.attempt()));
+    this.writer = request.writer();
+    this.owner = request.owner();
+  }
+
+  /** A request to downgrade the write hold {@code writer} of the lease {@code owner}. */
+  record Request(SharedKeys keys, HoldKeys writer, LeaseRef owner) implements Acquisition.Request {
+    /** Returns the requester of the write hold, which also owns the read hold. */
+    RequesterId requester() {
+      return RequesterId.of(writer.lock().substring(keys.writers().length()));
+    }
+
+    @Override
+    public String name() {
+      return keys.name();
+    }
+
+    @Override
+    public String mode() {
+      return "downgrade";
+    }
+
+    @Override
+    public AcquireAttempt attempt(Session session, AttemptListener ending) {
+      return new LeasedAttempt(
+          session, ending, lease -> new Downgrade(session, lease, this, ending));
+    }
+  }
+
+  @Override
+  public HoldKeys keys() {
+    return own;
+  }
+
+  @Override
+  public void begin() {
+    if (!lease.ref().equals(owner)) {
+      // The write hold's lease is lost, even if the store has not expired it yet.
+      busy();
+      return;
+    }
+    requests.commit(
+        writes.takeBeside(writer.lock()),
+        committed -> granted(committed.token(0), committed.firstRevision()),
+        why -> busy(),
+        this::begin,
+        this::failedToAsk);
+  }
+
+  private void failedToAsk(Throwable error) {
+    if (error instanceof IndeterminateException) {
+      resolveOutcome();
+    } else {
+      requests.retryOrFail(error, this::begin);
+    }
+  }
+
+  @Override
+  public void stopWaiting() {}
+}

@@ -1,0 +1,121 @@
+package io.holdfast.locks.internal.shared;
+
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.Listing;
+import io.holdfast.locks.AccessStatus;
+import io.holdfast.locks.Acquirable;
+import io.holdfast.locks.Hold;
+import io.holdfast.locks.LockStatus;
+import io.holdfast.locks.internal.hold.Acquirer;
+import io.holdfast.locks.internal.hold.Acquisition;
+import io.holdfast.locks.internal.hold.Eviction;
+import io.holdfast.locks.internal.hold.HoldRegistry;
+import io.holdfast.locks.internal.protocol.LockRecord;
+import io.holdfast.locks.internal.protocol.RequesterId;
+import io.holdfast.locks.internal.protocol.SharedKeys;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A semaphore or one side of a read-write lock, with a FIFO queue of tickets. */
+class QueuedAccess implements Acquirable {
+  private final HoldRegistry registry;
+  private final SharedKeys keys;
+  private final String holders;
+  private final Acquirer<Hold> acquirer;
+  private final SharedRequest waiting;
+  private final SharedRequest trying;
+
+  /**
+   * Creates the lock without contacting the store.
+   *
+   * @param holders the prefix of its holders' keys
+   * @param admission decides when another holder is admitted
+   */
+  QueuedAccess(HoldRegistry registry, SharedKeys keys, String holders, AdmissionRule admission) {
+    this.registry = registry;
+    this.keys = keys;
+    this.holders = holders;
+    this.acquirer = new Acquirer<>(registry, held -> held, Acquirer::releaseUnclaimed);
+    this.waiting = new SharedRequest(keys, holders, admission, true, RequesterId.UNKNOWN);
+    this.trying = new SharedRequest(keys, holders, admission, false, RequesterId.UNKNOWN);
+  }
+
+  @Override
+  public final String name() {
+    return waiting.name();
+  }
+
+  /** Throws if the requester would wait for its own hold. */
+  void checkMayWait(RequesterId requester) {}
+
+  /** Creates the request of a blocking call. */
+  private Acquisition.Request blocking(Duration timeout) {
+    var requester = RequesterId.thisThread();
+    Acquirer.check(waiting, timeout);
+    checkMayWait(requester);
+    return waiting.of(requester);
+  }
+
+  @Override
+  public final Hold acquire(Duration timeout) throws InterruptedException {
+    return acquirer.acquire(blocking(timeout), timeout);
+  }
+
+  @Override
+  public final Optional<Hold> tryAcquire() throws InterruptedException {
+    return acquirer.tryAcquire(trying.of(RequesterId.thisThread()));
+  }
+
+  @Override
+  public final Optional<Hold> tryAcquire(Duration timeout) throws InterruptedException {
+    return acquirer.tryAcquire(blocking(timeout), timeout);
+  }
+
+  @Override
+  public final CompletableFuture<Hold> acquireAsync(Duration timeout) {
+    return acquirer.acquireAsync(waiting, timeout);
+  }
+
+  @Override
+  public final CompletableFuture<Optional<Hold>> tryAcquireAsync() {
+    return acquirer.tryAcquireAsync(trying);
+  }
+
+  @Override
+  public final CompletableFuture<Optional<Hold>> tryAcquireAsync(Duration timeout) {
+    return acquirer.tryAcquireAsync(waiting, timeout);
+  }
+
+  @Override
+  public final CompletableFuture<AccessStatus> statusAsync() {
+    return registry
+        .session()
+        .requestAsync(
+            bucket -> bucket.entriesAsync(holders + '*', keys.queue(holders) + '>'), this::status);
+  }
+
+  private AccessStatus status(Listing<Entry> found) {
+    var inHand = new ArrayList<LockStatus.Holder>();
+    var inLine = new ArrayList<LockStatus.Waiter>();
+    for (var entry : found.items()) {
+      var record = LockRecord.of(entry);
+      if (entry.key().startsWith(holders)) {
+        inHand.add(LockRecord.holder(entry));
+      } else if (record != null) {
+        inLine.add(new LockStatus.Waiter(record.owner(), record.lease(), entry.created()));
+      }
+    }
+    return new AccessStatus(name(), inHand, inLine, found.revision());
+  }
+
+  @Override
+  public final CompletableFuture<Boolean> evictAsync(LockStatus.Holder holder) {
+    return Eviction.begin(
+        registry.session(),
+        holders + '*',
+        found -> SharedKeys.release(found.key()),
+        holder.token());
+  }
+}

@@ -1,0 +1,69 @@
+package io.holdfast.locks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.UnavailableException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
+
+class StoreReachabilityTest {
+  private final LockWorld world = new LockWorld(23);
+  private final LockWorld.Peer alice = world.peer("alice");
+
+  /** A request of the store's fails after two seconds here, later than the caller gives up. */
+  @Test
+  void shouldNotTakeASilentStoreForALockThatOthersHold() {
+    alice.link.cut();
+
+    assertUnavailable(alice.locks.mutex("door").tryAcquireAsync(Duration.ofMillis(1500)));
+    assertUnavailable(alice.locks.latch("done", 1).awaitAsync(Duration.ofMillis(1500)));
+  }
+
+  @Test
+  void shouldNotTakeAStoreThatFellSilentDuringTheWaitForOneThatAnswers() {
+    world.peer("bob").acquire("door");
+    var waiting = alice.locks.mutex("door").tryAcquireAsync(LockWorld.TTL.dividedBy(2));
+    world.settle();
+
+    alice.link.cut();
+
+    assertUnavailable(waiting);
+  }
+
+  /** Requests that fail for want of an answer are no answers. */
+  @Test
+  void shouldNotTakeTimeOutsOfOtherRequestsForAnswers() {
+    alice.acquire("door");
+    alice.link.cut();
+    world.time.advance(LockWorld.TTL.multipliedBy(2));
+
+    for (int i = 0; i < 5; i++) {
+      assertUnavailable(alice.locks.mutex("door " + i).tryAcquireAsync(Duration.ofMillis(1900)));
+    }
+  }
+
+  private void assertUnavailable(CompletableFuture<?> asked) {
+    var failure = assertThrows(CompletionException.class, () -> world.get(asked));
+    assertInstanceOf(UnavailableException.class, failure.getCause());
+  }
+
+  @Test
+  void shouldSayWhyTheStoreDoesNotAnswerUntilItDoes() {
+    assertEquals(Optional.empty(), alice.locks.silence());
+    alice.acquire("door");
+
+    alice.link.cut();
+    world.time.advance(LockWorld.TTL);
+    assertInstanceOf(IndeterminateException.class, alice.locks.silence().orElseThrow());
+
+    alice.link.heal();
+    world.time.advance(LockWorld.TTL);
+    assertEquals(Optional.empty(), alice.locks.silence());
+  }
+}

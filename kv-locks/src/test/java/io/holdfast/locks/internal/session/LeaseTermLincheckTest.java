@@ -1,0 +1,68 @@
+package io.holdfast.locks.internal.session;
+
+import io.holdfast.locks.LossReason;
+import io.holdfast.locks.SteppingClock;
+import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
+import java.time.Duration;
+import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
+import org.jetbrains.lincheck.datastructures.Operation;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Whatever threads ask of a lease's term and however they interleave, they are answered as if they
+ * had come one after another: so nobody is told "held" after somebody was told that it is over.
+ */
+@Tag("G29")
+@Tag("extended")
+public class LeaseTermLincheckTest {
+  private static final long TTL = 100;
+
+  private final SteppingClock clock = new SteppingClock();
+  private final LeaseTerm term =
+      new LeaseTerm(
+          clock, Duration.ofNanos(TTL), Duration.ZERO, new Timestamp(0, 0), () -> {}, () -> {});
+
+  @Operation
+  public void timePasses() {
+    clock.step(TTL * 2 / 3);
+  }
+
+  @Operation
+  public boolean held() {
+    return term.held();
+  }
+
+  /** A renewal that was sent at the beginning of the second step. */
+  @Operation
+  public boolean confirm() {
+    return term.confirm(new Timestamp(TTL * 2 / 3, TTL * 2 / 3));
+  }
+
+  @Operation
+  public boolean end() {
+    return term.end(new LossReason.Closed());
+  }
+
+  @Operation
+  public String ended() {
+    LossReason reason = term.ended();
+    return reason == null ? "" : reason.getClass().getSimpleName();
+  }
+
+  @Test
+  void shouldAnswerAsIfThreadsCameOneAfterAnother() {
+    options().check(getClass());
+  }
+
+  /** Enough to find a term that a late confirmation revives, in some seconds. */
+  public static ModelCheckingOptions options() {
+    return new ModelCheckingOptions()
+        .threads(2)
+        .actorsPerThread(3)
+        .actorsBefore(1)
+        .actorsAfter(1)
+        .iterations(10)
+        .invocationsPerIteration(300);
+  }
+}

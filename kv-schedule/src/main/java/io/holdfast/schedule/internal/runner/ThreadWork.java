@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs a blocking job on one of the scheduler's threads. */
-final class ThreadWork implements Running {
+public final class ThreadWork implements RunningWork {
   /** How long an interrupted job may keep running before its stack trace is logged. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 

@@ -136,4 +136,19 @@ class CallerContextTest {
 
     assertEquals(List.of("none"), seen);
   }
+
+  @Test
+  void shouldPropagateTheContextToLatchAndBarrierWaits() {
+    trace.set("latch");
+    var open = locks.latch("a", 1).awaitAsync(LONG).thenRun(this::note);
+    trace.set("barrier");
+    var passed = locks.cyclicBarrier("a", 1).awaitAsync(LONG).thenRun(this::note);
+    trace.set("none");
+
+    world.get(passed);
+    world.get(locks.latch("a", 1).countDownAsync());
+    world.get(open);
+
+    assertEquals(List.of("barrier", "latch"), seen);
+  }
 }

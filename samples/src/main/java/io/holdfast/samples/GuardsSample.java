@@ -25,7 +25,7 @@ import java.util.List;
  * case a former holder writes after the mutex has passed to a new one.
  */
 public final class GuardsSample {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private GuardsSample() {}
 
@@ -86,11 +86,11 @@ public final class GuardsSample {
   }
 
   private static List<String> asTheEarlierHolder(Locks locks, List<Write> writes) throws Exception {
-    MutexHandle earlier = locks.mutex("month-end").acquire(PATIENCE);
+    MutexHandle earlier = locks.mutex("month-end").acquire(TIMEOUT);
     // Eviction simulates a pause that outlasts the lease.
     var holder = locks.status("month-end").holder().orElseThrow();
     locks.evictAsync("month-end", holder).join();
-    MutexHandle later = locks.mutex("month-end").acquire(PATIENCE);
+    MutexHandle later = locks.mutex("month-end").acquire(TIMEOUT);
     var outcomes = new ArrayList<String>();
     for (Write write : writes) {
       write.under(later);

@@ -13,7 +13,7 @@ import java.util.List;
 /** Runs a nightly backup on one process, checking its lock before each step. */
 public final class HoldingSample {
   private static final List<String> TABLES = List.of("accounts", "invoices", "payments");
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private HoldingSample() {}
 
@@ -37,7 +37,7 @@ public final class HoldingSample {
             .atLeast(Duration.ofMinutes(1))
             .atMost(Duration.ofHours(1));
     nightly.whileHeld(
-        PATIENCE,
+        TIMEOUT,
         held -> {
           held.onLost(reason -> held.loss().ifPresent(System.err::println));
           for (String table : TABLES) {

@@ -22,7 +22,7 @@ import java.util.List;
 
 /** An HTTP service that fences access to a printer that only it uses, and a client for it. */
 final class PrinterService implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final HttpServer server;
   private final FenceGuard printer = new FenceGuard("printer");
@@ -40,7 +40,7 @@ final class PrinterService implements AutoCloseable {
 
   /** Sends a print request with the fencing token. Returns the status and response body. */
   static String print(URI url, String text, Hold held) throws IOException, InterruptedException {
-    var request = HttpRequest.newBuilder(url).timeout(PATIENCE);
+    var request = HttpRequest.newBuilder(url).timeout(TIMEOUT);
     request.POST(BodyPublishers.ofString(text));
     FenceHeaders.write(held.token(), request::header);
     var answer = HttpClient.newHttpClient().send(request.build(), BodyHandlers.ofString());

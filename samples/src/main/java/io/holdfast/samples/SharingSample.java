@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 /** Protects prices with a read-write lock, and limits concurrent exports with a semaphore. */
 public final class SharingSample {
   private static final int EXPORTS = 6;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private SharingSample() {}
 
@@ -58,7 +58,7 @@ public final class SharingSample {
       throws InterruptedException {
     ReadWriteLock lock = locks.readWriteLock("prices");
     Hold reading;
-    try (Hold writing = lock.writeLock().acquire(PATIENCE)) {
+    try (Hold writing = lock.writeLock().acquire(TIMEOUT)) {
       prices.raise(writing.token());
       reading = lock.downgrade(writing);
     }
@@ -68,7 +68,7 @@ public final class SharingSample {
   }
 
   private static void export(Locks locks, Printer printer) throws InterruptedException {
-    try (Hold permit = locks.semaphore("exports", 2).acquire(PATIENCE)) {
+    try (Hold permit = locks.semaphore("exports", 2).acquire(TIMEOUT)) {
       printer.print(permit::held);
     }
   }

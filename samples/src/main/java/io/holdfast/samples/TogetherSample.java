@@ -23,7 +23,7 @@ import java.util.concurrent.Future;
 public final class TogetherSample {
   private static final List<String> ACCOUNTS = List.of("anna", "ben", "cleo");
   private static final int TRANSFERS = 5;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private TogetherSample() {}
 
@@ -65,7 +65,7 @@ public final class TogetherSample {
       throws InterruptedException {
     try (var locks = Locks.on(store)) {
       CyclicBarrier opening = locks.cyclicBarrier("opening", ACCOUNTS.size());
-      opening.await(PATIENCE);
+      opening.await(TIMEOUT);
       for (int i = 0; i < TRANSFERS; i++) {
         transfer(locks, bank, from, to);
       }
@@ -75,7 +75,7 @@ public final class TogetherSample {
 
   private static void transfer(Locks locks, Bank bank, String from, String to)
       throws InterruptedException {
-    try (MultiHold both = locks.multiLock(from, to).acquire(PATIENCE)) {
+    try (MultiHold both = locks.multiLock(from, to).acquire(TIMEOUT)) {
       bank.add(from, -10, both.token(from));
       bank.add(to, 10, both.token(to));
     }
@@ -83,7 +83,7 @@ public final class TogetherSample {
 
   private static boolean closeBooks(Locks locks) throws InterruptedException {
     Latch books = locks.latch("books", ACCOUNTS.size());
-    boolean done = books.await(PATIENCE);
+    boolean done = books.await(TIMEOUT);
     books.delete();
     return done;
   }

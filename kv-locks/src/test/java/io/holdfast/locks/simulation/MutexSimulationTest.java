@@ -69,6 +69,14 @@ class MutexSimulationTest {
     }
   }
 
+  /** A waiter starts to watch an orphaned ticket just before it expires without a marker. */
+  @Test
+  void shouldNoticeAnUnreportedExpirySoonAfterQueueing() throws IOException {
+    if (!run(SimulatedWorld.of(1985), Backend.NATS_2_9).violations().isEmpty()) {
+      fail(explain(1985, Backend.NATS_2_9));
+    }
+  }
+
   private static String trace(long seed) {
     return String.join("\n", run(SimulatedWorld.recording(seed), Backend.HOLDFAST).trace());
   }

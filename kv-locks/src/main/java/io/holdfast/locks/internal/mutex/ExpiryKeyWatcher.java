@@ -19,9 +19,17 @@ final class ExpiryKeyWatcher extends KeyWatcher {
     super(session, onChange, onPoll, onPoll);
   }
 
-  void waitFor(String key, long revision) {
+  /**
+   * Waits for a change of {@code key}.
+   *
+   * @param urgent whether to poll frequently until the first renewal is seen, because the key may
+   *     already be about to expire and nothing else keeps the lock from being granted
+   */
+  void waitFor(String key, long revision, boolean urgent) {
     var keys = List.of(key);
-    renewalOverdue &= isWatching(keys);
+    if (!isWatching(keys)) {
+      renewalOverdue = urgent;
+    }
     waitFor(keys, revision);
   }
 

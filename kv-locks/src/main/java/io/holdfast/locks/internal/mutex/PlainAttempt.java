@@ -218,10 +218,10 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener {
       listener.queued();
     }
     if (before != null) {
-      watcher.waitFor(before.key(), line.revision());
+      watcher.waitFor(before.key(), line.revision(), line.lock() == null);
       return;
     }
-    watcher.waitFor(keys.lock(), line.revision());
+    watcher.waitFor(keys.lock(), line.revision(), true);
     if (line.lock() == null) {
       if (found.items().size() == 1) {
         session.busy.remove(keys);

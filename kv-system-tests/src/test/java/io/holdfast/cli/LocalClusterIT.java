@@ -142,7 +142,7 @@ class LocalClusterIT {
     var urls = start();
     assertEquals(ExitCode.DONE, holdfast("kv", "add", "b", "--url", url(urls, "n1")), this::errors);
     put(url(urls, "n1"), "three");
-    refused(ExitCode.REFUSED, "runs already (n1, n2, n3)", "start");
+    refused(ExitCode.REFUSED, "is already running (n1, n2, n3)", "start");
 
     long before = pid("n2");
     done("kill", "n2");
@@ -175,7 +175,7 @@ class LocalClusterIT {
     check(url(urls, "n3"), "three", "two");
   }
 
-  /** Whatever of it runs already: none can serve without the others. */
+  /** Whatever of it is already running: none can serve without the others. */
   @Test
   void shouldStartWhatDoesNotRun() throws Exception {
     var urls = start();

@@ -1,6 +1,8 @@
 package io.holdfast.kv;
 
-/** Tells of a bucket or key that is there already. */
+/**
+ * Thrown when a bucket or key cannot be created because it already exists.
+ */
 public class AlreadyExistsException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
@@ -8,7 +10,10 @@ public class AlreadyExistsException extends HoldfastException {
   private final String key;
   private final long revision;
 
-  /** An error with a message that says what failed, on which thing, and what to do. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ */
   public AlreadyExistsException(String message) {
     super(message);
     this.bucket = "";
@@ -32,22 +37,34 @@ public class AlreadyExistsException extends HoldfastException {
     this.revision = revision;
   }
 
-  /** A key that is live, at {@code revision}; 0: a server did not say at which. */
+  /**
+ * Creates an exception for an existing key.
+ * @param bucket the bucket name
+ * @param key the key
+ * @param revision the key's current revision, or 0 if unknown
+ * @return the exception
+ */
   public static AlreadyExistsException ofKey(String bucket, String key, long revision) {
     return new AlreadyExistsException(bucket, key, revision);
   }
 
-  /** The bucket that has the key; empty when it is a bucket that exists. */
+  /**
+ * Returns the bucket of the existing key, or an empty string if the conflict is not about a key.
+ */
   public String bucket() {
     return bucket;
   }
 
-  /** The key; empty when it is a bucket that exists. */
+  /**
+ * Returns the existing key, or an empty string if the conflict is not about a key.
+ */
   public String key() {
     return key;
   }
 
-  /** The revision found; 0 where it is not known. */
+  /**
+ * Returns the key's current revision, or 0 if unknown.
+ */
   public long revision() {
     return revision;
   }

@@ -5,235 +5,387 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One bucket of a store: keys with revisions, history, conditions, time to live and watches.
- * Thread-safe.
- *
- * <p>Each {@code …Async} method completes on one of the store's callback threads, within the
- * store's request time-out, with its value or with a {@link HoldfastException}; it throws {@link
- * InvalidArgumentException} itself for input that can never be accepted. Its twin without the
- * suffix waits for it, throws the same errors, and throws {@link InterruptedException} when the
- * caller is interrupted: the operation then goes on and its outcome is unknown to the caller.
- *
- * <p>Any of them may fail with {@link NotFoundException} where the bucket is gone, {@link
- * UnavailableException} or {@link OverloadedException} where it certainly had no effect and may be
- * tried again, {@link StoreClosedException} where this object serves nothing more, and {@link
- * UnauthorisedException}. A write may fail with {@link IndeterminateException}: it may have
- * happened, or may yet (guarantee G6); with {@link LimitExceededException} where the bucket, the
- * store or the message has no room for it; and with {@link LeaseGoneException} where the owner of
- * its key has ended.
- *
- * <p>Keys are what {@link Names#checkKey} takes, at most {@link Names#MAX_KEY_BYTES} bytes; filters
- * what {@link Names#checkFilter} takes, with {@code *} for one token and a final {@code >} for one
- * or more. Revisions count from 1, one for each entry of the bucket (guarantee G2). Writes return
- * the revision they were given; a refused write changes nothing and takes no revision.
+ * A named set of keys with revisions, history, conditional writes, TTLs and watches. Thread-safe. <p>Each {@code Async} method completes on a callback thread of the store, within the request timeout, with a result or a {@link HoldfastException}. Invalid input throws {@link InvalidArgumentException} immediately. The blocking variants throw the same exceptions. If the caller is interrupted, the operation continues and its outcome is unknown. <p>Any operation can fail with: <ul><li>{@link NotFoundException} if the bucket was deleted; <li>{@link UnavailableException} or {@link OverloadedException} if it had no effect and can be retried; <li>{@link StoreClosedException} if the store is closed; <li>{@link UnauthorisedException} if access is denied.</ul> <p>A write can also fail with: <ul><li>{@link IndeterminateException} if it may have been applied or may still be (guarantee G6); <li>{@link LimitExceededException} if it exceeds a bucket, store or message size limit; <li>{@link LeaseGoneException} if the owning lease has ended.</ul> <p>{@link Names#checkKey} and {@link Names#checkFilter} define valid keys and filters. In a filter, {@code *} matches one token and a final {@code >} matches one or more. A key is <em>live</em> if its newest entry is a value rather than a delete or purge marker. <p>Revisions start at 1 and increase by one for each entry in the bucket (guarantee G2). A rejected write changes nothing and consumes no revision.
  */
 public interface Bucket {
-  /** The bucket's name. */
+  /**
+ * Returns the bucket name.
+ */
   String name();
 
   /**
-   * This bucket for a caller that never blocks in what it chains to an answer or does in a
-   * listener: the store may then tell on the very thread that brought the answer or the event,
-   * which spares a hand-over between threads. A store that has nothing to spare returns this
-   * bucket.
-   */
+ * Returns a view that may run callbacks and listeners directly on the store's internal threads, which saves a thread switch. Callbacks registered through the view must never block.
+ * @return the view, or this bucket if the store has no such optimization
+ */
   default Bucket direct() {
     return this;
   }
 
   /**
-   * The newest entry of {@code key}, unless it is a marker.
-   *
-   * @param consistency how fresh it must be
-   */
+ * Reads the current value of a key asynchronously.
+ * @param key the key
+ * @param consistency how fresh the result must be
+ * @return the newest entry, or empty if the key is absent or deleted
+ */
   CompletionStage<Optional<Entry>> getAsync(String key, Consistency consistency);
 
-  /** {@link #getAsync(String, Consistency)} with {@link Consistency#LINEARIZABLE}. */
+  /**
+ * Reads the current value of a key asynchronously, with linearizable consistency.
+ * @param key the key
+ * @return the newest entry, or empty if the key is absent or deleted
+ */
   default CompletionStage<Optional<Entry>> getAsync(String key) {
     return getAsync(key, Consistency.LINEARIZABLE);
   }
 
   /**
-   * The entry of {@code key}, marker or not, at exactly {@code revision} (at least 1), if it is
-   * still kept; empty also where another key has that revision.
-   */
+ * Reads a specific revision of a key asynchronously.
+ * @param key the key
+ * @param revision the revision, at least 1
+ * @return the value or marker, or empty if the revision is not retained or belongs to another key
+ */
   CompletionStage<Optional<Entry>> getRevisionAsync(String key, long revision);
 
   /**
-   * The live keys that match any of {@code filters} (none given: all), sorted, taken at one
-   * revision (guarantee G4).
-   */
+ * Lists live keys asynchronously, at a single revision (guarantee G4).
+ * @param filters keys or wildcard patterns; none selects all keys
+ * @return the matching keys in sorted order
+ */
   CompletionStage<Listing<String>> keysAsync(String... filters);
 
   /**
-   * Everything kept of {@code key}, markers included, oldest first; empty when there is nothing.
-   */
+ * Reads the retained history of a key asynchronously.
+ * @param key the key
+ * @return the values and markers, oldest first; empty if there are none
+ */
   CompletionStage<Listing<Entry>> historyAsync(String key);
 
   /**
-   * Writes a value whatever is there. The key's time to live and owner are those of {@code
-   * options}, not the old ones.
-   */
+ * Writes a value unconditionally and asynchronously, replacing any previous TTL and owner.
+ * @param key the key
+ * @param value the value to store
+ * @param options the TTL, owner and headers of the new entry
+ * @return the revision of the new entry
+ */
   CompletionStage<Long> putAsync(String key, Bytes value, WriteOptions options);
 
-  /** {@link #putAsync(String, Bytes, WriteOptions)} with {@link WriteOptions#DEFAULT}. */
+  /**
+ * Writes a value unconditionally and asynchronously, with {@link WriteOptions#DEFAULT}.
+ * @param key the key
+ * @param value the value to store
+ * @return the revision of the new entry
+ */
   default CompletionStage<Long> putAsync(String key, Bytes value) {
     return putAsync(key, value, WriteOptions.DEFAULT);
   }
 
   /**
-   * Writes a value if {@code key} is not live, in one step; else fails with {@link
-   * AlreadyExistsException}.
-   */
+ * Creates a key atomically and asynchronously. Fails with {@link AlreadyExistsException} if the key is live.
+ * @param key the key
+ * @param value the value to store
+ * @param options the TTL, owner and headers of the new entry
+ * @return the revision of the new entry
+ */
   CompletionStage<Long> createAsync(String key, Bytes value, WriteOptions options);
 
-  /** {@link #createAsync(String, Bytes, WriteOptions)} with {@link WriteOptions#DEFAULT}. */
+  /**
+ * Creates a key asynchronously, with {@link WriteOptions#DEFAULT}. Fails with {@link AlreadyExistsException} if the key is live.
+ * @param key the key
+ * @param value the value to store
+ * @return the revision of the new entry
+ */
   default CompletionStage<Long> createAsync(String key, Bytes value) {
     return createAsync(key, value, WriteOptions.DEFAULT);
   }
 
   /**
-   * Writes a value if the newest entry of {@code key} has {@code expectedRevision} (at least 1),
-   * else fails with {@link WrongRevisionException}. The time to live and the owner are those of
-   * {@code options}, not the old ones.
-   */
+ * Performs an asynchronous compare-and-set, replacing any previous TTL and owner. Fails with {@link WrongRevisionException} if the key is at a different revision.
+ * @param key the key
+ * @param value the value to store
+ * @param expectedRevision the revision that the newest entry must have, at least 1
+ * @param options the TTL, owner and headers of the new entry
+ * @return the revision of the new entry
+ */
   CompletionStage<Long> updateAsync(
       String key, Bytes value, long expectedRevision, WriteOptions options);
 
-  /** {@link #updateAsync(String, Bytes, long, WriteOptions)} with {@link WriteOptions#DEFAULT}. */
+  /**
+ * Performs an asynchronous compare-and-set with {@link WriteOptions#DEFAULT}. Fails with {@link WrongRevisionException} if the key is at a different revision.
+ * @param key the key
+ * @param value the value to store
+ * @param expectedRevision the revision that the newest entry must have, at least 1
+ * @return the revision of the new entry
+ */
   default CompletionStage<Long> updateAsync(String key, Bytes value, long expectedRevision) {
     return updateAsync(key, value, expectedRevision, WriteOptions.DEFAULT);
   }
 
-  /** Writes a delete marker, whatever is there, also where nothing is. History stays. */
+  /**
+ * Writes a delete marker asynchronously, even if the key is absent. History is kept.
+ * @param key the key
+ * @return the revision of the new entry
+ */
   CompletionStage<Long> deleteAsync(String key);
 
   /**
-   * Writes a delete marker if the newest entry has {@code expectedRevision} (at least 1), else
-   * fails with {@link WrongRevisionException}.
-   */
+ * Deletes a key conditionally and asynchronously. Fails with {@link WrongRevisionException} if the key is at a different revision.
+ * @param key the key
+ * @param expectedRevision the revision that the newest entry must have, at least 1
+ * @return the revision of the new entry
+ */
   CompletionStage<Long> deleteAsync(String key, long expectedRevision);
 
-  /** Writes a purge marker and removes the key's history, whatever is there. */
+  /**
+ * Replaces a key and its history with a purge marker, asynchronously.
+ * @param key the key
+ * @return the revision of the new entry
+ */
   CompletionStage<Long> purgeAsync(String key);
 
   /**
-   * Writes a purge marker and removes the history if the newest entry has {@code expectedRevision}
-   * (at least 1), else fails with {@link WrongRevisionException}.
-   */
+ * Purges a key and its history conditionally and asynchronously. Fails with {@link WrongRevisionException} if the key is at a different revision.
+ * @param key the key
+ * @param expectedRevision the revision that the newest entry must have, at least 1
+ * @return the revision of the new entry
+ */
   CompletionStage<Long> purgeAsync(String key, long expectedRevision);
 
-  /** Commits {@code transaction}. A condition that does not hold is a result, not an error. */
+  /**
+ * Commits a transaction asynchronously.
+ * @param transaction the conditions and operations
+ * @return the result; a failed condition is reported here rather than as an exception
+ */
   CompletionStage<Transaction.Result> commitAsync(Transaction transaction);
 
-  /** The bucket as it stands. */
+  /**
+ * Reads the bucket's status asynchronously.
+ * @return the current configuration, size and revisions
+ */
   CompletionStage<BucketStatus> statusAsync();
 
   /**
-   * Starts a watch and returns at once; what goes wrong is told to {@link WatchListener#onClosed}.
-   * The watch sees every write that was acknowledged before this call (it passes the read fence).
-   * It survives reconnects by itself.
-   */
+ * Starts a watch without blocking. The watch observes every write acknowledged before this call and resumes automatically after a reconnect.
+ * @param options the keys to watch and the starting point
+ * @param listener receives entries, and failures through {@link WatchListener#onClosed}
+ * @return a handle that stops the watch when closed
+ */
   Watch watch(WatchOptions options, WatchListener listener);
 
-  /** See {@link #getAsync(String, Consistency)}. */
+  /**
+ * Reads the current value of a key.
+ * @param key the key
+ * @param consistency how fresh the result must be
+ * @return the newest entry, or empty if the key is absent or deleted
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Optional<Entry> get(String key, Consistency consistency) throws InterruptedException {
     return Waiting.on(getAsync(key, consistency));
   }
 
-  /** See {@link #getAsync(String)}. */
+  /**
+ * Reads the current value of a key with linearizable consistency.
+ * @param key the key
+ * @return the newest entry, or empty if the key is absent or deleted
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Optional<Entry> get(String key) throws InterruptedException {
     return get(key, Consistency.LINEARIZABLE);
   }
 
-  /** See {@link #getRevisionAsync}. */
+  /**
+ * Reads a specific revision of a key.
+ * @param key the key
+ * @param revision the revision, at least 1
+ * @return the value or marker, or empty if the revision is not retained or belongs to another key
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Optional<Entry> getRevision(String key, long revision) throws InterruptedException {
     return Waiting.on(getRevisionAsync(key, revision));
   }
 
-  /** See {@link #keysAsync}. */
+  /**
+ * Lists live keys at a single revision.
+ * @param filters keys or wildcard patterns; none selects all keys
+ * @return the matching keys in sorted order
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Listing<String> keys(String... filters) throws InterruptedException {
     return Waiting.on(keysAsync(filters));
   }
 
-  /** See {@link #historyAsync}. */
+  /**
+ * Reads the retained history of a key.
+ * @param key the key
+ * @return the values and markers, oldest first
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Listing<Entry> history(String key) throws InterruptedException {
     return Waiting.on(historyAsync(key));
   }
 
-  /** See {@link #putAsync(String, Bytes, WriteOptions)}. */
+  /**
+ * Writes a value unconditionally, replacing any previous TTL and owner.
+ * @param key the key
+ * @param value the value to store
+ * @param options the TTL, owner and headers of the new entry
+ * @return the revision of the new entry
+ * @throws InterruptedException if interrupted while waiting
+ */
   default long put(String key, Bytes value, WriteOptions options) throws InterruptedException {
     return Waiting.on(putAsync(key, value, options));
   }
 
-  /** See {@link #putAsync(String, Bytes, WriteOptions)}. */
+  /**
+ * Writes a value unconditionally, with {@link WriteOptions#DEFAULT}.
+ * @param key the key
+ * @param value the value to store
+ * @return the revision of the new entry
+ * @throws InterruptedException if interrupted while waiting
+ */
   default long put(String key, Bytes value) throws InterruptedException {
     return put(key, value, WriteOptions.DEFAULT);
   }
 
-  /** Puts the UTF-8 form of {@code value}; see {@link #putAsync(String, Bytes, WriteOptions)}. */
+  /**
+ * Writes a string unconditionally, encoded as UTF-8.
+ * @param key the key
+ * @param value the value to store
+ * @return the revision of the new entry
+ * @throws InterruptedException if interrupted while waiting
+ */
   default long put(String key, String value) throws InterruptedException {
     return put(key, Bytes.utf8(value));
   }
 
-  /** See {@link #createAsync(String, Bytes, WriteOptions)}. */
+  /**
+ * Creates a key atomically.
+ * @param key the key
+ * @param value the value to store
+ * @param options the TTL, owner and headers of the new entry
+ * @return the revision of the new entry
+ * @throws AlreadyExistsException if the key is live
+ * @throws InterruptedException if interrupted while waiting
+ */
   default long create(String key, Bytes value, WriteOptions options) throws InterruptedException {
     return Waiting.on(createAsync(key, value, options));
   }
 
-  /** See {@link #createAsync(String, Bytes, WriteOptions)}. */
+  /**
+ * Creates a key atomically, with {@link WriteOptions#DEFAULT}.
+ * @param key the key
+ * @param value the value to store
+ * @return the revision of the new entry
+ * @throws AlreadyExistsException if the key is live
+ * @throws InterruptedException if interrupted while waiting
+ */
   default long create(String key, Bytes value) throws InterruptedException {
     return create(key, value, WriteOptions.DEFAULT);
   }
 
-  /** See {@link #updateAsync(String, Bytes, long, WriteOptions)}. */
+  /**
+ * Performs a compare-and-set, replacing any previous TTL and owner.
+ * @param key the key
+ * @param value the value to store
+ * @param expectedRevision the revision that the newest entry must have, at least 1
+ * @param options the TTL, owner and headers of the new entry
+ * @return the revision of the new entry
+ * @throws WrongRevisionException if the key is at a different revision
+ * @throws InterruptedException if interrupted while waiting
+ */
   default long update(String key, Bytes value, long expectedRevision, WriteOptions options)
       throws InterruptedException {
     return Waiting.on(updateAsync(key, value, expectedRevision, options));
   }
 
-  /** See {@link #updateAsync(String, Bytes, long, WriteOptions)}. */
+  /**
+ * Performs a compare-and-set with {@link WriteOptions#DEFAULT}.
+ * @param key the key
+ * @param value the value to store
+ * @param expectedRevision the revision that the newest entry must have, at least 1
+ * @return the revision of the new entry
+ * @throws WrongRevisionException if the key is at a different revision
+ * @throws InterruptedException if interrupted while waiting
+ */
   default long update(String key, Bytes value, long expectedRevision) throws InterruptedException {
     return update(key, value, expectedRevision, WriteOptions.DEFAULT);
   }
 
-  /** See {@link #deleteAsync(String)}. */
+  /**
+ * Writes a delete marker, even if the key is absent. History is kept.
+ * @param key the key
+ * @return the revision of the new entry
+ * @throws InterruptedException if interrupted while waiting
+ */
   default long delete(String key) throws InterruptedException {
     return Waiting.on(deleteAsync(key));
   }
 
-  /** See {@link #deleteAsync(String, long)}. */
+  /**
+ * Deletes a key if it is at the expected revision.
+ * @param key the key
+ * @param expectedRevision the revision that the newest entry must have, at least 1
+ * @return the revision of the new entry
+ * @throws WrongRevisionException if the key is at a different revision
+ * @throws InterruptedException if interrupted while waiting
+ */
   default long delete(String key, long expectedRevision) throws InterruptedException {
     return Waiting.on(deleteAsync(key, expectedRevision));
   }
 
-  /** See {@link #purgeAsync(String)}. */
+  /**
+ * Replaces a key and its history with a purge marker.
+ * @param key the key
+ * @return the revision of the new entry
+ * @throws InterruptedException if interrupted while waiting
+ */
   default long purge(String key) throws InterruptedException {
     return Waiting.on(purgeAsync(key));
   }
 
-  /** See {@link #purgeAsync(String, long)}. */
+  /**
+ * Purges a key and its history if it is at the expected revision.
+ * @param key the key
+ * @param expectedRevision the revision that the newest entry must have, at least 1
+ * @return the revision of the new entry
+ * @throws WrongRevisionException if the key is at a different revision
+ * @throws InterruptedException if interrupted while waiting
+ */
   default long purge(String key, long expectedRevision) throws InterruptedException {
     return Waiting.on(purgeAsync(key, expectedRevision));
   }
 
-  /** See {@link #commitAsync}. */
+  /**
+ * Commits a transaction.
+ * @param transaction the conditions and operations
+ * @return the result; a failed condition is reported here rather than as an exception
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Transaction.Result commit(Transaction transaction) throws InterruptedException {
     return Waiting.on(commitAsync(transaction));
   }
 
-  /** See {@link #statusAsync}. */
+  /**
+ * Reads the bucket's status.
+ * @return the current configuration, size and revisions
+ * @throws InterruptedException if interrupted while waiting
+ */
   default BucketStatus status() throws InterruptedException {
     return Waiting.on(statusAsync());
   }
 
   /**
-   * All live entries that match any of {@code filters} (none given: all), in revision order, taken
-   * at one revision (guarantee G4).
-   */
+ * Lists live entries asynchronously, at a single revision (guarantee G4).
+ * @param filters keys or wildcard patterns; none selects all keys
+ * @return the matching entries in revision order
+ */
   CompletionStage<Listing<Entry>> entriesAsync(String... filters);
 
-  /** See {@link #entriesAsync}. */
+  /**
+ * Lists live entries at a single revision.
+ * @param filters keys or wildcard patterns; none selects all keys
+ * @return the matching entries in revision order
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Listing<Entry> entries(String... filters) throws InterruptedException {
     return Waiting.on(entriesAsync(filters));
   }
@@ -251,7 +403,12 @@ public interface Bucket {
         .thenApply(live -> RangeResult.selectAll(checked, live));
   }
 
-  /** See {@link #rangesAsync}. */
+  /**
+ * Reads several ranges at one revision; see {@link #rangesAsync} for the cost.
+ * @param ranges 1 to {@value KeyRange#MAX_RANGES} ranges
+ * @return one result for each range, in the same order
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Listing<RangeResult> ranges(List<KeyRange> ranges) throws InterruptedException {
     return Waiting.on(rangesAsync(ranges));
   }

@@ -10,27 +10,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a bucket is to be like. Immutable; made by {@link #builder} or {@link #of}.
- *
- * @param name see {@link Names#checkBucket}
- * @param description free text, at most 4096 bytes of UTF-8, counted where it enters a store;
- *     empty: none
- * @param history newest entries kept per key, 1 to {@value #MAX_HISTORY}
- * @param ttl age at which every entry expires; zero: never; else at least 100 ms
- * @param maxValueBytes largest value with its headers; -1: only the store's own limit
- * @param maxBytes size of the whole bucket at which writes are refused; -1: no limit
- * @param storage asked for; reported back
- * @param replicas asked for, 1 to 5; reported back
- * @param limitMarkerTtl how long the marker of an expired key is kept; zero: expiry leaves no
- *     marker
- * @param duplicateWindow how long a foreign client's message id is remembered; never longer than
- *     {@code ttl} where that is set, and at most a day. Requests of our own clients are remembered
- *     for at least 2 minutes, whatever this says
- * @param compressed asked for; reported back
- * @param metadata names and values for people and tools, in name order; at most 128 KiB of UTF-8
- * @param flags what single clients ask of the stream beneath the bucket
- * @param republish what is told of its writes; null: nothing
- * @param sources other buckets whose entries are copied into it
+ * The immutable configuration of a bucket. Create one with {@link #builder} or {@link #of}.
+ * @param name the bucket name; see {@link Names#checkBucket}
+ * @param description free text, possibly empty; a store accepts up to 4096 UTF-8 bytes
+ * @param history the number of entries retained per key, 1 to {@value #MAX_HISTORY}
+ * @param ttl the age at which entries expire, at least 100 ms, or zero for no expiry
+ * @param maxValueBytes the maximum size of a value and its headers, or -1 for the store's limit
+ * @param maxBytes the maximum size of the bucket, or -1 for no limit
+ * @param storage the requested storage type; Holdfast only records it
+ * @param replicas the requested replica count, 1 to 5; Holdfast only records it
+ * @param limitMarkerTtl how long the marker of an expired key is retained, or zero for no marker
+ * @param duplicateWindow how long NATS message IDs are retained for deduplication; at most one day and at most a nonzero {@code ttl}. Requests from Holdfast clients are always retained for at least 2 minutes
+ * @param compressed whether compression is requested; Holdfast only records it
+ * @param metadata application-defined properties, at most 128 KiB of UTF-8
+ * @param flags the settings of the underlying JetStream stream
+ * @param republish the rule for republishing writes, or null for none
+ * @param sources other buckets whose entries are copied into this one
  */
 public record BucketConfig(
     String name,
@@ -49,28 +44,28 @@ public record BucketConfig(
     @Nullable Republish republish,
     List<BucketSource> sources) {
 
-  /** Largest history. */
+  /**
+ * The maximum number of entries retained per key.
+ */
   public static final int MAX_HISTORY = 64;
 
   private static final Duration SHORTEST_TTL = Duration.ofMillis(100);
 
-  /** What a count of nanoseconds can hold. */
+  /**
+ * The longest duration that fits in a long of nanoseconds.
+ */
   private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE);
 
   /**
-   * What a client may ask of the stream beneath a bucket (source: NATS ADR-8 and the stream
-   * configuration). The defaults are those of the official Java client with per-key TTL switched
-   * on.
-   *
-   * @param allowDirect whether direct gets are answered
-   * @param denyDelete whether deleting a single revision is refused
-   * @param denyPurge whether purging is refused
-   * @param allowRollup whether roll-ups, so purge markers, are accepted
-   * @param perKeyTtl whether entries may carry a time to live
-   * @param discardNew whether a full bucket refuses writes; else it drops its oldest entries
-   * @param atomicBatches whether NATS clients may publish atomic batches (NATS ADR-50);
-   *     transactions are always allowed
-   */
+ * Settings of the JetStream stream behind a bucket (NATS ADR-8). The defaults match the official Java client, with per-key TTL enabled.
+ * @param allowDirect whether direct gets are allowed
+ * @param denyDelete whether deleting a single revision is forbidden
+ * @param denyPurge whether purging is forbidden
+ * @param allowRollup whether rollups, including purge markers, are allowed
+ * @param perKeyTtl whether entries may have their own TTL
+ * @param discardNew whether a full bucket rejects writes instead of dropping its oldest entries
+ * @param atomicBatches whether NATS clients may publish atomic batches (NATS ADR-50); transactions are always allowed
+ */
   public record StreamFlags(
       boolean allowDirect,
       boolean denyDelete,
@@ -79,10 +74,14 @@ public record BucketConfig(
       boolean perKeyTtl,
       boolean discardNew,
       boolean atomicBatches) {
-    /** Everything on but {@code denyPurge} and {@code atomicBatches}. */
+    /**
+ * The defaults: all flags set except {@code denyPurge} and {@code atomicBatches}.
+ */
     public static final StreamFlags DEFAULT = new StreamFlags(true, true, false, true, true, true);
 
-    /** Without atomic batches. */
+    /**
+ * Creates flags with atomic batches disabled.
+ */
     public StreamFlags(
         boolean allowDirect,
         boolean denyDelete,
@@ -93,14 +92,19 @@ public record BucketConfig(
       this(allowDirect, denyDelete, denyPurge, allowRollup, perKeyTtl, discardNew, false);
     }
 
-    /** The same with atomic batches. */
+    /**
+ * Returns a copy with atomic batches enabled.
+ */
     public StreamFlags withAtomicBatches() {
       return new StreamFlags(
           allowDirect, denyDelete, denyPurge, allowRollup, perKeyTtl, discardNew, true);
     }
   }
 
-  /** Checks what can never be valid; see the parameters. */
+  /**
+ * Validates the configuration.
+ * @throws InvalidArgumentException if a value is out of range
+ */
   public BucketConfig {
     Names.checkBucket(name);
     check(
@@ -139,17 +143,28 @@ public record BucketConfig(
     metadata = Collections.unmodifiableSortedMap(new TreeMap<>(metadata));
   }
 
-  /** A bucket with every default: history 1, no limits. */
+  /**
+ * Creates a default configuration: a history of 1 and no limits.
+ * @param name the bucket name
+ * @return the configuration
+ * @throws InvalidArgumentException if the name is invalid
+ */
   public static BucketConfig of(String name) {
     return builder(name).build();
   }
 
-  /** Starts a configuration with every default. */
+  /**
+ * Creates a builder with default settings.
+ * @param name the bucket name
+ * @return the builder
+ */
   public static Builder builder(String name) {
     return new Builder(name);
   }
 
-  /** A builder that starts from this configuration. */
+  /**
+ * Returns a builder initialized from this configuration.
+ */
   public Builder toBuilder() {
     var builder = new Builder(name);
     builder.description = description;
@@ -160,7 +175,7 @@ public record BucketConfig(
     builder.storage = storage;
     builder.replicas = replicas;
     builder.limitMarkerTtl = limitMarkerTtl;
-    // What the builder filled in follows the ttl; what was chosen stays.
+    // A default window follows later TTL changes; an explicit one is preserved.
     boolean filledIn = duplicateWindow.equals(Builder.usualWindow(ttl));
     builder.duplicateWindow = filledIn ? Duration.ZERO : duplicateWindow;
     builder.compressed = compressed;
@@ -177,7 +192,9 @@ public record BucketConfig(
     }
   }
 
-  /** Collects the parts of a configuration. Not thread-safe. */
+  /**
+ * Builds a {@link BucketConfig}. Not thread-safe.
+ */
   public static final class Builder {
     private static final Duration DEFAULT_WINDOW = Duration.ofMinutes(2);
 
@@ -201,87 +218,141 @@ public record BucketConfig(
       this.name = name;
     }
 
-    /** See {@link BucketConfig#description}. */
+    /**
+ * Sets the description.
+ * @param text up to 4096 UTF-8 bytes
+ * @return this builder
+ */
     public Builder description(String text) {
       description = text;
       return this;
     }
 
-    /** See {@link BucketConfig#history}. */
+    /**
+ * Sets how many entries are retained per key.
+ * @param entriesPerKey 1 (the default) to {@value BucketConfig#MAX_HISTORY}
+ * @return this builder
+ */
     public Builder history(int entriesPerKey) {
       history = entriesPerKey;
       return this;
     }
 
-    /** See {@link BucketConfig#ttl}. */
+    /**
+ * Sets the age at which entries expire.
+ * @param age at least 100 ms, or zero (the default) for no expiry
+ * @return this builder
+ */
     public Builder ttl(Duration age) {
       ttl = age;
       return this;
     }
 
-    /** See {@link BucketConfig#maxValueBytes}. */
+    /**
+ * Limits the size of a value and its headers.
+ * @param bytes the limit, or -1 (the default) for the store's limit
+ * @return this builder
+ */
     public Builder maxValueBytes(long bytes) {
       maxValueBytes = bytes;
       return this;
     }
 
-    /** See {@link BucketConfig#maxBytes}. */
+    /**
+ * Limits the total size of the bucket.
+ * @param bytes the limit, or -1 (the default) for none
+ * @return this builder
+ */
     public Builder maxBytes(long bytes) {
       maxBytes = bytes;
       return this;
     }
 
-    /** See {@link BucketConfig#storage}. */
+    /**
+ * Sets the requested storage type, which Holdfast only records.
+ * @param kind the type; {@link StorageKind#FILE} by default
+ * @return this builder
+ */
     public Builder storage(StorageKind kind) {
       storage = kind;
       return this;
     }
 
-    /** See {@link BucketConfig#replicas}. */
+    /**
+ * Sets the requested replica count, which Holdfast only records.
+ * @param count 1 (the default) to 5
+ * @return this builder
+ */
     public Builder replicas(int count) {
       replicas = count;
       return this;
     }
 
-    /** See {@link BucketConfig#limitMarkerTtl}. */
+    /**
+ * Sets how long the marker of an expired key is retained.
+ * @param age at least 1 s, or zero (the default) to leave no marker
+ * @return this builder
+ */
     public Builder limitMarkerTtl(Duration age) {
       limitMarkerTtl = age;
       return this;
     }
 
     /**
-     * See {@link BucketConfig#duplicateWindow}; zero: 2 minutes, or the ttl where that is shorter.
-     */
+ * Sets how long NATS message IDs are retained for deduplication.
+ * @param window the duration, or zero (the default) for the shorter of 2 minutes and the TTL
+ * @return this builder
+ */
     public Builder duplicateWindow(Duration window) {
       duplicateWindow = window;
       return this;
     }
 
-    /** See {@link BucketConfig#compressed}. */
+    /**
+ * Sets the compression flag, which Holdfast only records.
+ * @param asked whether to request compression
+ * @return this builder
+ */
     public Builder compressed(boolean asked) {
       compressed = asked;
       return this;
     }
 
-    /** See {@link BucketConfig#metadata}. */
+    /**
+ * Sets application-defined properties.
+ * @param namesAndValues at most 128 KiB of UTF-8 in total
+ * @return this builder
+ */
     public Builder metadata(Map<String, String> namesAndValues) {
       metadata = Map.copyOf(namesAndValues);
       return this;
     }
 
-    /** See {@link BucketConfig#flags}. */
+    /**
+ * Sets the flags of the underlying stream.
+ * @param streamFlags the flags
+ * @return this builder
+ */
     public Builder flags(StreamFlags streamFlags) {
       flags = streamFlags;
       return this;
     }
 
-    /** See {@link BucketConfig#republish}. */
+    /**
+ * Sets the rule for republishing writes to NATS subscribers.
+ * @param rule the rule, or null (the default) for none
+ * @return this builder
+ */
     public Builder republish(@Nullable Republish rule) {
       republish = rule;
       return this;
     }
 
-    /** See {@link BucketConfig#sources}. */
+    /**
+ * Sets the buckets whose entries are copied into this one.
+ * @param others the sources
+ * @return this builder
+ */
     public Builder sources(List<BucketSource> others) {
       sources = List.copyOf(others);
       return this;
@@ -291,7 +362,11 @@ public record BucketConfig(
       return !ttl.isZero() && ttl.compareTo(DEFAULT_WINDOW) < 0 ? ttl : DEFAULT_WINDOW;
     }
 
-    /** The finished configuration. */
+    /**
+ * Builds the configuration.
+ * @return the configuration
+ * @throws InvalidArgumentException if a value is out of range
+ */
     public BucketConfig build() {
       Duration window = duplicateWindow.isZero() ? usualWindow(ttl) : duplicateWindow;
       return new BucketConfig(

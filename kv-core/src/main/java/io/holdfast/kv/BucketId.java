@@ -1,9 +1,8 @@
 package io.holdfast.kv;
 
 /**
- * One life of a bucket.
- *
- * @param name the bucket's name
- * @param incarnation strictly greater than that of every bucket created earlier in the same store
+ * Identifies a bucket and distinguishes it from deleted buckets of the same name.
+ * @param name the bucket name
+ * @param incarnation greater than that of every bucket created earlier in the same store
  */
 public record BucketId(String name, long incarnation) {}

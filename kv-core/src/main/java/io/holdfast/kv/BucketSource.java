@@ -4,24 +4,19 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Another bucket whose entries are copied, in the terms of subjects (source: NATS stream
- * configuration, {@code sources}); a server does it. The subject of key {@code k} in bucket {@code
- * B} is {@code $KV.B.k}. Immutable.
- *
- * @param bucket whose entries are copied; it may be missing and come later
- * @param mappings which of its subjects, and what they become; the first that fits counts
- * @param startRevision the first that is copied; 0: all that is kept
- * @param startEpochNanos entries of an earlier wall time are not copied, in nanoseconds since the
- *     epoch; 0: all that is kept
+ * A bucket from which a server copies entries, as in the NATS {@code sources} setting. Key {@code k} in bucket {@code B} has the subject {@code $KV.B.k}. Immutable.
+ * @param bucket the source bucket, which need not exist yet
+ * @param mappings select and rename subjects; the first match applies
+ * @param startRevision the first revision to copy, or 0 for all retained entries
+ * @param startEpochNanos the earliest creation time to copy, in epoch nanoseconds, or 0 for no bound
  */
 public record BucketSource(
     String bucket, List<Mapping> mappings, long startRevision, long startEpochNanos) {
   /**
-   * What subjects become, see {@link io.holdfast.kv.subject.SubjectTransform}. Immutable.
-   *
-   * @param source pattern of subjects
-   * @param destination what they become
-   */
+ * A subject mapping; see {@link io.holdfast.kv.subject.SubjectTransform}.
+ * @param source the subject pattern to match
+ * @param destination the template for the new subject
+ */
   public record Mapping(String source, String destination) {}
 
   /** Copies the list. */
@@ -30,10 +25,8 @@ public record BucketSource(
   }
 
   /**
-   * What its position is kept under: the bucket, the patterns and the destinations, blanks between
-   * them (source: nats-server's {@code Nats-Stream-Source} header). Another mapping is another
-   * source, which begins anew.
-   */
+ * Returns the ID under which copy progress is stored: the bucket, patterns and destinations separated by spaces, as in the {@code Nats-Stream-Source} header. Changing a mapping changes the ID and restarts the copy.
+ */
   public String id() {
     return bucket
         + ' '

@@ -3,18 +3,16 @@ package io.holdfast.kv;
 import java.time.Instant;
 
 /**
- * A bucket as it stands at one revision. Immutable.
- *
- * @param config its configuration
- * @param incarnation of this life of the bucket
- * @param created when it was created, wall time
- * @param entries retained, markers and history included
- * @param keys with at least one retained entry, markers included
- * @param bytes of keys, headers and values retained
- * @param firstRevision the smallest retained; {@code lastRevision + 1} when nothing is
- * @param lastRevision the greatest ever given; 0: none yet
- * @param traceFloor a watch that has seen less than this revision cannot be continued without a new
- *     listing
+ * The status of a bucket at one revision. Immutable.
+ * @param config the configuration
+ * @param incarnation distinguishes this bucket from deleted buckets of the same name
+ * @param created the wall-clock creation time
+ * @param entries the number of retained entries, including markers and history
+ * @param keys the number of keys with a retained value or marker
+ * @param bytes the size of retained keys, headers and values
+ * @param firstRevision the oldest retained revision, or {@code lastRevision + 1} if the bucket is empty
+ * @param lastRevision the last revision assigned, or 0 if none
+ * @param traceFloor the compaction revision: a watch that is behind it must resynchronize
  */
 public record BucketStatus(
     BucketConfig config,

@@ -5,14 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * An immutable sequence of bytes with content equality. Immutable, so it may be shared between
- * threads.
- *
- * <p>Bytes are copied where they enter or leave the API ({@link #copyOf}, {@link #toArray}) and
- * nowhere inside.
+ * An immutable byte sequence, compared by content. Bytes are copied only when they enter or leave the API, through {@link #copyOf} and {@link #toArray}.
  */
 public final class Bytes {
-  /** No bytes at all. */
+  /**
+ * The empty sequence.
+ */
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
   private final byte[] data;
@@ -21,60 +19,90 @@ public final class Bytes {
     this.data = data;
   }
 
-  /** A copy of {@code data}. */
+  /**
+ * Copies an array.
+ * @param data the bytes to copy
+ * @return a sequence independent of the array
+ */
   public static Bytes copyOf(byte[] data) {
     return data.length == 0 ? EMPTY : new Bytes(data.clone());
   }
 
   /**
-   * Takes {@code data} over without a copy. The caller gives the array up and must never write to
-   * it again; meant for codecs that have just filled a fresh array.
-   */
+ * Wraps an array without copying it.
+ * @param data the bytes, which the caller must never modify again
+ * @return a sequence backed by the array
+ */
   public static Bytes wrap(byte[] data) {
     return data.length == 0 ? EMPTY : new Bytes(data);
   }
 
-  /** The UTF-8 form of {@code text}. */
+  /**
+ * Encodes a string as UTF-8.
+ * @param text the string
+ * @return the encoded bytes
+ */
   public static Bytes utf8(String text) {
     return wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The bytes themselves, for those of this package who never write to them. */
+  /**
+ * Returns the backing array, which must not be modified.
+ */
   byte[] unwrapped() {
     return data;
   }
 
-  /** Number of bytes. */
+  /**
+ * Returns the number of bytes.
+ */
   public int length() {
     return data.length;
   }
 
-  /** Whether there are no bytes. */
+  /**
+ * Returns whether the length is zero.
+ */
   public boolean isEmpty() {
     return data.length == 0;
   }
 
-  /** The byte at {@code index}, from 0. */
+  /**
+ * Reads one byte.
+ * @param index the zero-based position
+ * @return the byte
+ * @throws IndexOutOfBoundsException if the index is out of range
+ */
   public byte at(int index) {
     return data[index];
   }
 
-  /** A fresh copy of the bytes. */
+  /**
+ * Returns a copy of the bytes.
+ */
   public byte[] toArray() {
     return data.clone();
   }
 
-  /** Copies all bytes into {@code target} from {@code offset} on. */
+  /**
+ * Copies all bytes into an array.
+ * @param target the destination
+ * @param offset the first position to write
+ */
   public void copyTo(byte[] target, int offset) {
     System.arraycopy(data, 0, target, offset, data.length);
   }
 
-  /** A read-only view of the bytes, without a copy. */
+  /**
+ * Returns a read-only view of the bytes, without copying.
+ */
   public ByteBuffer asByteBuffer() {
     return ByteBuffer.wrap(data).asReadOnlyBuffer();
   }
 
-  /** The bytes read as UTF-8; malformed input shows as replacement characters. */
+  /**
+ * Returns the bytes decoded as UTF-8, with replacement characters for malformed input.
+ */
   public String utf8() {
     return new String(data, StandardCharsets.UTF_8);
   }
@@ -89,7 +117,9 @@ public final class Bytes {
     return Arrays.hashCode(data);
   }
 
-  /** The length and a short printable beginning; never the whole value, so that logs stay short. */
+  /**
+ * Returns the length and the first 16 bytes, which keeps logs short.
+ */
   @Override
   public String toString() {
     var shown = new StringBuilder("Bytes[").append(data.length).append(':');

@@ -3,13 +3,12 @@ package io.holdfast.kv;
 import java.util.ArrayList;
 
 /**
- * What a store really gives, so that recipes can say what they promise on it.
- *
- * @param description of the store, for people: what it is and where
- * @param ownedKeys whether keys can be owned by a lease, and lease instances be named in conditions
- * @param transactions whether several operations and conditions can be one write
- * @param perKeyTtl whether an entry can carry a time to live, and with which precision
- * @param durability what an acknowledged write has survived
+ * The features and durability of a store, which determine what locks and other recipes can guarantee.
+ * @param description the store's type and location, for messages
+ * @param ownedKeys whether leases can own keys and appear in conditions
+ * @param transactions whether several conditions and operations can be applied atomically
+ * @param perKeyTtl the precision of per-key TTLs, if supported
+ * @param durability the durability of an acknowledged write
  */
 public record Capabilities(
     String description,
@@ -18,11 +17,10 @@ public record Capabilities(
     TtlPrecision perKeyTtl,
     Durability durability) {
   /**
-   * Lets what needs owned keys and transactions go on.
-   *
-   * @param what needs them, in the plural, for the message
-   * @throws InvalidArgumentException when the store lacks either, naming it
-   */
+ * Checks that the store supports lease-owned keys and transactions.
+ * @param what the feature that needs them, as a plural noun for the error message
+ * @throws InvalidArgumentException if either is unsupported
+ */
   public void requireOwnedKeysAndTransactions(String what) {
     var missing = new ArrayList<String>();
     if (!ownedKeys) {
@@ -42,9 +40,13 @@ public record Capabilities(
     }
   }
 
-  /** How finely a time to live is counted. */
+  /**
+ * The precision of per-key TTLs.
+ */
   public enum TtlPrecision {
-    /** No time to live per key. */
+    /**
+ * Per-key TTLs are not supported.
+ */
     NONE,
     /** Whole seconds, at least one. */
     SECONDS,
@@ -52,15 +54,23 @@ public record Capabilities(
     MILLIS
   }
 
-  /** What stands behind an acknowledgement. */
+  /**
+ * The durability of an acknowledged write.
+ */
   public enum Durability {
     /** Memory only. */
     MEMORY,
-    /** Written, but not yet forced to disk. */
+    /**
+ * Written to the operating system, but not yet synced to disk.
+ */
     RELAXED,
-    /** Forced to disk on a quorum (guarantee G8). */
+    /**
+ * Synced to disk on a quorum (guarantee G8).
+ */
     SYNCED,
-    /** Another product's server: as it is configured there. */
+    /**
+ * Depends on the configuration of a third-party server.
+ */
     UNKNOWN
   }
 }

@@ -1,12 +1,18 @@
 package io.holdfast.kv;
 
-/** The history that a read or watch asked for is no longer kept (guarantee G22). */
+/**
+ * Thrown when a read or watch needs history that is no longer retained (guarantee G22).
+ */
 public final class CompactedException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
   private final long oldestRevision;
 
-  /** The first revision from which nothing is missing. */
+  /**
+ * Creates an exception.
+ * @param bucket the bucket name
+ * @param oldestRevision the first revision from which history is complete
+ */
   public CompactedException(String bucket, long oldestRevision) {
     super(
         "bucket '"
@@ -17,7 +23,9 @@ public final class CompactedException extends HoldfastException {
     this.oldestRevision = oldestRevision;
   }
 
-  /** The first revision from which nothing is missing. */
+  /**
+ * Returns the first revision from which history is complete.
+ */
   public long oldestRevision() {
     return oldestRevision;
   }

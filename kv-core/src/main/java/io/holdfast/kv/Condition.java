@@ -1,51 +1,61 @@
 package io.holdfast.kv;
 
 /**
- * What must be true, in the log entry that carries a write, for the write to happen. Immutable.
- *
- * <p>An entry is <em>live</em> when it is the newest of its key and not a marker. All conditions of
- * one write are checked against the state before the write.
+ * A precondition that is checked atomically with a write. All conditions see the state before the write. Immutable. <p>An entry is <em>live</em> if it is the newest entry of its key and is not a marker.
  */
 public sealed interface Condition {
-  /** The newest entry of {@code key}, marker or not, has {@code revision} (at least 1). */
+  /**
+ * Requires the newest value or marker of {@code key} to have {@code revision}, which is at least 1.
+ */
   record KeyAt(String key, long revision) implements Condition {}
 
-  /** {@code key} is not live: never written, expired, or its newest entry is a marker. */
+  /**
+ * Requires {@code key} to be absent: never written, expired or deleted.
+ */
   record KeyAbsent(String key) implements Condition {}
 
   /**
-   * Nothing at all is kept of {@code key}, not even a marker. This is the {@code 0} of NATS's
-   * {@code Nats-Expected-Last-Subject-Sequence}.
-   */
+ * Requires {@code key} to have no retained entry, not even a marker. Equivalent to {@code Nats-Expected-Last-Subject-Sequence: 0}.
+ */
   record KeyUntraced(String key) implements Condition {}
 
-  /** {@code key} is live. */
+  /**
+ * Requires {@code key} to have a current value.
+ */
   record KeyLive(String key) implements Condition {}
 
-  /** The lease instance is alive. */
+  /**
+ * Requires {@code lease} to be alive.
+ */
   record LeaseAlive(LeaseRef lease) implements Condition {}
 
   /**
-   * The live entry with the smallest revision among the keys that begin with {@code prefix} has
-   * {@code revision}; 0 means that there is none.
-   */
+ * Requires the oldest live entry under {@code prefix} to have {@code revision}, or not to exist if the revision is 0.
+ */
   record OldestUnder(String prefix, long revision) implements Condition {}
 
-  /** Like {@link OldestUnder}, for the greatest revision. */
+  /**
+ * Requires the newest live entry under {@code prefix} to have {@code revision}, or not to exist if the revision is 0.
+ */
   record NewestUnder(String prefix, long revision) implements Condition {}
 
-  /** Fewer than {@code count} (at least 1) live keys begin with {@code prefix}. */
+  /**
+ * Requires fewer than {@code count} live keys under {@code prefix}. The count is at least 1.
+ */
   record FewerUnder(String prefix, long count) implements Condition {}
 
   /**
-   * The newest entry, markers included, of any key that matches {@code filter} has {@code
-   * revision}; 0: none.
-   */
+ * Requires the newest value or marker matching {@code filter} to have {@code revision}, or not to exist if the revision is 0.
+ */
   record NewestMatching(String filter, long revision) implements Condition {}
 
-  /** The bucket's last revision is {@code revision}. */
+  /**
+ * Requires the bucket's last revision to be {@code revision}.
+ */
   record BucketAt(long revision) implements Condition {}
 
-  /** The bucket's newest entry was written with foreign message id {@code id}; empty: with none. */
+  /**
+ * Requires the bucket's newest entry to have the NATS message ID {@code id}, or no ID if the string is empty.
+ */
   record LastMessageId(String id) implements Condition {}
 }

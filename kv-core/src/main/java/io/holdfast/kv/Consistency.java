@@ -1,20 +1,24 @@
 package io.holdfast.kv;
 
-/** How fresh a read must be. Chosen by name, so that the weaker ones show in the calling code. */
+/**
+ * The consistency level of a read.
+ */
 public sealed interface Consistency {
   /**
-   * Sees every write that was acknowledged, to anybody, before the read began (guarantee G1). The
-   * default.
-   */
+ * Observes every write acknowledged to any client before the read began (guarantee G1). This is the default.
+ */
   Consistency LINEARIZABLE = new Linearizable();
 
-  /** Whatever this process has applied, without asking anyone; may be stale without bound. */
+  /**
+ * Reads local state without contacting other nodes. The result may be arbitrarily stale.
+ */
   Consistency LOCAL = new Local();
 
   /**
-   * At least {@code revision} of the bucket, else {@link UnavailableException} in bounded time
-   * (guarantee G3).
-   */
+ * Requires a minimum bucket revision. The read fails with {@link UnavailableException} if that revision is not reached in time (guarantee G3).
+ * @param revision the minimum revision
+ * @return the consistency level
+ */
   static Consistency atLeast(long revision) {
     return new AtLeast(revision);
   }

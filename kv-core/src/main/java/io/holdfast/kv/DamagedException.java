@@ -1,15 +1,24 @@
 package io.holdfast.kv;
 
-/** Tells of stored data that fails its checks; nothing of it is served (guarantee G12). */
+/**
+ * Thrown when stored data fails validation. Corrupt data is never served (guarantee G12).
+ */
 public class DamagedException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
-  /** An error with a message that says what failed, on which thing, and what to do. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ */
   public DamagedException(String message) {
     super(message);
   }
 
-  /** The same with its cause. */
+  /**
+ * Creates an exception with a cause.
+ * @param message the detail message
+ * @param cause the underlying failure
+ */
   public DamagedException(String message, Throwable cause) {
     super(message, cause);
   }

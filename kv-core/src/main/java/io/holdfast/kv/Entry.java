@@ -7,25 +7,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One revision of one key: a value, or a marker that says the key is gone. Immutable; safe to share
- * and to keep.
- *
- * <p>{@link #revision} orders all entries of a bucket and is never reused (guarantee G2). {@link
- * #created} is wall time, for people: nothing is decided by it.
+ * One revision of a key: either a value or a deletion marker (tombstone). Immutable. <p>{@link #revision} orders all entries in a bucket and is never reused (guarantee G2). {@link #created} is informational and does not affect ordering or expiry.
  */
 public sealed class Entry permits StoredEntry {
   private final Traits traits;
   private final String key;
 
   /**
-   * The value without its wrapper, which would cost 16 bytes in each of millions. Never written.
-   */
+ * Never modified. A {@link Bytes} wrapper would add 16 bytes to each of millions of entries.
+ */
   private final byte[] value;
 
   private final long revision;
   private final long createdEpochNanos;
 
-  /** What entries of a bucket usually have in common, so that many can share one. */
+  /**
+ * Attributes that are usually identical across entries, shared to save memory.
+ */
   private record Traits(
       BucketId bucket,
       EntryKind kind,
@@ -34,9 +32,8 @@ public sealed class Entry permits StoredEntry {
       Ttl ttl,
       @Nullable LeaseRef owner) {
     /**
-     * Like {@code equals}, which a record links at run time: too slow for the replay of a log right
-     * after the start.
-     */
+ * Replaces the generated {@code equals}, whose runtime linking slows log replay at startup.
+ */
     boolean same(Traits other) {
       return kind == other.kind
           && reason == other.reason
@@ -48,7 +45,19 @@ public sealed class Entry permits StoredEntry {
     }
   }
 
-  /** All parts of an entry; {@code reason} counts only where {@code kind} is a marker. */
+  /**
+ * Creates an entry.
+ * @param bucket the containing bucket
+ * @param key the key
+ * @param kind whether this is a value or a marker
+ * @param reason why the marker was written; ignored for values
+ * @param value the value, empty for markers
+ * @param headers the stored headers
+ * @param revision the bucket-wide revision
+ * @param createdEpochNanos the wall-clock creation time
+ * @param ttl the entry's TTL
+ * @param owner the owning lease, or null
+ */
   public Entry(
       BucketId bucket,
       String key,
@@ -67,7 +76,9 @@ public sealed class Entry permits StoredEntry {
     this.createdEpochNanos = createdEpochNanos;
   }
 
-  /** The same as {@code entry}; takes less memory where it has what {@code like} has. */
+  /**
+ * Copies {@code entry}, sharing attributes with {@code like} if they are equal.
+ */
   Entry(Entry entry, @Nullable Entry like) {
     this.traits = like != null && like.traits.same(entry.traits) ? like.traits : entry.traits;
     this.key = entry.key;
@@ -76,79 +87,109 @@ public sealed class Entry permits StoredEntry {
     this.createdEpochNanos = entry.createdEpochNanos;
   }
 
-  /** The bucket and its incarnation. */
+  /**
+ * Returns the bucket's name and incarnation.
+ */
   public final BucketId bucket() {
     return traits.bucket;
   }
 
-  /** The key. */
+  /**
+ * Returns the key.
+ */
   public final String key() {
     return key;
   }
 
-  /** Value or marker. */
+  /**
+ * Returns the entry type: value, delete marker or purge marker.
+ */
   public final EntryKind kind() {
     return traits.kind;
   }
 
-  /** Who wrote the marker; {@link MarkerReason#CLIENT} for values. */
+  /**
+ * Returns why the marker was written, or {@link MarkerReason#CLIENT} for a value.
+ */
   public final MarkerReason reason() {
     return traits.reason;
   }
 
-  /** Whether this entry says that the key is gone. */
+  /**
+ * Returns whether this is a delete or purge marker.
+ */
   public final boolean isMarker() {
     return traits.kind.isMarker();
   }
 
-  /** The value; empty for markers. */
+  /**
+ * Returns the value, which is empty for a marker.
+ */
   public final Bytes value() {
     return Bytes.wrap(value);
   }
 
-  /** The headers stored with it. */
+  /**
+ * Returns the headers stored with the entry.
+ */
   public final Headers headers() {
     return traits.headers;
   }
 
-  /** The bucket-wide revision, at least 1. */
+  /**
+ * Returns the bucket-wide revision, which is at least 1.
+ */
   public final long revision() {
     return revision;
   }
 
-  /** The wall time of the log entry that wrote it. */
+  /**
+ * Returns the wall-clock time of the write.
+ */
   public final Instant created() {
     return Instant.ofEpochSecond(
         Math.floorDiv(createdEpochNanos, 1_000_000_000L),
         Math.floorMod(createdEpochNanos, 1_000_000_000L));
   }
 
-  /** {@link #created} as nanoseconds since the epoch. */
+  /**
+ * Returns {@link #created} in nanoseconds since the epoch.
+ */
   public final long createdEpochNanos() {
     return createdEpochNanos;
   }
 
-  /** The time to live it was written with. */
+  /**
+ * Returns the TTL that the entry was written with.
+ */
   public final Ttl ttl() {
     return traits.ttl;
   }
 
-  /** The lease that owns the key at this revision, if one does. */
+  /**
+ * Returns the lease that owns the key at this revision, if any.
+ */
   public final Optional<LeaseRef> owner() {
     return Optional.ofNullable(traits.owner);
   }
 
-  /** The fencing token of this revision. */
+  /**
+ * Returns the fencing token of this revision.
+ */
   public final FencingToken token() {
     return new FencingToken(traits.bucket.incarnation(), revision);
   }
 
-  /** Bytes of key (in UTF-8), headers and value. */
+  /**
+ * Returns the total size of the UTF-8 key, headers and value, in bytes.
+ */
   public final long size() {
     return (long) Names.utf8Length(key) + traits.headers.block().length() + value.length;
   }
 
-  /** By what an entry says; whether somebody stores it makes no difference. */
+  /**
+ * Compares by content, ignoring the extra fields of {@link StoredEntry}.
+ */
   @Override
   public final boolean equals(@Nullable Object other) {
     return other instanceof Entry that

@@ -1,15 +1,21 @@
 package io.holdfast.kv;
 
-/** What an entry records about its key. */
+/**
+ * The type of an entry.
+ */
 public enum EntryKind {
   /** A value was written. */
   PUT,
   /** The key was deleted; older revisions stay in its history. */
   DELETE,
-  /** The key was deleted together with its history, or it expired and a marker tells so. */
+  /**
+ * The key was deleted together with its history, or it expired.
+ */
   PURGE;
 
-  /** Whether the entry says that the key is gone. */
+  /**
+ * Returns whether this is a delete or purge marker.
+ */
   public boolean isMarker() {
     return this != PUT;
   }

@@ -4,17 +4,16 @@ import java.io.Serializable;
 import java.util.Locale;
 
 /**
- * A number pair that only grows over the whole life of a lock or an election (guarantee G28):
- * compared by incarnation first, then by revision. Give it to the resource that the lock protects,
- * and let the resource refuse anything lower than the highest it has seen. Immutable.
- *
- * @param incarnation of the bucket: grows with each creation, restore or forced recovery; at least
- *     0
- * @param revision of the entry that granted: grows within one incarnation; at least 0
+ * A token that increases with every grant of a lock or leadership (guarantee G28). Tokens are ordered by incarnation, then revision. Pass the token to the protected resource, which must reject tokens lower than the highest it has seen. Immutable.
+ * @param incarnation the bucket incarnation, which increases on each creation, restore or forced recovery
+ * @param revision the revision of the grant, which increases within an incarnation
  */
 public record FencingToken(long incarnation, long revision)
     implements Comparable<FencingToken>, Serializable {
-  /** Refuses negative parts. */
+  /**
+ * Validates the token.
+ * @throws InvalidArgumentException if either part is negative
+ */
   public FencingToken {
     if (incarnation < 0 || revision < 0) {
       throw new InvalidArgumentException(
@@ -23,10 +22,11 @@ public record FencingToken(long incarnation, long revision)
   }
 
   /**
-   * Reads the form that {@link #toString} prints.
-   *
-   * @throws InvalidArgumentException when {@code text} is not two decimal numbers joined by a dot
-   */
+ * Parses the format of {@link #toString}.
+ * @param text two decimal numbers separated by a dot
+ * @return the token
+ * @throws InvalidArgumentException if the text is malformed
+ */
   public static FencingToken parse(String text) {
     int dot = text.indexOf('.');
     try {
@@ -38,7 +38,11 @@ public record FencingToken(long incarnation, long revision)
     }
   }
 
-  /** Whether this token was granted after {@code other}. */
+  /**
+ * Compares the grant order of two tokens.
+ * @param other the token to compare with
+ * @return whether this token is greater
+ */
   public boolean isAfter(FencingToken other) {
     return compareTo(other) > 0;
   }
@@ -49,7 +53,9 @@ public record FencingToken(long incarnation, long revision)
     return byIncarnation != 0 ? byIncarnation : Long.compare(revision, other.revision);
   }
 
-  /** Zero-padded, so that sorting the text sorts the tokens. */
+  /**
+ * Returns zero-padded text whose lexicographic order matches the token order.
+ */
   @Override
   public String toString() {
     return String.format(Locale.ROOT, "%019d.%019d", incarnation, revision);

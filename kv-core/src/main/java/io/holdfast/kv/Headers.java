@@ -6,26 +6,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The headers stored with an entry, as the NATS header block: {@code NATS/1.0}, then {@code Name:
- * value} lines, each ended by CR LF, then an empty line (source: NATS ADR-4). Immutable; names are
- * case-sensitive; order and repeats are kept; the block is kept byte for byte, so what a client
- * stored is what every client reads.
- *
- * <p>Names that begin with {@code Nats-} or {@code Holdfast-}, and {@code KV-Operation}, in any
- * case, are reserved: on the wire they tell what an entry is. An entry that a NATS client wrote may
- * have some; a {@link Bucket} refuses them from applications.
+ * The immutable headers of an entry, stored byte for byte as a NATS header block (NATS ADR-4): {@code NATS/1.0}, then {@code Name: value} lines, then an empty line, each terminated by CR LF. Names are case-sensitive. Order and duplicates are preserved. <p>{@code KV-Operation} and names starting with {@code Nats-} or {@code Holdfast-} are reserved, ignoring case, because they carry entry metadata on the wire. Entries written by NATS clients may contain them, but {@link Bucket} rejects them in writes.
  */
 public final class Headers {
   /** No headers. */
   public static final Headers NONE = new Headers(Bytes.EMPTY);
 
-  /** Longest block, in bytes, that a store accepts. */
+  /**
+ * The maximum size of a header block, in bytes.
+ */
   public static final int MAX_BLOCK_BYTES = 65_535;
 
   private static final String LINE_END = "\r\n";
   private static final String VERSION_LINE = "NATS/1.0";
 
-  /** A blank, since blanks around a name do not belong to it. */
+  /**
+ * Possible first characters of a reserved header line. Names may have leading whitespace.
+ */
   private static final String RESERVED_BEGIN = "nNhHkK \t";
 
   private static final List<String> RESERVED = List.of("Nats-", "Holdfast-");
@@ -38,11 +35,11 @@ public final class Headers {
   }
 
   /**
-   * Headers from a raw block.
-   *
-   * @throws InvalidArgumentException when the block is not empty and does not begin with {@code
-   *     NATS/1.0} or does not end with an empty line
-   */
+ * Wraps a raw header block.
+ * @param block the block, possibly empty
+ * @return the headers
+ * @throws InvalidArgumentException if a nonempty block does not start with {@code NATS/1.0} and end with an empty line
+ */
   public static Headers ofBlock(Bytes block) {
     if (block.isEmpty()) {
       return NONE;
@@ -70,7 +67,12 @@ public final class Headers {
     return true;
   }
 
-  /** Headers of the given names and values, alternating: {@code of("KV-Operation", "DEL")}. */
+  /**
+ * Creates headers, for example {@code of("Content-Type", "text/plain")}.
+ * @param namesAndValues alternating names and values
+ * @return the headers
+ * @throws InvalidArgumentException if the count is odd or a name or value is invalid
+ */
   public static Headers of(String... namesAndValues) {
     if (namesAndValues.length % 2 != 0) {
       throw new InvalidArgumentException(
@@ -86,7 +88,13 @@ public final class Headers {
     return ended(text);
   }
 
-  /** These headers with one more line at the end. */
+  /**
+ * Appends a header.
+ * @param name the header name
+ * @param value the header value
+ * @return a copy with the additional header
+ * @throws InvalidArgumentException if the name or value is invalid
+ */
   public Headers plus(String name, String value) {
     String old = isEmpty() ? VERSION_LINE + LINE_END : text(block).substring(0, block.length() - 2);
     var text = new StringBuilder(old);
@@ -105,13 +113,21 @@ public final class Headers {
     return new Headers(Bytes.wrap(block.getBytes(StandardCharsets.ISO_8859_1)));
   }
 
-  /** The value of the first line whose name matches exactly, blanks around it removed. */
+  /**
+ * Finds the first value of a header.
+ * @param name the case-sensitive name
+ * @return the value without surrounding whitespace, or empty if absent
+ */
   public Optional<String> first(String name) {
     var values = all(name);
     return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
   }
 
-  /** The values of every line with that name, in order. */
+  /**
+ * Finds all values of a header.
+ * @param name the case-sensitive name
+ * @return the values in order
+ */
   public List<String> all(String name) {
     if (block.isEmpty()) {
       return List.of();
@@ -126,7 +142,9 @@ public final class Headers {
     return values;
   }
 
-  /** Every line's name, in order, repeats included. */
+  /**
+ * Returns all header names in order, including duplicates.
+ */
   public List<String> names() {
     var names = new ArrayList<String>();
     for (String line : lines()) {
@@ -138,14 +156,18 @@ public final class Headers {
     return names;
   }
 
-  /** The first name that is reserved, as it is written; empty when none is. */
+  /**
+ * Returns the first reserved header name, if any.
+ */
   public Optional<String> firstReserved() {
     return mayHaveReserved()
         ? lines().stream().map(Headers::name).filter(Headers::isReserved).findFirst()
         : Optional.empty();
   }
 
-  /** Whether a line begins like a reserved one: each write asks, and few have any. */
+  /**
+ * A cheap prefilter: every write is checked, but few have reserved headers.
+ */
   private boolean mayHaveReserved() {
     for (int i = 0; i < block.length() - 1; i++) {
       if (block.at(i) == '\n' && RESERVED_BEGIN.indexOf(block.at(i + 1)) >= 0) {
@@ -156,8 +178,8 @@ public final class Headers {
   }
 
   /**
-   * These headers without those reserved: what an application may write of an entry it has read.
-   */
+ * Returns a copy without reserved headers, suitable for writing back an entry that was read.
+ */
   public Headers withoutReserved() {
     if (firstReserved().isEmpty()) {
       return this;
@@ -186,12 +208,16 @@ public final class Headers {
     return name.regionMatches(true, 0, start, 0, start.length());
   }
 
-  /** Whether there are no headers. */
+  /**
+ * Returns whether there are no headers.
+ */
   public boolean isEmpty() {
     return block.isEmpty();
   }
 
-  /** The raw block; empty when there are no headers. */
+  /**
+ * Returns the raw block, which is empty if there are no headers.
+ */
   public Bytes block() {
     return block;
   }
@@ -228,7 +254,9 @@ public final class Headers {
     return lines;
   }
 
-  /** One byte is one character, so that the block survives whatever its values hold. */
+  /**
+ * Decodes as Latin-1, which round-trips arbitrary bytes.
+ */
   private static String text(Bytes block) {
     return new String(block.toArray(), StandardCharsets.ISO_8859_1);
   }

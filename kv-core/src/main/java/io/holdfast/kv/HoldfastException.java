@@ -1,19 +1,24 @@
 package io.holdfast.kv;
 
 /**
- * The root of every error this toolkit reports. Unchecked. Of a write, {@link
- * IndeterminateException} alone means that it may have happened; every other one means that it did
- * not, and never will. What an error is about can be asked of it, where it is known.
+ * The base class of all Holdfast exceptions. If a write fails with {@link IndeterminateException}, it may have been applied. Any other subclass means that the write was not applied and never will be.
  */
 public abstract class HoldfastException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** An error with a message. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ */
   protected HoldfastException(String message) {
     super(message);
   }
 
-  /** An error with its cause. */
+  /**
+ * Creates an exception with a cause.
+ * @param message the detail message
+ * @param cause the underlying failure
+ */
   protected HoldfastException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -1,18 +1,24 @@
 package io.holdfast.kv;
 
 /**
- * Tells of a write whose fate is not known: it may have happened, may yet happen, or never will.
- * Read back before deciding (guarantee G6).
+ * Thrown when the outcome of a write is unknown: it may have been applied, or may still be. Read the key before deciding whether to retry (guarantee G6).
  */
 public class IndeterminateException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
-  /** An error with a message that says what failed, on which thing, and what to do. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ */
   public IndeterminateException(String message) {
     super(message);
   }
 
-  /** The same with its cause. */
+  /**
+ * Creates an exception with a cause.
+ * @param message the detail message
+ * @param cause the underlying failure
+ */
   public IndeterminateException(String message, Throwable cause) {
     super(message, cause);
   }

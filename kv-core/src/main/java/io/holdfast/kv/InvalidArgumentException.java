@@ -1,15 +1,24 @@
 package io.holdfast.kv;
 
-/** Tells of input that can never be accepted, refused before anything was tried. */
+/**
+ * Thrown when input is invalid. The operation was not attempted.
+ */
 public class InvalidArgumentException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
-  /** An error with a message that says what failed, on which thing, and what to do. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ */
   public InvalidArgumentException(String message) {
     super(message);
   }
 
-  /** The same with its cause. */
+  /**
+ * Creates an exception with a cause.
+ * @param message the detail message
+ * @param cause the underlying failure
+ */
   public InvalidArgumentException(String message, Throwable cause) {
     super(message, cause);
   }

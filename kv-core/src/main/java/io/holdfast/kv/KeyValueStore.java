@@ -4,69 +4,104 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A store of buckets: in memory, durable in this process, a cluster, or a server reached over the
- * network. Thread-safe. See {@link Bucket} for how the asynchronous methods and their waiting twins
- * behave and fail. Names of buckets are what {@link Names#checkBucket} takes.
+ * A collection of buckets, held in memory, on local disk, in a cluster or on a remote server. Thread-safe. {@link Bucket} describes the threading and exceptions common to all operations. {@link Names#checkBucket} defines valid bucket names.
  */
 public interface KeyValueStore extends AutoCloseable {
   /**
-   * Creates a bucket, or returns the one that exists with an equal configuration.
-   *
-   * <p>Fails with {@link AlreadyExistsException} when it exists with another configuration.
-   */
+ * Creates a bucket asynchronously. Fails with {@link AlreadyExistsException} if it exists with a different configuration.
+ * @param config the configuration
+ * @return the new bucket, or the existing one if its configuration is equal
+ */
   CompletionStage<Bucket> createBucketAsync(BucketConfig config);
 
-  /** The bucket {@code name}; fails with {@link NotFoundException} when there is none. */
+  /**
+ * Opens a bucket asynchronously. Fails with {@link NotFoundException} if it does not exist.
+ * @param name the bucket name
+ * @return the bucket
+ */
   CompletionStage<Bucket> bucketAsync(String name);
 
   /**
-   * Changes the configuration of an existing bucket; lower limits apply at once. Fails with {@link
-   * NotFoundException} when there is none, and with {@link InvalidArgumentException} when what is
-   * to change is fixed for the life of a bucket.
-   */
+ * Reconfigures a bucket asynchronously. Lower limits apply immediately. Fails with {@link NotFoundException} if the bucket does not exist, or {@link InvalidArgumentException} if an immutable setting would change.
+ * @param config the new configuration
+ * @return the bucket
+ */
   CompletionStage<Bucket> updateBucketAsync(BucketConfig config);
 
   /**
-   * Deletes a bucket with everything in it; true if it existed. Its watches end with {@link
-   * NotFoundException}.
-   */
+ * Deletes a bucket and its contents asynchronously. Its watches end with {@link NotFoundException}.
+ * @param name the bucket name
+ * @return whether the bucket existed
+ */
   CompletionStage<Boolean> deleteBucketAsync(String name);
 
-  /** The status of every bucket, sorted by name. */
+  /**
+ * Lists all buckets asynchronously.
+ * @return the status of each bucket, sorted by name
+ */
   CompletionStage<List<BucketStatus>> bucketsAsync();
 
-  /** What this store gives; known without asking anybody. */
+  /**
+ * Returns the features that this store supports, without a network request.
+ */
   Capabilities capabilities();
 
-  /** See {@link #createBucketAsync}. */
+  /**
+ * Creates a bucket.
+ * @param config the configuration
+ * @return the new bucket, or the existing one if its configuration is equal
+ * @throws AlreadyExistsException if the bucket exists with a different configuration
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Bucket createBucket(BucketConfig config) throws InterruptedException {
     return Waiting.on(createBucketAsync(config));
   }
 
-  /** See {@link #bucketAsync}. */
+  /**
+ * Opens an existing bucket.
+ * @param name the bucket name
+ * @return the bucket
+ * @throws NotFoundException if the bucket does not exist
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Bucket bucket(String name) throws InterruptedException {
     return Waiting.on(bucketAsync(name));
   }
 
-  /** See {@link #updateBucketAsync}. */
+  /**
+ * Reconfigures a bucket. Lower limits apply immediately.
+ * @param config the new configuration
+ * @return the bucket
+ * @throws NotFoundException if the bucket does not exist
+ * @throws InvalidArgumentException if an immutable setting would change
+ * @throws InterruptedException if interrupted while waiting
+ */
   default Bucket updateBucket(BucketConfig config) throws InterruptedException {
     return Waiting.on(updateBucketAsync(config));
   }
 
-  /** See {@link #deleteBucketAsync}. */
+  /**
+ * Deletes a bucket and its contents. Its watches end with {@link NotFoundException}.
+ * @param name the bucket name
+ * @return whether the bucket existed
+ * @throws InterruptedException if interrupted while waiting
+ */
   default boolean deleteBucket(String name) throws InterruptedException {
     return Waiting.on(deleteBucketAsync(name));
   }
 
-  /** See {@link #bucketsAsync}. */
+  /**
+ * Lists all buckets.
+ * @return the status of each bucket, sorted by name
+ * @throws InterruptedException if interrupted while waiting
+ */
   default List<BucketStatus> buckets() throws InterruptedException {
     return Waiting.on(bucketsAsync());
   }
 
   /**
-   * Ends watches, fails what is under way with {@link UnavailableException} or {@link
-   * IndeterminateException}, and frees every resource. Idempotent; bounded in time.
-   */
+ * Stops all watches and releases all resources, in bounded time. Pending operations fail with {@link UnavailableException} or {@link IndeterminateException}. Idempotent.
+ */
   @Override
   void close();
 }

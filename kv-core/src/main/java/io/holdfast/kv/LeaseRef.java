@@ -3,15 +3,15 @@ package io.holdfast.kv;
 import java.io.Serializable;
 
 /**
- * Names one lease instance: a lease key and the revision at which it was created. Renewing the
- * lease moves the key's revision, not this name; once the key is gone the instance is dead for
- * ever, also when the key is created again. Immutable.
- *
- * @param key the lease's key, in the same bucket as the keys it owns
- * @param revision the revision that created it, at least 1
+ * Identifies a lease by its key and creation revision. Renewals do not change the reference. Once the key expires or is deleted, the reference is permanently invalid, even if the key is recreated. Immutable.
+ * @param key the lease key, in the same bucket as the keys it owns
+ * @param revision the revision that created the lease, at least 1
  */
 public record LeaseRef(String key, long revision) implements Serializable {
-  /** Refuses an empty key and revisions below 1. */
+  /**
+ * Validates the reference.
+ * @throws InvalidArgumentException if the key is empty or the revision is below 1
+ */
   public LeaseRef {
     if (key.isEmpty() || revision < 1) {
       throw new InvalidArgumentException(
@@ -19,7 +19,12 @@ public record LeaseRef(String key, long revision) implements Serializable {
     }
   }
 
-  /** Reads {@code key@revision}. */
+  /**
+ * Parses a lease reference.
+ * @param text a string of the form {@code key@revision}
+ * @return the reference
+ * @throws InvalidArgumentException if the text is malformed
+ */
   public static LeaseRef parse(String text) {
     int at = text.lastIndexOf('@');
     try {

@@ -1,18 +1,28 @@
 package io.holdfast.kv;
 
-/** Tells of a limit of the bucket or the store that the write would pass; nothing was written. */
+/**
+ * Thrown when a write would exceed a bucket or store limit. Nothing was written.
+ */
 public class LimitExceededException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
   private final long limit;
   private final long found;
 
-  /** An error with a message that says what failed, on which thing, and what to do. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ */
   public LimitExceededException(String message) {
     this(message, -1, -1);
   }
 
-  /** The same with what is allowed and what the write would have come to, mostly in bytes. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ * @param limit the limit, usually in bytes
+ * @param found the size that the write would have reached
+ */
   public LimitExceededException(String message, long limit, long found) {
     super(message);
     this.limit = limit;
@@ -20,14 +30,15 @@ public class LimitExceededException extends HoldfastException {
   }
 
   /**
-   * What is allowed; -1 where a server did not say: another product's, or any when a bucket is
-   * created or changed, since the JetStream API has no place for it.
-   */
+ * Returns the limit, or -1 if unknown. Third-party servers do not report it, nor does the JetStream API for creating or updating a bucket.
+ */
   public long limit() {
     return limit;
   }
 
-  /** What the write would have come to; -1 where a server did not say. */
+  /**
+ * Returns the size that the write would have reached, or -1 if unknown.
+ */
   public long found() {
     return found;
   }

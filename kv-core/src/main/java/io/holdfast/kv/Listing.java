@@ -3,10 +3,10 @@ package io.holdfast.kv;
 import java.util.List;
 
 /**
- * A list taken at one revision of the bucket (guarantee G4).
- *
- * @param items in the order that the method which made it states
- * @param revision the bucket's last revision when it was taken
+ * A list read at a single bucket revision (guarantee G4).
+ * @param <T> the item type
+ * @param items the items, in the order specified by the method that returned them
+ * @param revision the bucket's last revision at the time of the read
  */
 public record Listing<T>(List<T> items, long revision) {
   /** Copies the list. */

@@ -3,30 +3,38 @@ package io.holdfast.kv;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The rules for the names of buckets and keys (source: NATS ADR-6, ADR-8), checked where they
- * enter.
+ * Validates bucket names, keys and filters (NATS ADR-6 and ADR-8).
  */
 public final class Names {
-  /** Longest bucket name, in characters. */
+  /**
+ * The maximum length of a bucket name, in characters.
+ */
   public static final int MAX_BUCKET_LENGTH = 250;
 
-  /** Longest key, in UTF-8 bytes. */
+  /**
+ * The maximum length of a key, in UTF-8 bytes.
+ */
   public static final int MAX_KEY_BYTES = 512;
 
-  /** Most dot-separated tokens in a key. */
+  /**
+ * The maximum number of dot-separated tokens in a key.
+ */
   public static final int MAX_KEY_TOKENS = 32;
 
-  /** What keys may be made of so that every client can use them, as a message says it. */
+  /**
+ * A description, for error messages, of the key characters that all clients support.
+ */
   public static final String KEY_CHARACTERS =
       "a key is made of letters, digits, '-', '_', '/' and '=', in parts joined by '.'";
 
   private Names() {}
 
   /**
-   * Returns {@code name} if it is a bucket name: letters, digits, {@code _} and {@code -}.
-   *
-   * @throws InvalidArgumentException otherwise
-   */
+ * Validates a bucket name, which consists of letters, digits, {@code _} and {@code -}.
+ * @param name the name to check
+ * @return the name
+ * @throws InvalidArgumentException if the name is invalid
+ */
   public static String checkBucket(String name) {
     if (name.isEmpty() || name.length() > MAX_BUCKET_LENGTH || !isBucketName(name)) {
       throw new InvalidArgumentException(
@@ -40,27 +48,30 @@ public final class Names {
   }
 
   /**
-   * Returns {@code key} if it can be stored: dot-separated tokens, none empty, no blanks, control
-   * characters or wildcards. Wider than the ADR on purpose: official clients send other characters,
-   * too.
-   *
-   * @throws InvalidArgumentException otherwise
-   */
+ * Validates a key: nonempty dot-separated tokens without spaces, control characters or wildcards. This is more permissive than the NATS ADR because official clients send other characters too.
+ * @param key the key to check
+ * @return the key
+ * @throws InvalidArgumentException if the key is invalid
+ */
   public static String checkKey(String key) {
     return checkTokens(key, "key", false);
   }
 
   /**
-   * Returns {@code filter} if it is a key or a pattern of keys: {@code *} stands for one whole
-   * token, a final {@code >} for one or more.
-   *
-   * @throws InvalidArgumentException otherwise
-   */
+ * Validates a key or pattern, in which {@code *} matches one token and a final {@code >} matches one or more.
+ * @param filter the filter to check
+ * @return the filter
+ * @throws InvalidArgumentException if the filter is invalid
+ */
   public static String checkFilter(String filter) {
     return checkTokens(filter, "key filter", true);
   }
 
-  /** Length of {@code text} in UTF-8, without making the bytes where it is plain. */
+  /**
+ * Measures a string, without allocating if it is ASCII.
+ * @param text the string
+ * @return its length in UTF-8 bytes
+ */
   public static int utf8Length(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) >= 0x80) {
@@ -83,7 +94,7 @@ public final class Names {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c > '>' && c < 0x7f) {
-        continue; // Letters and most signs: nothing to check.
+        continue; // Letters and most symbols need no checks.
       }
       if (c <= ' ' || c == 0x7f) {
         throw new InvalidArgumentException(
@@ -129,7 +140,9 @@ public final class Names {
     return text;
   }
 
-  /** A wildcard counts as one only where it is a whole token. */
+  /**
+ * Treats a character as a wildcard only if it is a whole token.
+ */
   private static void checkWildcard(String text, String what, int at, boolean allowed) {
     boolean last = at == text.length() - 1;
     boolean wholeToken =

@@ -1,18 +1,27 @@
 package io.holdfast.kv;
 
-/** Tells of a bucket, key or revision that is not there. */
+/**
+ * Thrown when a bucket, key or revision does not exist.
+ */
 public class NotFoundException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
   private final String bucket;
 
-  /** An error with a message that says what failed, on which thing, and what to do. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ */
   public NotFoundException(String message) {
     super(message);
     this.bucket = "";
   }
 
-  /** The same with its cause. */
+  /**
+ * Creates an exception with a cause.
+ * @param message the detail message
+ * @param cause the underlying failure
+ */
   public NotFoundException(String message, Throwable cause) {
     super(message, cause);
     this.bucket = "";
@@ -23,12 +32,18 @@ public class NotFoundException extends HoldfastException {
     this.bucket = bucket;
   }
 
-  /** There is no such bucket. */
+  /**
+ * Creates an exception for a missing bucket.
+ * @param bucket the bucket name
+ * @return the exception
+ */
   public static NotFoundException ofBucket(String bucket) {
     return new NotFoundException(bucket, "bucket '" + bucket + "' does not exist: create it first");
   }
 
-  /** The bucket that is missing; empty when something else is. */
+  /**
+ * Returns the name of the missing bucket, or an empty string if something else is missing.
+ */
   public String bucket() {
     return bucket;
   }

@@ -1,26 +1,34 @@
 package io.holdfast.kv;
 
 /**
- * Tells of too much work in flight; the call had no effect, try again after a pause (guarantee
- * G35).
+ * Thrown when too many requests are in flight. The call had no effect and can be retried after a backoff (guarantee G35).
  */
 public class OverloadedException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
   private final long limit;
 
-  /** An error with a message that says what failed, on which thing, and what to do. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ */
   public OverloadedException(String message) {
     this(message, -1);
   }
 
-  /** The same with how many may be in flight at once. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ * @param limit the maximum number of requests in flight
+ */
   public OverloadedException(String message, long limit) {
     super(message);
     this.limit = limit;
   }
 
-  /** How many requests may be in flight at once; -1 where a server did not say. */
+  /**
+ * Returns the maximum number of requests in flight, or -1 if unknown.
+ */
   public long limit() {
     return limit;
   }

@@ -1,13 +1,9 @@
 package io.holdfast.kv;
 
 /**
- * What a bucket tells of its writes, in the terms of subjects (source: NATS stream configuration,
- * {@code republish}): each stored entry whose subject matches is sent to plain subscribers, too, at
- * most once. The subject of key {@code k} in bucket {@code B} is {@code $KV.B.k}. Immutable.
- *
- * @param source pattern of the subjects concerned; {@code >}: all
- * @param destination what such a subject becomes, see {@link
- *     io.holdfast.kv.subject.SubjectTransform}
- * @param headersOnly whether the value is left out
+ * A rule that republishes matching entries to core NATS subscribers, at most once, as in the NATS {@code republish} setting. Key {@code k} in bucket {@code B} has the subject {@code $KV.B.k}. Immutable.
+ * @param source the subject pattern to match; {@code >} matches all
+ * @param destination the new subject; see {@link io.holdfast.kv.subject.SubjectTransform}
+ * @param headersOnly whether to omit the value
  */
 public record Republish(String source, String destination, boolean headersOnly) {}

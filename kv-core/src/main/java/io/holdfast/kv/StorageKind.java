@@ -1,8 +1,7 @@
 package io.holdfast.kv;
 
 /**
- * Where a bucket asks to be kept. Reported truthfully; a durable store logs every bucket, also a
- * MEMORY one.
+ * The storage type requested for a bucket. A durable Holdfast store reports the requested type but persists every bucket.
  */
 public enum StorageKind {
   /** On disk. */

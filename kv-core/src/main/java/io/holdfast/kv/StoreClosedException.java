@@ -1,18 +1,24 @@
 package io.holdfast.kv;
 
 /**
- * Tells of a store object that was closed or has stopped for good: this one serves nothing more, so
- * trying again is of no use. Open a new one. The call certainly had no effect.
+ * Thrown when a store has been closed or has stopped permanently. The call had no effect. Open a new store instead of retrying.
  */
 public class StoreClosedException extends UnavailableException {
   private static final long serialVersionUID = 1;
 
-  /** An error with a message that says what failed, on which thing, and what to do. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ */
   public StoreClosedException(String message) {
     super(message);
   }
 
-  /** The same with its cause. */
+  /**
+ * Creates an exception with a cause.
+ * @param message the detail message
+ * @param cause the underlying failure
+ */
   public StoreClosedException(String message, Throwable cause) {
     super(message, cause);
   }

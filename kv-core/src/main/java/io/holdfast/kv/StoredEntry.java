@@ -3,39 +3,42 @@ package io.holdfast.kv;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry as the applying side keeps it, with what only that side needs to know. Immutable. One
- * object per retained entry, since a state holds millions: readers get this very object.
+ * An entry with the additional fields that the state machine needs. Immutable. To save memory, readers receive this object rather than a copy. This is advanced API; applications use {@link Entry}.
  */
 public final class StoredEntry extends Entry {
   private final long leaseNanos;
   private final long birth;
 
   /**
-   * Keeps {@code entry}.
-   *
-   * @param like another entry of the bucket, to share with it what is equal; null: none
-   * @param leaseNanos lease time at which it was written, in nanoseconds; its deadlines count from
-   *     here
-   * @param birth revision of the put that began the key's present life, which names a lease
-   *     instance; 0 for markers and for an old value that came back because a newer one was removed
-   */
+ * Creates a stored entry.
+ * @param entry the content
+ * @param like an entry with which to share equal attributes, or null
+ * @param leaseNanos the lease time of the write, from which deadlines are measured
+ * @param birth the revision at which the key was last created, which identifies a lease; 0 for markers and for older values exposed by the removal of a newer entry
+ */
   public StoredEntry(Entry entry, @Nullable Entry like, long leaseNanos, long birth) {
     super(entry, like);
     this.leaseNanos = leaseNanos;
     this.birth = birth;
   }
 
-  /** Lease time at which it was written, in nanoseconds. */
+  /**
+ * Returns the lease time of the write, in nanoseconds.
+ */
   public long leaseNanos() {
     return leaseNanos;
   }
 
-  /** Names the lease instance that it is a part of; 0: it is none. */
+  /**
+ * Returns the creation revision that identifies this key as a lease, or 0 if it cannot be one.
+ */
   public long birth() {
     return birth;
   }
 
-  /** Whether its key is live while this is its newest entry. */
+  /**
+ * Returns whether this is a value rather than a marker.
+ */
   public boolean isLive() {
     return !isMarker();
   }

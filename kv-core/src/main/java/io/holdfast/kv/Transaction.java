@@ -4,17 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Conditions and operations on one bucket that happen together or not at all, in one log entry,
- * visible to readers and watchers together. The operations take consecutive revisions. Immutable.
- *
- * @param conditions all must hold; may be empty
- * @param operations at least one and at most {@value #MAX_OPERATIONS}; a hand-over only as the last
+ * Conditions and operations applied atomically to one bucket. The operations receive consecutive revisions and become visible to readers and watchers together. Immutable.
+ * @param conditions the conditions that must all hold; may be empty
+ * @param operations 1 to {@value #MAX_OPERATIONS} operations; only the last may be a hand-over
  */
 public record Transaction(List<Condition> conditions, List<Operation> operations) {
-  /** Most operations, and most conditions, that one transaction may carry. */
+  /**
+ * The maximum number of operations, and of conditions, in a transaction.
+ */
   public static final int MAX_OPERATIONS = 128;
 
-  /** Copies the lists and checks their sizes. */
+  /**
+ * Copies the lists.
+ * @throws InvalidArgumentException if there is no operation or a list is too long
+ */
   public Transaction {
     conditions = List.copyOf(conditions);
     operations = List.copyOf(operations);
@@ -31,66 +34,87 @@ public record Transaction(List<Condition> conditions, List<Operation> operations
     }
   }
 
-  /** Starts a transaction that holds only if {@code condition} does. */
+  /**
+ * Starts a conditional transaction.
+ * @param condition the first condition
+ * @return a new builder
+ */
   public static Builder when(Condition condition) {
     return new Builder().and(condition);
   }
 
-  /** Starts a transaction without conditions. */
+  /**
+ * Returns a new builder without conditions.
+ */
   public static Builder always() {
     return new Builder();
   }
 
-  /** Collects the parts of a transaction. Not thread-safe. */
+  /**
+ * Builds a {@link Transaction}. Not thread-safe.
+ */
   public static final class Builder {
     private final List<Condition> conditions = new ArrayList<>();
     private final List<Operation> operations = new ArrayList<>();
 
     private Builder() {}
 
-    /** One more condition. */
+    /**
+ * Adds a condition.
+ * @param condition a condition that must hold
+ * @return this builder
+ */
     public Builder and(Condition condition) {
       conditions.add(condition);
       return this;
     }
 
-    /** One more operation, in order. */
+    /**
+ * Appends an operation.
+ * @param operation the next operation to apply
+ * @return this builder
+ */
     public Builder then(Operation operation) {
       operations.add(operation);
       return this;
     }
 
-    /** The finished transaction. */
+    /**
+ * Builds the transaction.
+ * @return the transaction
+ * @throws InvalidArgumentException if it has no operation, or too many operations or conditions
+ */
     public Transaction build() {
       return new Transaction(conditions, operations);
     }
   }
 
-  /** What became of a transaction. */
+  /**
+ * The result of a transaction.
+ */
   public sealed interface Result {
     /**
-     * It happened.
-     *
-     * @param incarnation of the bucket
-     * @param firstRevision that of the first operation; operation {@code i} (from 0) has {@code
-     *     firstRevision + i}
-     * @param revisions how many revisions it took: one for each operation, and one more where a
-     *     hand-over found somebody waiting
-     */
+ * The transaction was applied.
+ * @param incarnation the bucket incarnation
+ * @param firstRevision the revision of the first operation; operation {@code i} has {@code firstRevision + i}
+ * @param revisions the number of revisions consumed: one per operation, plus one if a hand-over found a waiter
+ */
     record Committed(long incarnation, long firstRevision, int revisions) implements Result {
-      /** The fencing token of operation {@code index}, from 0. */
+      /**
+ * Returns the fencing token of an operation.
+ * @param index the zero-based position of the operation
+ * @return the token
+ */
       public FencingToken token(int index) {
         return new FencingToken(incarnation, firstRevision + index);
       }
     }
 
     /**
-     * It did not happen, and never will.
-     *
-     * @param conditionIndex the first condition that failed, from 0; -1 when an operation's owner
-     *     lease was gone
-     * @param actualRevision the revision found where the condition named one, else 0
-     */
+ * The transaction was rejected and had no effect.
+ * @param conditionIndex the zero-based index of the first failed condition, or -1 if an owning lease had ended
+ * @param actualRevision the revision found if the condition compared revisions, otherwise 0
+ */
     record Refused(int conditionIndex, long actualRevision) implements Result {}
   }
 }

@@ -4,26 +4,36 @@ import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 
 /**
- * How long an entry lives, counted in lease time (guarantee G25). Immutable.
- *
- * @param nanos the time to live in nanoseconds; 0 means none of its own, -1 means never, not even
- *     by the bucket's TTL
+ * The time to live of an entry, measured on the store's logical lease clock (guarantee G25). Immutable.
+ * @param nanos the TTL in nanoseconds, 0 to use the bucket's TTL, or -1 to never expire
  */
 public record Ttl(long nanos) {
-  /** No time to live of its own: the bucket's applies. */
+  /**
+ * Uses the bucket's TTL.
+ */
   public static final Ttl NONE = new Ttl(0);
 
-  /** Never expires, not even by the bucket's TTL. */
+  /**
+ * Never expires, regardless of the bucket's TTL.
+ */
   public static final Ttl NEVER = new Ttl(-1);
 
-  /** Refuses numbers below -1. */
+  /**
+ * Validates the TTL.
+ * @throws InvalidArgumentException if {@code nanos} is below -1
+ */
   public Ttl {
     if (nanos < -1) {
       throw new InvalidArgumentException("time to live must not be negative: " + nanos + " ns");
     }
   }
 
-  /** A time to live of {@code duration}, at least 1 ms and at most 292 years. */
+  /**
+ * Creates a TTL.
+ * @param duration from 1 ms to 292 years
+ * @return the TTL
+ * @throws InvalidArgumentException if the duration is out of range
+ */
   public static Ttl of(Duration duration) {
     if (duration.compareTo(Duration.ofMillis(1)) < 0) {
       throw new InvalidArgumentException(
@@ -37,7 +47,9 @@ public record Ttl(long nanos) {
     }
   }
 
-  /** Whether a deadline of its own is set. */
+  /**
+ * Returns whether this is an explicit duration rather than {@link #NONE} or {@link #NEVER}.
+ */
   public boolean isFinite() {
     return nanos > 0;
   }

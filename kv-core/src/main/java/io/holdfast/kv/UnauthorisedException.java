@@ -1,15 +1,24 @@
 package io.holdfast.kv;
 
-/** Tells of credentials that are missing, wrong or not sufficient. */
+/**
+ * Thrown when credentials are missing, invalid or lack the required permission.
+ */
 public class UnauthorisedException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
-  /** An error with a message that says what failed, on which thing, and what to do. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ */
   public UnauthorisedException(String message) {
     super(message);
   }
 
-  /** The same with its cause. */
+  /**
+ * Creates an exception with a cause.
+ * @param message the detail message
+ * @param cause the underlying failure
+ */
   public UnauthorisedException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -1,18 +1,24 @@
 package io.holdfast.kv;
 
 /**
- * Tells of a store that could not serve the call; the call certainly had no effect, and trying
- * again is safe.
+ * Thrown when the store cannot serve a call. The call had no effect and is safe to retry.
  */
 public class UnavailableException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
-  /** An error with a message that says what failed, on which thing, and what to do. */
+  /**
+ * Creates an exception.
+ * @param message the detail message
+ */
   public UnavailableException(String message) {
     super(message);
   }
 
-  /** The same with its cause. */
+  /**
+ * Creates an exception with a cause.
+ * @param message the detail message
+ * @param cause the underlying failure
+ */
   public UnavailableException(String message, Throwable cause) {
     super(message, cause);
   }

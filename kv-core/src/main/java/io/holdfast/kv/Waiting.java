@@ -5,18 +5,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Turns an asynchronous result into a waited-for one, with the errors that the asynchronous form
- * reports.
+ * Blocks on asynchronous results and unwraps their exceptions.
  */
 public final class Waiting {
   private Waiting() {}
 
   /**
-   * Waits for {@code stage}.
-   *
-   * @throws HoldfastException the one it failed with; its stack trace is the caller's, the origin
-   *     is its cause
-   */
+ * Waits for a stage to complete.
+ * @param <T> the result type
+ * @param stage the stage
+ * @return its result
+ * @throws HoldfastException the original failure, with the caller's stack trace attached as a suppressed exception
+ * @throws InterruptedException if interrupted while waiting
+ */
   public static <T> T on(CompletionStage<T> stage) throws InterruptedException {
     try {
       return stage.toCompletableFuture().get();
@@ -25,7 +26,11 @@ public final class Waiting {
     }
   }
 
-  /** What a future failed with, without the wrappers that futures put around it. */
+  /**
+ * Removes {@link CompletionException} wrappers.
+ * @param failure the exception of a failed stage
+ * @return the underlying failure
+ */
   public static Throwable causeOf(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
@@ -45,7 +50,9 @@ public final class Waiting {
     return failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
   }
 
-  /** Shows where the caller waited, beside the trace of where the operation failed. */
+  /**
+ * Records the stack trace of the blocked caller.
+ */
   private static final class CallerTrace extends RuntimeException {
     private static final long serialVersionUID = 1;
 

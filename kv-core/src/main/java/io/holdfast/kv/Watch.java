@@ -2,16 +2,14 @@ package io.holdfast.kv;
 
 /** A running watch. Thread-safe. */
 public interface Watch extends AutoCloseable {
-  /** The greatest revision up to which this watch has delivered everything; 0 before the first. */
+  /**
+ * Returns the revision up to which all matching entries have been delivered, initially 0.
+ */
   long revision();
 
   /**
-   * Ends the watch. Idempotent, throws nothing, and may be called anywhere, the listener included.
-   *
-   * <p>It does not wait: a call to the listener that is on its way already, one at most, may still
-   * be made or go on after this returns; no other follows, {@link WatchListener#onClosed} included.
-   * Where the listener itself closes the watch, that call is its last.
-   */
+ * Stops the watch. This method is idempotent, never throws and may be called from any thread. <p>It does not block, so at most one listener call may still start or continue after it returns. There are no further calls, not even {@link WatchListener#onClosed}. If the listener closes the watch, the current call is the last.
+ */
   @Override
   void close();
 }

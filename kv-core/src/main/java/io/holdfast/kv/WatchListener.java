@@ -1,39 +1,37 @@
 package io.holdfast.kv;
 
 /**
- * Hears what a watch sees. Calls for one watch never overlap and come in order, on the store's
- * callback threads, never under a lock; blocking inside is allowed and holds up this watch alone.
- * What a listener throws is logged, and the watch goes on.
+ * Receives the events of a watch. Calls are made one at a time, in order, on the store's callback threads with no lock held. A listener may block, which delays only its own watch. Exceptions are logged and do not stop the watch.
  */
 @FunctionalInterface
 public interface WatchListener {
   /**
-   * A new entry of a matching key, in revision order, each at most once (guarantee G20). An entry
-   * may be left out only if a later one of the same key is delivered.
-   */
+ * Receives a matching entry. Entries arrive in revision order, at most once each. An entry is skipped only if a later entry of the same key is delivered (guarantee G20).
+ * @param entry the value or marker
+ */
   void onEntry(Entry entry);
 
   /**
-   * The initial state is complete: everything up to {@code revision} that matches has been
-   * delivered. Called once per listing, also when nothing matched.
-   */
+ * Signals that the initial entries have been delivered. Called once at the start and once per resync, even if nothing matched.
+ * @param revision the revision up to which delivery is complete
+ */
   default void onSynced(long revision) {}
 
   /**
-   * Nothing that matches and is older than {@code revision} waits to be delivered: what was heard
-   * so far is the bucket as it was at that revision, with no part of a transaction. Called after an
-   * entry that none followed at that moment, so not while entries keep coming.
-   */
+ * Signals that no entries are pending. The entries received so far form a consistent view with no partial transaction. Not called while entries arrive continuously.
+ * @param revision the bucket revision of that view
+ */
   default void onCaughtUp(long revision) {}
 
   /**
-   * History was lost before this watch saw it (guarantee G22): forget what was seen. The newest
-   * entry of each matching key follows, then {@link #onSynced}.
-   */
+ * Signals that undelivered history was compacted (guarantee G22). Discard any state derived from this watch. The newest entry of each matching key follows, then {@link #onSynced}.
+ * @param why describes the missing history
+ */
   default void onResync(CompactedException why) {}
 
   /**
-   * The watch has ended by itself and nothing more will come; not called after {@link Watch#close}.
-   */
+ * Signals that the watch has failed permanently. Not called after {@link Watch#close}.
+ * @param why the failure
+ */
   default void onClosed(HoldfastException why) {}
 }

@@ -3,27 +3,37 @@ package io.holdfast.kv;
 import java.util.List;
 
 /**
- * What a watch is to see. Immutable; start from {@link #all}, {@link #key} or {@link #matching}.
- *
- * @param filters keys or patterns, see {@link Names#checkFilter}; at least one; an entry that
- *     matches several is delivered once
- * @param start where it begins
- * @param markers whether markers are delivered
- * @param values whether values are; without them entries come with {@link Bytes#EMPTY}
+ * Selects what a watch delivers. Immutable; start with {@link #all}, {@link #key} or {@link #matching}.
+ * @param filters one or more keys or patterns (see {@link Names#checkFilter}); an entry that matches several is delivered once
+ * @param start the starting point
+ * @param markers whether to deliver delete and purge markers
+ * @param values whether to deliver values; if false, entries contain {@link Bytes#EMPTY}
  */
 public record WatchOptions(List<String> filters, Start start, boolean markers, boolean values) {
-  /** Where a watch begins. */
+  /**
+ * The starting point of a watch.
+ */
   public sealed interface Start {
-    /** The newest entry of each matching key, in revision order, then everything after. */
+    /**
+ * Delivers the newest entry of each matching key in revision order, then updates.
+ */
     Start LATEST = new Latest();
 
-    /** Everything retained, in revision order, then everything after. */
+    /**
+ * Delivers all retained entries in revision order, then updates.
+ */
     Start HISTORY = new History();
 
-    /** Only what comes after the watch was created. */
+    /**
+ * Delivers only entries written after the watch was created.
+ */
     Start UPDATES = new Updates();
 
-    /** Everything retained from {@code revision} on. A revision in the future is waited for. */
+    /**
+ * Starts at a specific revision, waiting for it if it has not been written yet.
+ * @param revision the first revision to deliver
+ * @return the starting point
+ */
     static Start from(long revision) {
       return new From(revision);
     }
@@ -41,7 +51,10 @@ public record WatchOptions(List<String> filters, Start start, boolean markers, b
     record From(long revision) implements Start {}
   }
 
-  /** Copies and checks the filters. */
+  /**
+ * Copies the filters.
+ * @throws InvalidArgumentException if there is no filter or one is invalid
+ */
   public WatchOptions {
     filters = List.copyOf(filters);
     if (filters.isEmpty()) {
@@ -51,32 +64,50 @@ public record WatchOptions(List<String> filters, Start start, boolean markers, b
     filters.forEach(Names::checkFilter);
   }
 
-  /** Every key, from its newest entry on. */
+  /**
+ * Returns options that watch every key, starting with its newest entry.
+ */
   public static WatchOptions all() {
     return matching(">");
   }
 
-  /** One key, from its newest entry on. */
+  /**
+ * Watches one key, starting with its newest entry.
+ * @param key the key
+ * @return the options
+ */
   public static WatchOptions key(String key) {
     return matching(Names.checkKey(key));
   }
 
-  /** The keys that match any of {@code filters}, from their newest entries on. */
+  /**
+ * Watches matching keys, starting with their newest entries.
+ * @param filters one or more keys or wildcard patterns
+ * @return the options
+ */
   public static WatchOptions matching(String... filters) {
     return new WatchOptions(List.of(filters), Start.LATEST, true, true);
   }
 
-  /** The same watch from another start. */
+  /**
+ * Sets the starting point.
+ * @param newStart where the watch starts
+ * @return a copy with the new setting
+ */
   public WatchOptions from(Start newStart) {
     return new WatchOptions(filters, newStart, markers, values);
   }
 
-  /** The same watch without markers. */
+  /**
+ * Returns a copy that omits delete and purge markers.
+ */
   public WatchOptions withoutMarkers() {
     return new WatchOptions(filters, start, false, values);
   }
 
-  /** The same watch without values. */
+  /**
+ * Returns a copy that delivers entries without their values.
+ */
   public WatchOptions withoutValues() {
     return new WatchOptions(filters, start, markers, false);
   }

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a single write may carry besides its value. Immutable; start from {@link #DEFAULT}. */
+/**
+ * The TTL, owner and headers of a write. Immutable; start with {@link #DEFAULT}.
+ */
 public final class WriteOptions {
   /** No time to live, no owner, no headers. */
   public static final WriteOptions DEFAULT = new WriteOptions(Ttl.NONE, null, Headers.NONE);
@@ -19,40 +21,60 @@ public final class WriteOptions {
     this.headers = headers;
   }
 
-  /** These options with a time to live. An update without one makes the key permanent again. */
+  /**
+ * Sets the TTL. A later write without a TTL clears it.
+ * @param newTtl the time to live, at least 1 ms
+ * @return a copy with the new setting
+ */
   public WriteOptions ttl(Duration newTtl) {
     return new WriteOptions(Ttl.of(newTtl), owner, headers);
   }
 
-  /** These options with the key owned by {@code lease}. */
+  /**
+ * Attaches the key to a lease, so that the key is removed when the lease ends.
+ * @param lease the owner
+ * @return a copy with the new setting
+ */
   public WriteOptions ownedBy(LeaseRef lease) {
     return new WriteOptions(ttl, lease, headers);
   }
 
   /**
-   * These options with headers. A write refuses those that are reserved, see {@link Headers}, with
-   * an {@link InvalidArgumentException}.
-   */
+ * Sets the headers. A write with reserved {@link Headers} throws {@link InvalidArgumentException}.
+ * @param newHeaders the headers to store
+ * @return a copy with the new setting
+ */
   public WriteOptions headers(Headers newHeaders) {
     return new WriteOptions(ttl, owner, newHeaders);
   }
 
-  /** The time to live. */
+  /**
+ * Returns the time to live.
+ */
   public Ttl ttl() {
     return ttl;
   }
 
-  /** The owning lease, if any. */
+  /**
+ * Returns the owning lease, if any.
+ */
   public Optional<LeaseRef> owner() {
     return Optional.ofNullable(owner);
   }
 
-  /** The headers. */
+  /**
+ * Returns the headers.
+ */
   public Headers headers() {
     return headers;
   }
 
-  /** The put operation that writes {@code value} under {@code key} with these options. */
+  /**
+ * Creates a put operation with these options.
+ * @param key the key
+ * @param value the value to store
+ * @return the operation
+ */
   public Operation.Put put(String key, Bytes value) {
     return new Operation.Put(key, value, headers, ttl, owner, Operation.Rollup.NONE);
   }

@@ -1,6 +1,8 @@
 package io.holdfast.kv;
 
-/** A conditional write found another revision than the expected one; nothing was written. */
+/**
+ * Thrown when a conditional write finds an unexpected revision. Nothing was written.
+ */
 public final class WrongRevisionException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
@@ -9,7 +11,13 @@ public final class WrongRevisionException extends HoldfastException {
   private final long expected;
   private final long actual;
 
-  /** The key and its bucket, the revision expected and the one found; 0 where nothing was found. */
+  /**
+ * Creates an exception for a key revision mismatch.
+ * @param bucket the bucket name
+ * @param key the key
+ * @param expected the expected revision
+ * @param actual the revision found, or 0 if none
+ */
   public WrongRevisionException(String bucket, String key, long expected, long actual) {
     super(
         "key '"
@@ -27,7 +35,12 @@ public final class WrongRevisionException extends HoldfastException {
     this.actual = actual;
   }
 
-  /** The whole bucket was to be at a revision, and was written to since. */
+  /**
+ * Creates an exception for a bucket revision mismatch.
+ * @param bucket the bucket name
+ * @param expected the expected revision
+ * @param actual the revision found
+ */
   public WrongRevisionException(String bucket, long expected, long actual) {
     super(
         "bucket '"
@@ -43,22 +56,30 @@ public final class WrongRevisionException extends HoldfastException {
     this.actual = actual;
   }
 
-  /** The bucket. */
+  /**
+ * Returns the bucket name.
+ */
   public String bucket() {
     return bucket;
   }
 
-  /** The key; empty when the bucket as a whole was compared. */
+  /**
+ * Returns the key, or an empty string if the bucket's revision was compared.
+ */
   public String key() {
     return key;
   }
 
-  /** The revision the caller expected. */
+  /**
+ * Returns the expected revision.
+ */
   public long expected() {
     return expected;
   }
 
-  /** The revision found; 0 when there is none, or when a foreign server did not say. */
+  /**
+ * Returns the revision found, or 0 if there is none or a third-party server did not report it.
+ */
   public long actual() {
     return actual;
   }

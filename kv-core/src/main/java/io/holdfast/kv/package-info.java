@@ -1,11 +1,5 @@
 /**
- * The public model and API of the key/value core: stores, buckets, entries, conditions, watches and
- * errors.
- *
- * <p>The path of a write: {@link io.holdfast.kv.Bucket} → {@link io.holdfast.kv.command} (a
- * command) → {@link io.holdfast.kv.log} (ordered, made durable) → {@link io.holdfast.kv.state}
- * (applied) → {@link io.holdfast.kv.watch} (told to watchers). {@link io.holdfast.kv.store} puts
- * these together.
+ * The key/value API: stores, buckets, entries, conditions, watches and exceptions. <p>Start with {@link io.holdfast.kv.KeyValueStore} and {@link io.holdfast.kv.Bucket}. Internally, a write becomes a command ({@code command}), is ordered and persisted ({@code log}), applied ({@code state}) and delivered to watchers ({@code watch}). The {@code store} package connects these parts.
  */
 @NullMarked
 package io.holdfast.kv;

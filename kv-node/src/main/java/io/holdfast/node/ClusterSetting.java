@@ -13,20 +13,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which node of which cluster this one is, and what that asks of its addresses. Immutable. */
+/**
+ * Builds and validates a node's cluster configuration.
+ */
 record ClusterSetting(ClusterOptions options) {
   private static final Logger log = LoggerFactory.getLogger(ClusterSetting.class);
 
   /**
-   * The setting of what was named; null when nothing was.
-   *
-   * @param name this node's; null: not given
-   * @param nodes where each node listens for the others, by name
-   * @param begins whether this is the first start of a new cluster
-   * @param token by which the node joins; null: not given
-   * @param tls how it speaks to the others; null: in clear
-   * @param electionTimeout see {@link ClusterOptions#electionTimeout()}; null: the usual one
-   */
+ * Combines the builder's cluster settings, or returns null if none were given. Null arguments are unset.
+ */
   static @Nullable ClusterSetting of(
       @Nullable String name,
       Map<String, InetSocketAddress> nodes,
@@ -76,9 +71,8 @@ record ClusterSetting(ClusterOptions options) {
   }
 
   /**
-   * Checks what this node can know before it starts: that it can listen where it says, and that
-   * nobody beyond this machine can speak to it as a peer (guarantee G41).
-   */
+ * Checks that the peer address can be bound and is not exposed without TLS (guarantee G41).
+ */
   void check(boolean insecure) {
     InetSocketAddress told = options.own();
     var own = new InetSocketAddress(told.getHostString(), told.getPort());
@@ -96,7 +90,9 @@ record ClusterSetting(ClusterOptions options) {
     new ListenAddress(" for the other nodes", host.getHostAddress(), own).check();
   }
 
-  /** Refuses an address of this node that is also where it is to serve {@code whom}. */
+  /**
+ * Rejects a client or HTTP address that equals the peer address.
+ */
   void checkApart(String host, int port, String whom) {
     InetSocketAddress own = options.own();
     if (own.getPort() == port && own.getHostString().equals(host)) {
@@ -106,7 +102,9 @@ record ClusterSetting(ClusterOptions options) {
     }
   }
 
-  /** Tells of a cluster that does not do what clusters are for. */
+  /**
+ * Warns about a two-node cluster, which tolerates no failure.
+ */
   void warn() {
     if (options.nodes().size() == 2) {
       log.warn(
@@ -114,7 +112,7 @@ record ClusterSetting(ClusterOptions options) {
     }
   }
 
-  /** {@code HOST:PORT}. */
+  
   private static String text(InetSocketAddress address) {
     return address.getHostString() + ":" + address.getPort();
   }

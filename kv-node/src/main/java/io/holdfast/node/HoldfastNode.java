@@ -28,9 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node: a store, in memory or durable, and on request a server that NATS clients can use.
- * Thread-safe.
- *
+ * An embeddable Holdfast node: an in-memory or durable store with an optional NATS server. Thread-safe.
  * <pre>{@code
  * try (var node = HoldfastNode.builder().data(Path.of("holdfast-data")).listen(4222).start()) {
  *   Bucket settings = node.store().createBucket(BucketConfig.of("settings"));
@@ -64,55 +62,67 @@ public final class HoldfastNode implements AutoCloseable {
     this.http = http;
   }
 
-  /** The version of this software. */
+  
   static String version() {
     String version = HoldfastNode.class.getPackage().getImplementationVersion();
     return version == null ? "of a development build" : version;
   }
 
-  /** Starts the description of a node: durable or in memory, serving or not. */
+  /**
+ * Returns a new builder.
+ */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** The node's store, used in process. It closes with the node. */
+  /**
+ * Returns the in-process store, which is closed with the node.
+ */
   public KeyValueStore store() {
     return store;
   }
 
-  /** Shows and changes the cluster that the node is one of, if it is. */
+  /**
+ * Returns the cluster controls, or empty for a standalone node.
+ */
   public Optional<ClusterControl> cluster() {
     return Optional.ofNullable(cluster);
   }
 
-  /** The address that clients reach, if the node serves. */
+  /**
+ * Returns the NATS listen address, or empty if the server is disabled.
+ */
   public Optional<InetSocketAddress> address() {
     return Optional.ofNullable(server).map(NatsServer::address);
   }
 
-  /** The URL that clients use, such as {@code nats://127.0.0.1:4222}, if the node serves. */
+  /**
+ * Returns the client URL, such as {@code nats://127.0.0.1:4222}, or empty if the server is disabled.
+ */
   public Optional<String> url() {
     return address().map(at -> "nats://" + hostOf(at) + ":" + at.getPort());
   }
 
-  /** The address of the pages over HTTP, if the node serves them. */
+  /**
+ * Returns the HTTP listen address, or empty if HTTP is disabled.
+ */
   public Optional<InetSocketAddress> httpAddress() {
     return Optional.ofNullable(http).map(HttpPages::address);
   }
 
-  /** The URL of the pages, such as {@code http://127.0.0.1:8222}, if the node serves them. */
+  /**
+ * Returns the HTTP base URL, such as {@code http://127.0.0.1:8222}, or empty if HTTP is disabled.
+ */
   public Optional<String> httpUrl() {
     return httpAddress().map(at -> "http://" + hostOf(at) + ":" + at.getPort());
   }
 
   /**
-   * Lets other users in from now on, and reads certificates again; who would not be let in any
-   * more, or with other permissions, is disconnected. Blocks while files are read. Nothing happens
-   * if the node does not serve.
-   *
-   * @param encryption as at the start, files of other names excepted; null: there is none
-   * @throws InvalidArgumentException when a file cannot be used; then everything stays as it was
-   */
+ * Replaces the access rules and reloads certificates, blocking on file I/O. Clients whose access was revoked or changed are disconnected. Does nothing if the server is disabled.
+ * @param access the new rules
+ * @param encryption the TLS options, which may differ from startup only in file names, or null if TLS is off
+ * @throws InvalidArgumentException if a file is unusable; nothing is changed
+ */
   public void reload(AccessRules access, @Nullable TlsOptions encryption) {
     if (server != null) {
       server.reload(access, encryption);
@@ -142,10 +152,8 @@ public final class HoldfastNode implements AutoCloseable {
   }
 
   /**
-   * Ends as a process does that is killed, for tests of what others do then: its connections break
-   * without a word, and the lead is not handed over. What was acknowledged is in its directory, and
-   * another node can be started there when this returns. Idempotent; bounded in time.
-   */
+ * Simulates a crash for tests by dropping all connections without transferring leadership. Acknowledged writes remain in the data directory, which can be reopened when this returns. Idempotent and bounded in time.
+ */
   public void halt() {
     cutOff.run();
     if (server != null) {
@@ -159,7 +167,9 @@ public final class HoldfastNode implements AutoCloseable {
     return host.indexOf(':') >= 0 ? "[" + host + "]" : host;
   }
 
-  /** Collects what a node is to be. Not thread-safe. */
+  /**
+ * Configures and starts a {@link HoldfastNode}. Not thread-safe.
+ */
   public static final class Builder {
     private @Nullable Path data;
     private boolean memory;
@@ -186,27 +196,40 @@ public final class HoldfastNode implements AutoCloseable {
 
     private Builder() {}
 
-    /** Keeps everything in {@code directory}, created if it is missing. */
+    /**
+ * Stores data on disk.
+ * @param directory the data directory, created if missing
+ * @return this builder
+ */
     public Builder data(Path directory) {
       data = directory;
       return this;
     }
 
-    /** Keeps everything in memory: for tests and trials. */
+    /**
+ * Stores data in memory only, for tests and experiments.
+ * @return this builder
+ */
     public Builder memory() {
       memory = true;
       return this;
     }
 
-    /** Serves NATS clients on the loopback address; {@code 0}: a free port. */
+    /**
+ * Serves NATS clients on the loopback address.
+ * @param clientPort the port, or 0 for a free one
+ * @return this builder
+ */
     public Builder listen(int clientPort) {
       return listen("127.0.0.1", clientPort);
     }
 
     /**
-     * Serves NATS clients on an address; {@code 0}: a free port. An address other than loopback
-     * needs {@link #access} and {@link #tls}, or {@link #insecure}.
-     */
+ * Serves NATS clients. A non-loopback address requires both {@link #access} and {@link #tls}, or {@link #insecure}.
+ * @param clientHost the host to bind
+ * @param clientPort the port, or 0 for a free one
+ * @return this builder
+ */
     public Builder listen(String clientHost, int clientPort) {
       serving = true;
       host = clientHost;
@@ -214,65 +237,81 @@ public final class HoldfastNode implements AutoCloseable {
       return this;
     }
 
-    /** Lets in only whom {@code rules} know, each with its permissions; without it everybody. */
+    /**
+ * Enables authentication and authorization. By default, all clients have full access.
+ * @param rules the users and their permissions
+ * @return this builder
+ */
     public Builder access(AccessRules rules) {
       access = rules;
       return this;
     }
 
-    /** Encrypts the connections of clients. */
+    /**
+ * Enables TLS for client connections.
+ * @param files the certificates and key
+ * @return this builder
+ */
     public Builder tls(TlsOptions files) {
       tls = files;
       return this;
     }
 
     /**
-     * Allows an address other than loopback although clients are not authenticated, or not
-     * encrypted (G41).
-     */
+ * Allows non-loopback addresses without authentication or TLS (guarantee G41).
+ * @return this builder
+ */
     public Builder insecure() {
       insecure = true;
       return this;
     }
 
     /**
-     * Has {@code further} set what clients are held to, such as the size of a message. Where to
-     * listen, users, TLS and meters are set by methods of this builder, which win.
-     */
+ * Customizes server limits, such as the maximum message size. This builder's address, access, TLS and metrics settings take precedence.
+ * @param further modifies the server options
+ * @return this builder
+ */
     public Builder limits(Consumer<ServerOptions.Builder> further) {
       limits = further;
       return this;
     }
 
     /**
-     * Serves {@code /metrics}, {@code /healthz}, {@code /readyz} and {@code /status} over HTTP on
-     * the loopback address, to be read only (G44); {@code 0}: a free port. Off unless called.
-     */
+ * Enables the read-only HTTP endpoints {@code /metrics}, {@code /healthz}, {@code /readyz} and {@code /status} on the loopback address (guarantee G44).
+ * @param httpPort the port, or 0 for a free one
+ * @return this builder
+ */
     public Builder http(int httpPort) {
       return http("127.0.0.1", httpPort);
     }
 
-    /** The same on another address; one other than loopback needs {@link #insecure}. */
+    /**
+ * Enables the HTTP endpoints. A non-loopback address requires {@link #insecure}.
+ * @param httpHost the host to bind
+ * @param httpPort the port, or 0 for a free one
+ * @return this builder
+ */
     public Builder http(String httpHost, int httpPort) {
       http = new HttpSettings(httpHost, httpPort);
       return this;
     }
 
     /**
-     * Shows the node's meters in {@code registry}, which stays the caller's to close. Gauges
-     * describe one node: two nodes need two registries, or one with different common tags.
-     */
+ * Publishes metrics. Two nodes need separate registries or different common tags.
+ * @param registry the registry, which the caller remains responsible for closing
+ * @return this builder
+ */
     public Builder meters(MeterRegistry registry) {
       meters = registry;
       return this;
     }
 
     /**
-     * How long a running node rests between two passes over its files, in which it looks for damage
-     * (G12); at least 1 ms, an hour by default.
-     *
-     * @throws InvalidArgumentException when it is shorter
-     */
+ * Sets the delay between background checks for file corruption (guarantee G12).
+ * @param period the delay; 1 hour by default
+ * @return this builder
+ * @throws InvalidArgumentException if it is below 1 ms
+ */
     public Builder scrubEvery(Duration period) {
       if (period.toMillis() < 1) {
         throw new InvalidArgumentException(
@@ -285,12 +324,11 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
-     * How long one call to the disk may take before the node gives up on it and stops (G17); at
-     * least 10 ms, 20 s by default. A call that takes a second, or half of a shorter limit, is
-     * named in the log.
-     *
-     * @throws InvalidArgumentException when it is shorter
-     */
+ * Sets how long a disk operation may take before the node stops (guarantee G17). Operations are logged after 1 s or half this limit, whichever is shorter.
+ * @param limit the limit; 20 s by default
+ * @return this builder
+ * @throws InvalidArgumentException if it is below 10 ms
+ */
     public Builder hungDiskAfter(Duration limit) {
       if (limit.toMillis() < 10) {
         throw new InvalidArgumentException(
@@ -301,112 +339,111 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
-     * What the state may take in memory, in bytes as {@link io.holdfast.kv.watch.StateUsage} counts
-     * them; growth beyond is refused. It is kept with the state, and stays until another one is
-     * set.
-     *
-     * @throws InvalidArgumentException when it is less than 1
-     */
+ * Limits the size of the in-memory state. Writes that would exceed it are rejected. The quota persists until changed.
+ * @param bytes the limit, as measured by {@link io.holdfast.kv.watch.StateUsage}
+ * @return this builder
+ * @throws InvalidArgumentException if it is below 1
+ */
     public Builder quota(long bytes) {
       quota = QuotaSetting.of(bytes);
       return this;
     }
 
-    /** Takes the quota away, so that the state may grow as far as there is memory. */
+    /**
+ * Removes any stored quota, so that only memory limits the state.
+ * @return this builder
+ */
     public Builder noQuota() {
       quota = QuotaSetting.NONE;
       return this;
     }
 
-    /** What this node is called among the nodes of its {@link #cluster}. */
+    /**
+ * Sets this node's name in the {@link #cluster}.
+ * @param own the name
+ * @return this builder
+ */
     public Builder node(String own) {
       name = own;
       return this;
     }
 
     /**
-     * Makes the node one of a cluster, which serves as long as more than half of its nodes do. It
-     * starts before there is a leader; until then requests are held for a while, then refused. A
-     * node that has lost its directory must not come back under its name: it has forgotten for whom
-     * it voted.
-     *
-     * @param addresses where each node listens for the others, by its name, this one among them:
-     *     the same on every node. Nodes move one at a time. One node alone takes over the directory
-     *     of a store that was on its own, so that others can join it ({@link
-     *     HoldfastNode#cluster}). An address other than loopback needs {@link #peerTls}, or {@link
-     *     #insecure}
-     */
+ * Makes this node a member of a Raft cluster, which is available while a majority of its nodes are. The node starts before a leader is elected; requests wait for one until they time out. A node that loses its data must be replaced with {@link ClusterControl#heal}. <p>A single address converts a standalone store into a cluster that others can join. Non-loopback addresses require {@link #peerTls} or {@link #insecure}.
+ * @param addresses all peer addresses by node name, identical on every node; change one at a time
+ * @return this builder
+ */
     public Builder cluster(Map<String, InetSocketAddress> addresses) {
       nodes = Map.copyOf(addresses);
       return this;
     }
 
     /**
-     * What clients of other nodes of the {@link #cluster} are told to connect to when theirs goes;
-     * without it, where this node listens.
-     *
-     * @param address {@code HOST:PORT}
-     */
+ * Sets the address advertised to clients for failover. The default is the listen address.
+ * @param address the address as {@code HOST:PORT}
+ * @return this builder
+ */
     public Builder clientAdvertise(String address) {
-      var unused = PeerAddress.parse("what clients are told to connect to", address); // checks it
+      var unused = PeerAddress.parse("what clients are told to connect to", address); // validates it
       advertise = address;
       return this;
     }
 
-    /** Encrypts what the nodes of the {@link #cluster} tell each other; so must all of them. */
+    /**
+ * Enables mutual TLS between cluster nodes. All nodes must enable it.
+ * @param files the certificates and key
+ * @return this builder
+ */
     public Builder peerTls(PeerTls files) {
       peerTls = files;
       return this;
     }
 
     /**
-     * How long the nodes of the {@link #cluster} wait for a leader that is silent before they elect
-     * another one: 100 ms to one minute, 300 ms by default, the same on every node. Raise it where
-     * disks are slow or nodes far apart; a leader that fails is missed for longer then. It should
-     * be ten times what a packet takes there and back, or more.
-     */
+ * Sets the Raft election timeout, which should be equal on all nodes and at least ten network round trips. A longer timeout tolerates slow disks and networks but delays failover.
+ * @param time from 100 ms to 1 minute; 300 ms by default
+ * @return this builder
+ */
     public Builder electionTimeout(Duration time) {
       electionTimeout = time;
       return this;
     }
 
     /**
-     * This is the first start of a new {@link #cluster}: the node may begin with an empty
-     * directory. Later starts are without, so that a node that has lost its directory is refused.
-     */
+ * Bootstraps a new {@link #cluster} from empty directories. Omit this on later starts, so that a lost directory is detected.
+ * @return this builder
+ */
     public Builder newCluster() {
       begins = true;
       return this;
     }
 
     /**
-     * Makes the node join a cluster that expects it, at the address that was named there. Later
-     * starts may be with the same token, which serves for one directory.
-     *
-     * @param token as {@link ClusterControl#add} or {@link ClusterControl#heal} gave it
-     */
+ * Joins an existing cluster at the address registered for this node. The token can be reused on restarts with the same directory.
+ * @param token the result of {@link ClusterControl#add} or {@link ClusterControl#heal}
+ * @return this builder
+ */
     public Builder join(String token) {
       joinToken = token;
       return this;
     }
 
     /**
-     * Hears of a storage failure after which the node acknowledges nothing more (G16). A server
-     * process ends itself here; the default does nothing, and every later call fails.
-     */
+ * Sets the handler for fatal storage failures, after which all calls fail (guarantee G16). A server typically exits here. The default does nothing.
+ * @param listener receives the failure
+ * @return this builder
+ */
     public Builder onFatal(Consumer<Throwable> listener) {
       onFatal = listener;
       return this;
     }
 
     /**
-     * Starts the node and returns once it serves.
-     *
-     * @throws InvalidArgumentException when neither or both of {@link #data} and {@link #memory}
-     *     were chosen
-     * @throws io.holdfast.kv.HoldfastException when the directory or the port cannot be used;
-     *     nothing is left running
-     */
+ * Starts the node.
+ * @return the running node
+ * @throws InvalidArgumentException unless exactly one of {@link #data} and {@link #memory} was chosen
+ * @throws io.holdfast.kv.HoldfastException if the directory or a port is unusable; nothing is left running
+ */
     public HoldfastNode start() {
       if (memory == (data != null)) {
         throw new InvalidArgumentException(
@@ -432,7 +469,7 @@ public final class HoldfastNode implements AutoCloseable {
                   advertise,
                   quota),
               onFatal);
-      // What is refused has not started.
+      // Validate before logging the start.
       assembly.check();
       log.info(
           "Holdfast {} starts: data {}, process {}, Java {}",

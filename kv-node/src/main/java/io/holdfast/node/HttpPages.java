@@ -8,9 +8,13 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's pages being served. Thread-safe, as its parts are. */
+/**
+ * A node's running HTTP server. Thread-safe.
+ */
 final class HttpPages {
-  /** A scrape that takes longer than this comes too late for any monitoring. */
+  /**
+ * The request timeout; a slower response is useless for monitoring.
+ */
   private static final Duration LIFETIME = Duration.ofSeconds(10);
 
   private static final Logger log = LoggerFactory.getLogger(HttpPages.class);
@@ -25,7 +29,9 @@ final class HttpPages {
     this.owned = owned;
   }
 
-  /** Starts to serve; {@code owned} closes with it. */
+  /**
+ * Starts the server, which closes {@code owned} when it stops.
+ */
   static HttpPages start(InetAddress host, int port, NodePages pages, List<AutoCloseable> owned) {
     return new HttpPages(HttpEndpoint.start(host, port, LIFETIME, pages.byPath()), pages, owned);
   }
@@ -34,7 +40,9 @@ final class HttpPages {
     return endpoint.address();
   }
 
-  /** The node is about to close, and says so at {@code /readyz}. */
+  /**
+ * Makes {@code /readyz} report that the node is shutting down.
+ */
   void closing() {
     pages.closing();
   }

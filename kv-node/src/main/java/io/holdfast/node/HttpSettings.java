@@ -5,10 +5,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /**
- * Where a node serves its pages. Immutable.
- *
- * @param host name or address to listen on
- * @param port 0: any free one
+ * The HTTP listen address. Port 0 picks a free port.
  */
 record HttpSettings(String host, int port) {
   HttpSettings {
@@ -20,7 +17,9 @@ record HttpSettings(String host, int port) {
     }
   }
 
-  /** The address, which is a loopback one unless {@code insecure} (guarantees G41, G44). */
+  /**
+ * Resolves the host, which must be loopback unless {@code insecure} (guarantees G41, G44).
+ */
   InetAddress address(boolean insecure) {
     InetAddress address;
     try {

@@ -26,8 +26,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a node together, and takes it apart again when a part of it cannot be opened. To be used
- * once, by one thread.
+ * Opens a node's components and closes them again if startup fails. Single-use and not thread-safe.
  */
 final class NodeAssembly {
   private final NodeSettings settings;
@@ -40,12 +39,16 @@ final class NodeAssembly {
     this.onFatal = onFatal;
   }
 
-  /** Where the data is, for people. */
+  /**
+ * Describes the data location for log messages.
+ */
   String place() {
     return settings.data() == null ? "in memory" : "in " + settings.data();
   }
 
-  /** Before anything is made: a node that cannot listen must not leave a directory behind. */
+  /**
+ * Validates the settings first, so that a node that cannot listen creates no directory.
+ */
   void check() {
     InetAddress httpHost = settings.httpHost();
     if (settings.serving()) {
@@ -175,7 +178,9 @@ final class NodeAssembly {
     }
   }
 
-  /** Keeps the view of the storage for the pages. Written before {@code open} returns. */
+  /**
+ * Captures the storage view during startup for the HTTP endpoints.
+ */
   private static final class OpenedStorage implements StorageListener {
     private volatile @Nullable StorageView view;
 

@@ -14,17 +14,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a node that serves pages shows its meters. Immutable.
- *
- * @param registry for all parts of the node
- * @param page the meters as text, in the form that Prometheus reads
- * @param ours what to close with the node
+ * The metrics of a node with HTTP enabled.
+ * @param registry used by all components
+ * @param page renders the Prometheus text format
+ * @param ours the resources to close with the node
  */
 record NodeMeters(MeterRegistry registry, Supplier<String> page, List<AutoCloseable> ours) {
   /**
-   * The caller's registry where it can make that page; otherwise one of our own, with the JVM's
-   * meters in it, and the caller's beside it if there is one.
-   */
+ * Uses the caller's registry if it is a Prometheus one. Otherwise creates one with JVM metrics and combines it with the caller's, if any.
+ */
   static NodeMeters beside(@Nullable MeterRegistry callers) {
     if (callers instanceof PrometheusMeterRegistry able) {
       return new NodeMeters(able, able::scrape, List.of());

@@ -20,11 +20,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The pages of a node. Thread-safe: all they show is asked for at each call. */
+/**
+ * Implements the health, readiness, metrics and status endpoints. Thread-safe.
+ */
 final class NodePages {
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
 
-  /** Buckets that the status lists; it says how many there are in all. */
+  /**
+ * The maximum number of buckets listed in the status, which also reports the total.
+ */
   private static final int LISTED_BUCKETS = 100;
 
   private final LocalStore store;
@@ -53,7 +57,9 @@ final class NodePages {
         "/status", () -> now(Answer.json(JsonBody.of(this::status))));
   }
 
-  /** From here on the node is not ready: it is about to close. */
+  /**
+ * Marks the node as not ready because it is shutting down.
+ */
   void closing() {
     closing = true;
   }

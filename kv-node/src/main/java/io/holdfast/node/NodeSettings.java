@@ -14,18 +14,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node is to be. Immutable.
- *
- * @param data where it keeps its data; null: in memory
- * @param serving whether NATS clients are served, at {@code host} and {@code port}
- * @param insecure whether addresses beyond loopback are allowed
- * @param access who may connect
- * @param tls how connections are encrypted; null: not at all
- * @param limits sets what clients are held to
- * @param http where the pages are; null: nowhere
- * @param cluster the nodes it is one of; null: it is alone
- * @param advertise where clients reach the node, {@code HOST:PORT}; null: where it listens
- * @param quota to be set at the start; null: it stays as it is
+ * The settings collected by the node builder.
+ * @param data the data directory, or null for memory
+ * @param serving whether to serve NATS clients
+ * @param insecure whether unprotected non-loopback addresses are allowed
+ * @param tls null for plaintext
+ * @param http null to disable HTTP
+ * @param cluster null for a standalone node
+ * @param advertise the client address, or null to use the listen address
+ * @param quota the quota to set, or null to keep the stored one
  */
 record NodeSettings(
     @Nullable Path data,
@@ -44,19 +41,21 @@ record NodeSettings(
     @Nullable String advertise,
     @Nullable QuotaSetting quota) {
 
-  /** The address of the pages, if there are any. */
+  /**
+ * Returns the resolved HTTP host, or null if HTTP is disabled.
+ */
   @Nullable InetAddress httpHost() {
     return http == null ? null : http.address(insecure);
   }
 
   /**
-   * Where clients of the other nodes are told to look for this one, which listens at {@code at}.
-   */
+ * Returns the client address to advertise for a server bound to {@code at}.
+ */
   String advertised(InetSocketAddress at) {
     if (advertise != null) {
       return advertise;
     }
-    // Every address of this machine is none that could be told.
+    // Clients cannot connect to a wildcard address, so use the peer host.
     String name =
         at.getAddress().isAnyLocalAddress() && cluster != null
             ? cluster.options().own().getHostString()
@@ -64,7 +63,7 @@ record NodeSettings(
     return (name.indexOf(':') < 0 ? name : "[" + name + "]") + ":" + at.getPort();
   }
 
-  /** How clients are served. */
+  
   ServerOptions server(@Nullable MeterRegistry registry) {
     var builder = ServerOptions.builder();
     limits.accept(builder);

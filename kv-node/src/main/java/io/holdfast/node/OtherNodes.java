@@ -14,10 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the clients of one node where the nodes that answer serve clients ({@code INFO} with {@code
- * connect_urls}), so that they find another one when theirs goes; the leader first, so that they
- * hear of each new one. One look follows another, on the scheduler's threads; it ends with the
- * scheduler. Thread-safe: what others read is volatile.
+ * Advertises the client addresses of reachable nodes in {@code INFO} {@code connect_urls}, for failover. The leader comes first, so that clients learn of leader changes. Polls until the scheduler closes. Thread-safe.
  */
 final class OtherNodes {
   private static final Logger log = LoggerFactory.getLogger(OtherNodes.class);
@@ -34,15 +31,16 @@ final class OtherNodes {
   }
 
   /**
-   * Looks from now on.
-   *
-   * @param own where clients reach {@code server}
-   */
+ * Starts polling.
+ * @param own the client address of {@code server}
+ */
   void tellClientsOf(NatsServer server, String own) {
     scheduler.execute(() -> look(server, own));
   }
 
-  /** Where the node that leads serves clients; empty when it is this one, or none is known. */
+  /**
+ * Returns the leader's client address, or an empty string if it is this node or unknown.
+ */
   String leader() {
     return leader;
   }

@@ -13,9 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The quota that a node is started with. Immutable.
- *
- * @param bytes of state; {@link StateUsage#NO_QUOTA}: no limit
+ * The quota to set at startup, in bytes or {@link StateUsage#NO_QUOTA}.
  */
 record QuotaSetting(long bytes) {
   static final QuotaSetting NONE = new QuotaSetting(StateUsage.NO_QUOTA);
@@ -30,7 +28,9 @@ record QuotaSetting(long bytes) {
     return new QuotaSetting(bytes);
   }
 
-  /** Makes it the quota of {@code store}, unless it is. */
+  /**
+ * Sets the store's quota if it differs.
+ */
   void apply(LocalStore store) {
     StateUsage before = store.view().usage();
     if (before.quota() != bytes) {

@@ -1,4 +1,6 @@
-/** A node put together from core, replicated log and network, to embed or to start. */
+/**
+ * An embeddable node that combines the store, Raft replication and the NATS server.
+ */
 @NullMarked
 package io.holdfast.node;
 

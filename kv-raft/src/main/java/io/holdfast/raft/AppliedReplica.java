@@ -33,11 +33,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies what the group commits to the state, and answers the batches that came from this node.
- * The state is touched in the {@link ApplyTurn} only; what other threads read besides is volatile.
+ * Applies committed entries to the state machine and completes this node's batches. State is accessed only under the {@link ApplyTurn}; other shared fields are volatile.
  */
 final class AppliedReplica implements Replica {
-  /** Answers what other nodes ask; see {@link Replica#asked}. */
+  /**
+ * Handles peer requests; see {@link Replica#asked}.
+ */
   @FunctionalInterface
   interface Questions {
     void asked(byte[] request, Consumer<byte[]> answer);
@@ -64,23 +65,25 @@ final class AppliedReplica implements Replica {
 
   private volatile LeaseTime nextDeadline = LeaseTime.NEVER;
 
-  /** When the log is to have an entry though nobody writes one. */
+  /**
+ * The lease time at which an expiry entry is due even if there are no writes.
+ */
   private volatile LeaseTime nextTick = LeaseTime.NEVER;
 
   private volatile long appliedIndex;
 
-  /** The apply thread's. */
+  /**
+ * Confined to the apply thread.
+ */
   private MemberList members = MemberList.NONE;
 
   /**
-   * @param standing is told who leads
-   * @param hasPeers whether there are others to lead or to follow; alone, it forwards nothing
-   * @param questions answers what other nodes ask
-   * @param checkpoints are told of each entry, where there are others to compare the state with
-   * @param onMembers is told of the list of members, on the apply thread, when it has changed
-   * @param onVoters is told who has a vote, on any thread
-   * @param onLeader is told that there is a leader, this node or another one
-   */
+ * Creates a replica.
+ * @param hasPeers whether this is a cluster node, which forwards writes and compares state hashes
+ * @param onMembers receives member list changes on the apply thread
+ * @param onVoters receives the voter set on any thread
+ * @param onLeader runs whenever a leader becomes known
+ */
   AppliedReplica(
       Standing standing,
       AppliedState state,
@@ -111,22 +114,22 @@ final class AppliedReplica implements Replica {
   }
 
   /**
-   * Completes when this node leads for the first time, everything older applied; fails when it
-   * stops before.
-   */
+ * Completes when this node first becomes leader and has applied all earlier entries. Fails if it stops first.
+ */
   CompletableFuture<Void> serving() {
     return serving;
   }
 
   /**
-   * The term in which something is to expire, or the time to be noted, by the given lease time; 0:
-   * neither, or not by this node.
-   */
+ * Returns the current term if this node is leader and an expiry entry is due, otherwise 0.
+ */
   long termOfTickDue(LeaseTime now) {
     return nextTick.compareTo(now) <= 0 ? standing.leadingTerm() : 0;
   }
 
-  /** In the turn, after each change of the state. */
+  /**
+ * Recomputes deadlines. Call under the apply lock after each state change.
+ */
   private void lookAhead() {
     LeaseTime deadline = state.nextDeadline();
     LeaseTime noted = state.leaseTime().plusNanos(ClockPolicy.NOTED_EVERY.toNanos());
@@ -135,7 +138,7 @@ final class AppliedReplica implements Replica {
     nextTick = soon ? deadline : noted;
   }
 
-  /** Index of the last entry that was applied. */
+  
   long appliedIndex() {
     return appliedIndex;
   }
@@ -165,7 +168,7 @@ final class AppliedReplica implements Replica {
     snapshots.applied(entry.remaining());
     if (hasPeers) {
       if (!standing.leads()) {
-        // A node that was down learns here how late it is for the others.
+        // Keep the follower's lease clock in step with the leader's.
         clock.resume(content.wall(), content.lease());
       }
       writes.applied(term, content.origin(), outcomes);
@@ -186,9 +189,8 @@ final class AppliedReplica implements Replica {
   }
 
   /**
-   * More may be due than one entry expires; the next one comes behind the commands that wait, so
-   * that a wave of expiries does not hold them up.
-   */
+ * Continues a large expiry behind the queued commands, so that it does not delay them.
+ */
   private void goOnExpiring(CommandBatch content, List<Outcome> outcomes, LeaseTime before) {
     int last = outcomes.size() - 1;
     long term = standing.leadingTerm();
@@ -225,7 +227,7 @@ final class AppliedReplica implements Replica {
     onLeader.run();
     serving.complete(null);
     if (hasPeers) {
-      // An entry of this term, by which followers learn what of earlier terms was never written.
+      // An entry of the new term lets followers conclude which forwarded writes were never committed.
       writes.submitLast(Command.Expire.in(term));
     }
   }

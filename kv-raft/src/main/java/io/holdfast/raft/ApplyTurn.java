@@ -9,30 +9,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The right to touch the applied state: one thread at a time has it, so that the state has a single
- * writer although looks at it come from any thread. The apply thread takes it for each entry; a
- * look runs between entries, on the thread that gets the turn first: the asking one when nothing is
- * being applied, else the apply thread behind its entry. Nothing is proposed and no thread is woken
- * for a look.
- *
- * <p>Threads: any. What runs in the turn happens before what runs in the next one, by the lock. A
- * look that is queued while another thread has the turn is seen by that thread: the queue is
- * checked again after every release.
+ * Serializes access to the state machine. The apply thread holds the lock for each entry. A query runs between entries: on the caller's thread if the lock is free, otherwise on the thread that holds it. Queries need no log entry or thread wakeup. <p>Thread-safe. The queue is rechecked after every unlock, so no query is missed.
  */
 final class ApplyTurn {
   private final ReentrantLock turn = new ReentrantLock();
   private final Queue<Look<?>> looks = new ConcurrentLinkedQueue<>();
 
   /**
-   * Runs a step of the apply thread; waits for a look under way, which takes milliseconds at most.
-   */
+ * Runs a step on the apply thread, waiting briefly for any running query.
+ */
   <T extends @Nullable Object> T apply(Supplier<T> step) {
     var seen = new ArrayDeque<Look<?>>();
     turn.lock();
     try {
       return step.get();
     } finally {
-      // Also behind a step that threw: nobody else would answer what was asked meanwhile.
+      // Run queued queries even if the step threw, since no other thread will.
       lookAround(seen);
       turn.unlock();
       seen.forEach(Look::answer);
@@ -40,7 +32,9 @@ final class ApplyTurn {
     }
   }
 
-  /** Runs {@code look} between two steps. */
+  /**
+ * Runs a query between two steps.
+ */
   <T> CompletableFuture<T> look(Supplier<T> look) {
     var asked = new Look<>(look);
     looks.add(asked);
@@ -49,7 +43,7 @@ final class ApplyTurn {
   }
 
   private void drain() {
-    // Inside a step the turn is held already: the step's end drains.
+    // A reentrant query is deferred to the end of the current step.
     while (!looks.isEmpty() && !turn.isHeldByCurrentThread() && turn.tryLock()) {
       var seen = new ArrayDeque<Look<?>>();
       try {
@@ -68,7 +62,9 @@ final class ApplyTurn {
     }
   }
 
-  /** A look, and its answer, which is completed outside of the turn, by the thread that looked. */
+  /**
+ * A query whose future is completed after the lock is released.
+ */
   private static final class Look<T> {
     private final Supplier<T> look;
     private final CompletableFuture<T> answer = new CompletableFuture<>();

@@ -14,17 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies a node's files again and again while it runs, a piece at a time with rests between them,
- * so that neither the disk nor a processor is kept busy (guarantee G12). Runs on the scheduler's
- * threads, never on those that append or apply. Guarded by its lock.
- *
- * <p>Damage ends the node: what is served comes from memory that was verified when it was read, but
- * a restart, or a peer that asks for the log, would find less than was acknowledged.
+ * Periodically verifies a running node's files at a limited rate (guarantee G12). Runs on scheduler threads, never the append or apply thread. Guarded by its lock. <p>Corruption stops the node: its memory is still correct, but a restart or a peer reading the log would be missing acknowledged data.
  */
 final class BackgroundScrub implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(BackgroundScrub.class);
 
-  /** How long {@link #close} waits for a piece under way; a hung disk may hold it for ever. */
+  /**
+ * Bounds {@link #close}, since a hung disk can block a read forever.
+ */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
 
   private final Scheduler scheduler;
@@ -39,7 +36,9 @@ final class BackgroundScrub implements AutoCloseable {
   private Scheduler.Cancellation pending = () -> {};
   private volatile boolean closed;
 
-  /** {@code onDamage} is told, once, of what ends the node; no lock is held then. */
+  /**
+ * Creates a scrubber. {@code onDamage} is called at most once, with no lock held.
+ */
   BackgroundScrub(
       Scheduler scheduler,
       ScrubOptions options,
@@ -89,7 +88,9 @@ final class BackgroundScrub implements AutoCloseable {
     }
   }
 
-  /** Says nothing about the files, such as memory that ran out: a later pass finds out. */
+  /**
+ * Abandons the pass after a failure unrelated to the files, such as running out of memory.
+ */
   private void giveUpPass(Throwable why) {
     logger.error(
         "A scrub could not go on; the next one begins in {}",
@@ -141,7 +142,9 @@ final class BackgroundScrub implements AutoCloseable {
     }
   }
 
-  /** Ends it; waits for a piece under way, so that nothing is read afterwards. Idempotent. */
+  /**
+ * Stops scrubbing and briefly waits for the current read. Idempotent.
+ */
   @Override
   public void close() {
     closed = true;

@@ -16,22 +16,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node of a cluster this one is, and how it comes to be. Immutable.
- *
- * <p>A node that has lost its directory must not come back under its identity, since it has
- * forgotten for whom it voted (guarantee G13): so an empty directory is taken only from a node that
- * {@link #begins}, or that has a {@link #token}.
- *
+ * The cluster settings of one node. Immutable. <p>A node that has lost its data must not rejoin under its old identity, because it could vote twice in one Raft term (guarantee G13). An empty directory is therefore accepted only with {@link #begins} or a {@link #token}.
  * @param self this node's name
- * @param nodes where each node listens for the others, by name: those that the cluster began with,
- *     or where they are to be found now. One alone: a store that was on its own, and is to grow.
- *     With a token it may be empty
- * @param begins whether this node may begin with an empty directory: at the first start of a new
- *     cluster, and never again
- * @param token by which the cluster has this node join it; null: it belongs to it already
- * @param tls how the nodes encrypt what they tell each other; null: not at all
- * @param electionTimeout how long followers wait for a leader before they elect another one, 100 ms
- *     to one minute
+ * @param nodes the initial or current peer addresses by node name. A single entry turns a standalone store into a cluster that can grow. May be empty with a token
+ * @param begins whether to bootstrap a new cluster; set only on the first start
+ * @param token the join token, or null for an existing member
+ * @param tls the TLS settings for peer connections, or null for plaintext
+ * @param electionTimeout how long followers wait for a heartbeat before starting an election, from 100 ms to 1 minute
  */
 public record ClusterOptions(
     String self,
@@ -42,17 +33,22 @@ public record ClusterOptions(
     Duration electionTimeout) {
   private static final Duration ELECTION_TIMEOUT = LogSettings.DEFAULT.electionTimeout();
 
-  /** What they tell each other of themselves has to fit into a greeting. */
+  /**
+ * The directory IDs of all initial members must fit in the handshake.
+ */
   private static final int MOST_FOUNDERS = 9;
 
   private static final Duration SHORTEST = Duration.ofMillis(100);
   private static final Duration LONGEST = Duration.ofMinutes(1);
 
-  /** Copies the map; checks names, addresses and ranges. */
+  /**
+ * Validates the options.
+ * @throws InvalidArgumentException if a name, address or timeout is invalid
+ */
   public ClusterOptions {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
     ClusterNode.checkName(self);
-    var unused = Roster.founding(nodes); // refuses two of one address
+    var unused = Roster.founding(nodes); // rejects duplicate addresses
     if (token == null ? !nodes.containsKey(self) : !token.self().name().equals(self)) {
       throw new InvalidArgumentException(
           token == null
@@ -72,47 +68,65 @@ public record ClusterOptions(
     }
   }
 
-  /** Node {@code self} among these nodes, with the usual time-outs. */
+  /**
+ * Creates options with the default election timeout.
+ * @param self this node's name
+ * @param nodes the peer addresses by name, including this node
+ * @return the options
+ */
   public static ClusterOptions of(String self, Map<String, InetSocketAddress> nodes) {
     return new ClusterOptions(self, new TreeMap<>(nodes), false, null, null, ELECTION_TIMEOUT);
   }
 
   /**
-   * Node {@code self}, which the cluster expects.
-   *
-   * @param token as {@code cluster add} or {@code cluster heal} gave it
-   * @throws InvalidArgumentException when it is none, or for another node
-   */
+ * Creates options for joining an existing cluster.
+ * @param self this node's name
+ * @param token the token from {@code cluster add} or {@code cluster heal}
+ * @return the options
+ * @throws InvalidArgumentException if the token is malformed or is for another node
+ */
   public static ClusterOptions join(String self, String token) {
     return new ClusterOptions(
         self, new TreeMap<>(), false, JoinToken.parse(token), null, ELECTION_TIMEOUT);
   }
 
-  /** The same with these addresses instead, this node's own among them. */
+  /**
+ * Replaces the peer addresses.
+ * @param addresses the addresses by name, including this node
+ * @return a copy with the new setting
+ */
   public ClusterOptions knowing(Map<String, InetSocketAddress> addresses) {
     return new ClusterOptions(self, new TreeMap<>(addresses), begins, token, tls, electionTimeout);
   }
 
-  /** The same for the first start of a new cluster, which makes what is missing. */
+  /**
+ * Returns a copy that bootstraps a new cluster. Use it only for the first start.
+ */
   public ClusterOptions begin() {
     return new ClusterOptions(self, nodes, true, token, tls, electionTimeout);
   }
 
-  /** The same, encrypting; so must all nodes of the cluster. */
+  /**
+ * Enables TLS between peers. All nodes must enable it.
+ * @param files the certificates and key
+ * @return a copy with the new setting
+ */
   public ClusterOptions tls(PeerTls files) {
     return new ClusterOptions(self, nodes, begins, token, files, electionTimeout);
   }
 
-  /** The same with another election time-out. */
+  /**
+ * Sets the Raft election timeout.
+ * @param time from 100 ms to 1 minute
+ * @return a copy with the new setting
+ */
   public ClusterOptions electionTimeout(Duration time) {
     return new ClusterOptions(self, nodes, begins, token, tls, time);
   }
 
   /**
-   * What the directories of these nodes have in common when they begin a cluster: each finds the
-   * same by itself, and keeps it, whatever becomes of its addresses. Another cluster may have begun
-   * on the same ones: {@link io.holdfast.raft.cluster.Birth} tells them apart.
-   */
+ * Derives the ID shared by the initial members' directories, which keep it when addresses change. {@link io.holdfast.raft.cluster.Birth} distinguishes clusters bootstrapped on the same addresses.
+ */
   String id() {
     var text = new StringBuilder("holdfast cluster");
     for (ClusterNode node : Roster.founding(nodes).nodes()) {
@@ -121,7 +135,9 @@ public record ClusterOptions(
     return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /** Where this node is to listen for the others, as it was told: not resolved. */
+  /**
+ * Returns this node's configured peer address, without resolving it.
+ */
   public InetSocketAddress own() {
     InetSocketAddress told = nodes.get(self);
     if (told != null) {

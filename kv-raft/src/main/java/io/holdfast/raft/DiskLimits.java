@@ -5,14 +5,14 @@ import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 
 /**
- * How long a call to the disk may take (guarantee G17).
- *
- * @param slow a call that takes longer is named in the log; at least 1 ms
- * @param hung a call that takes longer ends the store, since nobody knows whether it will ever
- *     return; longer than {@code slow}
+ * Time limits for disk operations (guarantee G17).
+ * @param slow the duration after which an operation is logged, at least 1 ms
+ * @param hung the duration after which the store stops; must exceed {@code slow}
  */
 public record DiskLimits(Duration slow, Duration hung) {
-  /** A second, and 20 seconds. */
+  /**
+ * Logs after 1 second and stops after 20 seconds.
+ */
   public static final DiskLimits DEFAULT =
       new DiskLimits(Duration.ofSeconds(1), Duration.ofSeconds(20));
 
@@ -25,13 +25,19 @@ public record DiskLimits(Duration slow, Duration hung) {
     }
   }
 
-  /** The same with another limit for a hung disk; a shorter one makes a disk slow sooner, too. */
+  /**
+ * Sets the hung limit and caps the slow limit at half of it.
+ * @param other the new hung limit
+ * @return a copy with the new setting
+ */
   public DiskLimits hungAfter(Duration other) {
     var half = other.dividedBy(2);
     return new DiskLimits(slow.compareTo(half) < 0 ? slow : half, other);
   }
 
-  /** How often calls under way are looked at: often enough to be late by a quarter at most. */
+  /**
+ * Returns the polling interval, which detects a slow operation at most 25% late.
+ */
   Duration step() {
     return slow.dividedBy(4);
   }

@@ -7,9 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Gives space back while the disk is full: what is deleted lets a snapshot shrink, and a snapshot
- * lets the log go (guarantee G15). At once, then again after a while, longer each time that it did
- * not help. Confined to the ticker, but for the flag, which is handed back by whoever made room.
+ * Reclaims space on a full disk by taking a snapshot and compacting the log (guarantee G15). The first attempt is immediate; later ones back off exponentially. Confined to the tick task, except for the atomic flag.
  */
 final class DiskRelief {
   private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
@@ -22,14 +20,16 @@ final class DiskRelief {
   private Duration wait = Duration.ZERO;
   private long last;
 
-  /** {@code room} is made elsewhere while {@code hasRoom} says that there is none. */
+  
   DiskRelief(Clock clock, BooleanSupplier hasRoom, Taker room) {
     this.clock = clock;
     this.hasRoom = hasRoom;
     this.room = room;
   }
 
-  /** To be called several times a second. */
+  /**
+ * Starts an attempt if one is due. Call several times a second.
+ */
   void look() {
     if (hasRoom.getAsBoolean()) {
       wait = Duration.ZERO;

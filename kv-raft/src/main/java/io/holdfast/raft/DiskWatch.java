@@ -15,13 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the calls that the disk has not answered: names a slow one in the log, and ends the
- * store for a hung one (guarantee G17). The hung call itself stays where it is, in the operating
- * system; only the end of the process, which a server brings about, lets go of it. Confined to the
- * looks, which never overlap.
- *
- * <p>A step longer than two intervals is a pause of this process, during which the disk may have
- * answered long ago: it is not charged to the disk.
+ * Logs slow disk operations and stops the store if one hangs (guarantee G17). A hung system call is released only when the process exits. Checks run serially. <p>A gap of more than two polling intervals is treated as a process pause and not counted against the disk.
  */
 final class DiskWatch implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(DiskWatch.class);
@@ -36,7 +30,9 @@ final class DiskWatch implements AutoCloseable {
   private long lastLook;
   private boolean hung;
 
-  /** {@code onHung} is told, once, of the call that has hung. */
+  /**
+ * Creates a watchdog that calls {@code onHung} at most once.
+ */
   DiskWatch(
       Scheduler scheduler,
       DiskLimits limits,

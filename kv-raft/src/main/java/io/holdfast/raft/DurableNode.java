@@ -7,15 +7,12 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
- * An open store, and the cluster that it is one node of. Immutable; its parts are thread-safe.
- *
- * @param store to be closed when it is not needed any more; the cluster ends with it
- * @param cluster empty when the store is alone
- * @param announce has the other nodes know that this one serves clients at {@code HOST:PORT}, as
- *     {@link io.holdfast.kv.cluster.ClusterStatus} shows
- * @param cutOff breaks its connections with the other nodes for good, as the end of a process does;
- *     the store is still to be closed
- * @param clusterSize returns the current number of members without blocking; 1 when it is alone
+ * An open store with its cluster controls. Thread-safe.
+ * @param store the store; closing it stops this node
+ * @param cluster the cluster controls, or empty for a standalone store
+ * @param announce publishes this node's client address, as {@code HOST:PORT}, in the cluster status
+ * @param cutOff permanently drops all peer connections to simulate a crash; the store must still be closed
+ * @param clusterSize returns the current member count without blocking; 1 if standalone
  */
 public record DurableNode(
     LocalStore store,
@@ -32,7 +29,11 @@ public record DurableNode(
     this(store, cluster, announce, cutOff, () -> 1);
   }
 
-  /** A store that is alone. */
+  /**
+ * Wraps a standalone store.
+ * @param store the store
+ * @return a node without a cluster
+ */
   public static DurableNode alone(LocalStore store) {
     return new DurableNode(store, Optional.empty(), address -> {}, () -> {});
   }

@@ -16,11 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens stores that live in this process and on its disk: a consensus group of one, which opens no
- * socket, or one node of a cluster ({@link DurableStoreOptions#cluster}).
- *
- * <p>All threads are daemons. Those of a store end with it; the consensus engine keeps a few idle
- * ones per JVM, shared by all stores, which end a minute after their last use or with the JVM.
+ * Opens persistent, in-process stores: either standalone, without any socket, or as a node of a Raft cluster (see {@link DurableStoreOptions#cluster}). <p>All threads are daemons and end with the store, except for a few that JRaft shares across the JVM, which end after a minute of inactivity.
  */
 public final class DurableStore {
   private static final Logger logger = LoggerFactory.getLogger(DurableStore.class);
@@ -28,29 +24,30 @@ public final class DurableStore {
   private DurableStore() {}
 
   /**
-   * Opens the store of a directory, or makes one there. Alone, it returns once it can serve; a node
-   * of a cluster may be opened before there is a leader: requests are held for a while until there
-   * is one, and refused then (see {@link DurableStoreOptions}).
-   *
-   * @throws io.holdfast.raft.storage.DirectoryRefusedException when the directory is in use,
-   *     somebody else's, of a newer format, or not writable; or when the cluster that the node is
-   *     to join does not want it
-   * @throws io.holdfast.kv.DamagedException when stored data fails its checks; nothing has been
-   *     changed
-   * @throws io.holdfast.kv.UnavailableException when the store cannot serve in time, nobody lets it
-   *     join, or its disk fails or hangs meanwhile
-   */
+ * Opens or creates a store. A standalone store is ready when this returns. A cluster node may return before a leader is elected; requests then wait for one until they time out.
+ * @param options the data directory and settings
+ * @return the store
+ * @throws io.holdfast.raft.storage.DirectoryRefusedException if the directory is in use, belongs to another node, has a newer format or is not writable, or if the cluster rejects the node
+ * @throws io.holdfast.kv.DamagedException if stored data is corrupt; nothing is modified
+ * @throws io.holdfast.kv.UnavailableException if opening or joining times out, or the disk fails
+ */
   public static LocalStore open(DurableStoreOptions options) {
     return openNode(options).store();
   }
 
-  /** The same together with what shows and changes its cluster. */
+  /**
+ * Opens a store like {@link #open(DurableStoreOptions)} and exposes its cluster controls.
+ * @param options the data directory and settings
+ * @return the node
+ */
   public static DurableNode openNode(DurableStoreOptions options) {
-    // The engine is what others can come in by.
+    // Even a one-node cluster needs JRaft, so that other nodes can join.
     return openNode(options, options.cluster() == null ? ConsensusGroup::open : EngineGroup::open);
   }
 
-  /** The same in a group that is joined in a way of the caller's choice. */
+  /**
+ * Opens a store with a specific consensus implementation.
+ */
   static LocalStore open(DurableStoreOptions options, ConsensusGroup.Opener opener) {
     return openNode(options, opener).store();
   }
@@ -88,7 +85,7 @@ public final class DurableStore {
             listener,
             hung -> {
               faults.accept(hung);
-              onFatal.accept(hung); // also while opening, when the relay has no listener yet
+              onFatal.accept(hung); // the relay has no listener during startup
             });
     watch.start();
     try {
@@ -112,7 +109,9 @@ public final class DurableStore {
     afterClose.run();
   }
 
-  /** Passes on the first cause, as {@link DurableStoreOptions#onFatal} promises. Thread-safe. */
+  /**
+ * Forwards only the first failure, as {@link DurableStoreOptions#onFatal} requires.
+ */
   private static final class FirstOnly implements Consumer<Throwable> {
     private final Consumer<? super Throwable> told;
     private final AtomicBoolean done = new AtomicBoolean();

@@ -15,28 +15,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link DurableStore} is opened. Immutable; begin with {@link #at}.
- *
- * @param dataDirectory where the store lives; made when missing, and used by one process at a time
- * @param cluster which node of a cluster it is; null: the store is alone
- * @param fsync what an acknowledged write has survived
- * @param scheduler where callbacks run and time is counted; null: threads of the store's own
- * @param requestTimeout how long a request may take, 1 ms to one day
- * @param maxCommandBytes largest single write, with its keys, headers and conditions: see {@link
- *     CommandRules#maxCommandBytes}
- * @param batches how much work is taken on at once
- * @param snapshotBytes commands in the log, in bytes, that make a snapshot due; as many as the last
- *     snapshot took, where that is more
- * @param snapshotEntries log entries that make a snapshot due
- * @param openWait how long opening may take, most of which is applying what the log holds; 1 ms to
- *     one day
- * @param scrub how often and how fast a running store verifies its files once more
- * @param diskLimits how long a call to the disk may take
- * @param listener hears what the store does to its disk, such as for meters
- * @param meters where the store's requests, log and disk are shown; null: nowhere, at no cost
- * @param onFatal is told, once, why the store has stopped; called inside the failing step, before
- *     it returns, so that a server can end its process there. It must not wait for the store, nor
- *     throw
+ * The settings of a {@link DurableStore}. Immutable; start with {@link #at}.
+ * @param dataDirectory the data directory, created if missing and locked while open
+ * @param cluster the cluster settings, or null for a standalone store
+ * @param fsync the durability of acknowledged writes
+ * @param scheduler supplies time and callback threads, or null to create them
+ * @param requestTimeout the request timeout, from 1 ms to 1 day
+ * @param maxCommandBytes the maximum size of a write, including keys, headers and conditions
+ * @param batches the limits on batching and pending writes
+ * @param snapshotBytes the log growth in bytes that triggers a snapshot, raised to the size of the last snapshot if that is larger
+ * @param snapshotEntries the number of log entries that triggers a snapshot
+ * @param openWait the timeout for opening, mostly log replay, from 1 ms to 1 day
+ * @param scrub the schedule of background checksum verification
+ * @param diskLimits the time limits for disk operations
+ * @param listener receives storage events
+ * @param meters the metrics registry, or null to disable metrics
+ * @param onFatal called once, before the failing operation returns, if the store stops; it may exit the process but must not throw or wait for the store
+ * @param disk the file system, replaceable for fault injection
  */
 public record DurableStoreOptions(
     Path dataDirectory,
@@ -55,7 +50,9 @@ public record DurableStoreOptions(
     @Nullable MeterRegistry meters,
     Consumer<? super Throwable> onFatal,
     Disk disk) {
-  /** Below the largest frame of the nodes' link, by what an entry and its frame add. */
+  /**
+ * The maximum peer frame size minus headroom for entry and frame overhead.
+ */
   private static final int MOST_CLUSTER_BYTES = 48 << 20;
 
   /** Checks the ranges. */
@@ -88,9 +85,10 @@ public record DurableStoreOptions(
   }
 
   /**
-   * A store in this directory with the defaults: alone, every write synced, snapshots every 64 MiB
-   * or 200000 entries.
-   */
+ * Creates a builder for a standalone store that syncs every write and takes a snapshot every 64 MiB or 200,000 entries.
+ * @param dataDirectory the data directory
+ * @return the builder
+ */
   public static Builder at(Path dataDirectory) {
     return new Builder(dataDirectory);
   }
@@ -111,14 +109,18 @@ public record DurableStoreOptions(
         scrub);
   }
 
-  /** Shorter than the request, so that its caller is told that certainly nothing happened. */
+  /**
+ * Keeps the wait for a leader below the request timeout, so that callers get a definite failure.
+ */
   private static Duration hold(Duration request) {
     Duration most = Duration.ofMinutes(1);
     Duration hold = request.multipliedBy(4).dividedBy(5);
     return hold.compareTo(most) < 0 ? hold : most;
   }
 
-  /** Collects what differs from the defaults. Confined to one thread. */
+  /**
+ * Builds {@link DurableStoreOptions}. Not thread-safe.
+ */
   public static final class Builder {
     private final Path dataDirectory;
     private @Nullable ClusterOptions cluster;
@@ -141,103 +143,153 @@ public record DurableStoreOptions(
       this.dataDirectory = dataDirectory;
     }
 
-    /** See {@link DurableStoreOptions#cluster}. */
+    /**
+ * Makes the store a cluster node.
+ * @param nodes the cluster settings
+ * @return this builder
+ */
     public Builder cluster(ClusterOptions nodes) {
       cluster = nodes;
       return this;
     }
 
     /**
-     * See {@link DurableStoreOptions#fsync}; anything but {@link Fsync#SYNC} is named in the log
-     * and the capabilities.
-     */
+ * Sets the durability of writes.
+ * @param chosen the mode; anything but {@link Fsync#SYNC} logs a warning and is reported in the capabilities
+ * @return this builder
+ */
     public Builder fsync(Fsync chosen) {
       fsync = chosen;
       return this;
     }
 
     /**
-     * See {@link DurableStoreOptions#scheduler}; it stays the caller's to close, after the store.
-     */
+ * Uses an existing scheduler.
+ * @param shared the scheduler, which the caller closes after the store
+ * @return this builder
+ */
     public Builder scheduler(Scheduler shared) {
       scheduler = shared;
       return this;
     }
 
-    /** See {@link DurableStoreOptions#requestTimeout}. */
+    /**
+ * Sets the request timeout.
+ * @param timeout from 1 ms to 1 day; 5 s by default
+ * @return this builder
+ */
     public Builder requestTimeout(Duration timeout) {
       requestTimeout = timeout;
       return this;
     }
 
-    /** See {@link DurableStoreOptions#maxCommandBytes}. */
+    /**
+ * Limits the size of one write.
+ * @param bytes the limit; 16 MiB by default
+ * @return this builder
+ */
     public Builder maxCommandBytes(int bytes) {
       maxCommandBytes = bytes;
       return this;
     }
 
-    /** See {@link DurableStoreOptions#batches}. */
+    /**
+ * Limits batching and pending writes.
+ * @param limits the limits
+ * @return this builder
+ */
     public Builder batches(BatchLimits limits) {
       batches = limits;
       return this;
     }
 
     /**
-     * See {@link DurableStoreOptions#snapshotBytes} and {@link
-     * DurableStoreOptions#snapshotEntries}.
-     */
+ * Sets the log growth that triggers a snapshot. Either threshold suffices.
+ * @param bytes the threshold in bytes
+ * @param entries the threshold in log entries
+ * @return this builder
+ */
     public Builder snapshotEvery(long bytes, long entries) {
       snapshotBytes = bytes;
       snapshotEntries = entries;
       return this;
     }
 
-    /** See {@link DurableStoreOptions#openWait}. */
+    /**
+ * Sets the timeout for opening the store.
+ * @param wait from 1 ms to 1 day; 30 s by default
+ * @return this builder
+ */
     public Builder openWait(Duration wait) {
       openWait = wait;
       return this;
     }
 
-    /** See {@link DurableStoreOptions#scrub}. */
+    /**
+ * Configures background checksum verification.
+ * @param chosen the interval and rate
+ * @return this builder
+ */
     public Builder scrub(ScrubOptions chosen) {
       scrub = chosen;
       return this;
     }
 
-    /** See {@link DurableStoreOptions#diskLimits}. */
+    /**
+ * Sets the time limits for disk operations.
+ * @param chosen the limits
+ * @return this builder
+ */
     public Builder diskLimits(DiskLimits chosen) {
       diskLimits = chosen;
       return this;
     }
 
-    /** See {@link DurableStoreOptions#listener}. */
+    /**
+ * Registers a listener for storage events.
+ * @param hears the listener
+ * @return this builder
+ */
     public Builder listener(StorageListener hears) {
       listener = hears;
       return this;
     }
 
     /**
-     * See {@link DurableStoreOptions#meters}. Gauges describe one store: two stores need two
-     * registries, or one with different common tags.
-     */
+ * Enables metrics. Two stores need separate registries or different common tags.
+ * @param registry the registry
+ * @return this builder
+ */
     public Builder meters(MeterRegistry registry) {
       meters = registry;
       return this;
     }
 
-    /** See {@link DurableStoreOptions#onFatal}. */
+    /**
+ * Sets the handler for a failure that stops the store.
+ * @param listener called once; must not throw or wait for the store
+ * @return this builder
+ */
     public Builder onFatal(Consumer<? super Throwable> listener) {
       onFatal = listener;
       return this;
     }
 
-    /** The way to the disk: a seam for tests that inject faults. */
+    /**
+ * Replaces the file system, for fault injection in tests.
+ * @param other the implementation
+ * @return this builder
+ */
     public Builder disk(Disk other) {
       disk = other;
       return this;
     }
 
-    /** The options. */
+    /**
+ * Builds the options.
+ * @return the options
+ * @throws InvalidArgumentException if a setting is out of range
+ */
     public DurableStoreOptions build() {
       return new DurableStoreOptions(
           dataDirectory,

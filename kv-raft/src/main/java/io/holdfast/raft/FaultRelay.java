@@ -5,8 +5,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings faults of the storage, which is opened first, to the log, which is opened on top of it;
- * the first fault waits for its listener. Guarded by its monitor.
+ * Forwards storage faults to the log, buffering the first one until the log has opened. Thread-safe.
  */
 final class FaultRelay implements Consumer<HoldfastException> {
   private @Nullable HoldfastException early;

@@ -8,13 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's seat in its group: not taken yet, taken, or given up. Who gives it up while the node is
- * still joining has the group closed as soon as it opens; else the node could be elected, and
- * refuse every write.
- *
- * <p>Thread-safe: one reference to an immutable state.
- *
- * @param <G> the group
+ * A thread-safe reference to the consensus group, which may be joining, active or stopped. If the node stops while joining, the group is closed as soon as it opens; otherwise the node could be elected and then reject every write.
+ * @param <G> the group type
  */
 final class GroupSeat<G> {
   private sealed interface State<G> {}
@@ -23,22 +18,25 @@ final class GroupSeat<G> {
 
   private record Taken<G>(G group) implements State<G> {}
 
-  /** The group, if there was one, is there until it is closed, and answers by itself after that. */
+  /**
+ * Keeps the group, if any, which rejects calls itself once closed.
+ */
   private record GivenUp<G>(HoldfastException why, @Nullable G group) implements State<G> {}
 
   private final AtomicReference<State<G>> state = new AtomicReference<>(new Joining<>());
   private final Consumer<? super G> closing;
 
-  /** {@code closing} closes a group; it may be called more than once. */
+  /**
+ * Creates a handle. {@code closing} must be idempotent.
+ */
   GroupSeat(Consumer<? super G> closing) {
     this.closing = closing;
   }
 
   /**
-   * The node has joined {@code group}.
-   *
-   * @throws UnavailableException when the seat has been given up; the group is closed then
-   */
+ * Stores the opened group.
+ * @throws UnavailableException if the node has already stopped, after closing the group
+ */
   void take(G group) {
     State<G> before = state.getAndUpdate(now -> now instanceof Joining ? new Taken<>(group) : now);
     if (before instanceof GivenUp<G> givenUp) {
@@ -48,7 +46,9 @@ final class GroupSeat<G> {
     }
   }
 
-  /** The node can go on no more; false: it has been given up before. */
+  /**
+ * Marks the node as stopped. Returns false if it already was.
+ */
   boolean giveUp(HoldfastException why) {
     State<G> before =
         state.getAndUpdate(now -> now instanceof GivenUp ? now : new GivenUp<>(why, groupOf(now)));
@@ -63,7 +63,9 @@ final class GroupSeat<G> {
     }
   }
 
-  /** The group, closed or not; null: the node has not joined it. */
+  /**
+ * Returns the group, even if closed, or null if it was never opened.
+ */
   @Nullable G group() {
     return groupOf(Objects.requireNonNull(state.get()));
   }

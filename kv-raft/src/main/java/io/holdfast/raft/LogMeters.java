@@ -18,16 +18,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The meters of a log and its disk; all but the gauges are there from the start. Gauges come with
- * {@link #opened} and go with {@link #closed}, so that a store that could not open leaves none that
- * tells of a disk nobody uses. They describe one store, so two stores need two registries, or one
- * with different common tags. Thread-safe, as meters are.
+ * Log and disk metrics. Gauges exist only between {@link #opened} and {@link #closed}, so a failed open leaves none behind. Two stores need separate registries or different common tags. Thread-safe.
  */
 final class LogMeters implements StorageListener {
-  /** What a file is for, as its meters are tagged. */
+  /**
+ * The file tag of disk metrics.
+ */
   private enum FileKind {
     LOG,
-    /** A segment that is prepared ahead of need. */
+    /**
+ * A preallocated segment.
+ */
     SPARE,
     SNAPSHOT,
     VOTE,
@@ -131,7 +132,9 @@ final class LogMeters implements StorageListener {
     gauges.add(gauge.register(registry));
   }
 
-  /** Before a write has met the end of the disk, the log knows that no room is left. */
+  /**
+ * Includes low space that the log has detected before any write fails.
+ */
   private boolean isFull(StorageView view) {
     return full.get() || view.isFull();
   }

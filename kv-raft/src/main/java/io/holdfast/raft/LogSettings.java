@@ -4,17 +4,12 @@ import io.holdfast.raft.write.BatchLimits;
 import java.time.Duration;
 
 /**
- * How a replicated log behaves on every kind of node.
- *
- * @param batches how much work is taken on at once
- * @param electionTimeout how long followers wait for a leader before they elect another one
- * @param hold how long commands and reads are held for want of a leader, before they are refused
- * @param snapshotBytes the log may hold this many bytes of commands since the last snapshot before
- *     the next one
- * @param snapshotEntries the same in entries
- * @param openWait how long opening waits until the node can serve
- * @param closeWait how long closing waits for what is under way
- * @param scrub how often and how fast the files are verified once more
+ * The settings of a replicated log.
+ * @param hold how long requests wait for a leader
+ * @param snapshotBytes the log growth in bytes that triggers a snapshot
+ * @param snapshotEntries the number of entries that triggers a snapshot
+ * @param openWait the timeout for becoming ready
+ * @param closeWait how long closing waits for pending writes
  */
 record LogSettings(
     BatchLimits batches,

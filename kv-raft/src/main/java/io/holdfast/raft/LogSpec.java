@@ -9,18 +9,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link ReplicatedLog} is opened with.
- *
- * @param group the node's place in its group
- * @param place the node's place in its cluster; null: it is alone, and stays so while it is open
- * @param storage the node's disk; the log owns it from here on
- * @param faults where the storage reports what it cannot go on from
- * @param durability what an acknowledgement means
- * @param link the way to the other nodes
- * @param opener how the group is joined
- * @param scheduler runs ticks and writes snapshots; stays the caller's to close
- * @param listener hears what is done to the disk
- * @param onFatal see {@link DurableStoreOptions#onFatal}
+ * The dependencies of a {@link ReplicatedLog}.
+ * @param place the node's cluster identity, or null if standalone
+ * @param storage the open files, which the log takes ownership of
+ * @param faults reports fatal storage errors
+ * @param scheduler runs ticks and snapshots; closed by the caller
+ * @param onFatal see {@code DurableStoreOptions.onFatal}
  */
 record LogSpec(
     GroupSettings group,
@@ -34,7 +28,9 @@ record LogSpec(
     Scheduler scheduler,
     StorageListener listener,
     Consumer<? super Throwable> onFatal) {
-  /** Whether there are other nodes beside this one, or may be. */
+  /**
+ * Returns whether this is a cluster node.
+ */
   boolean hasPeers() {
     return place != null;
   }

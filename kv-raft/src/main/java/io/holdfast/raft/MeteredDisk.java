@@ -7,7 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Tells a listener what is written and synced. Immutable. */
+/**
+ * Reports writes and syncs to a listener.
+ */
 final class MeteredDisk extends ForwardingDisk {
   private final StorageListener listener;
 

@@ -15,8 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster as a part of one node: keeps what the log says of the other nodes, on disk, too, and
- * looks after them a few times a second. Thread-safe, as its parts are.
+ * Persists member list changes and runs periodic membership maintenance for one node. Thread-safe.
  */
 final class NodeCluster implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(NodeCluster.class);
@@ -56,7 +55,9 @@ final class NodeCluster implements AutoCloseable {
     return cluster;
   }
 
-  /** A list was applied. On the apply thread. */
+  /**
+ * Handles a new member list, on the apply thread.
+ */
   void learn(MemberList members) {
     Roster roster = Roster.of(members);
     if (place.book().learn(roster)) {
@@ -65,7 +66,9 @@ final class NodeCluster implements AutoCloseable {
     }
   }
 
-  /** A step of another list may come between: then the newer one is written twice. */
+  /**
+ * Persists the latest list. Overlapping updates may write the same list twice.
+ */
   private void keep() {
     Roster roster = place.book().roster();
     try {

@@ -16,11 +16,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's log as its cluster sees it. Immutable, over parts that are thread-safe.
- *
- * @param applied index of the last entry that was applied
- * @param room whether its disk has room for it to grow
- * @param group to be asked for only once the node has joined it
+ * Adapts the replicated log for membership management. Thread-safe.
+ * @param applied supplies the last applied index
+ * @param room supplies whether the log has space to grow
+ * @param group available only after the group has opened
  */
 record NodeLog(
     CommandLog log,

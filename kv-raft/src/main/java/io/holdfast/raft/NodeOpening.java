@@ -29,8 +29,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node has in its hands before its log is opened: its directory, its place in a cluster, and
- * the way to the other nodes. Confined to the opening thread.
+ * Opens what the log depends on: data directory, cluster identity, peer transport and storage. Confined to the opening thread.
  */
 final class NodeOpening {
   private final DurableStoreOptions options;
@@ -55,7 +54,9 @@ final class NodeOpening {
     this.storage = storage;
   }
 
-  /** Opens them in this order; when one cannot be opened, those before it are closed. */
+  /**
+ * Opens the components in order, closing earlier ones on failure.
+ */
   static NodeOpening of(
       DurableStoreOptions options, Disk disk, FaultRelay faults, Scheduler scheduler) {
     ClusterOptions cluster = options.cluster();
@@ -71,7 +72,7 @@ final class NodeOpening {
       if (cluster != null) {
         place = NodePlace.of(cluster, directory, faults);
         Birth birth = place.birth(cluster, directory);
-        // Off the link's threads, which a node that stops ends.
+        // Report faults on the scheduler, because stopping the node shuts down the transport threads.
         var founding =
             new Founding(
                 place.self().number(),
@@ -81,7 +82,7 @@ final class NodeOpening {
                 why -> scheduler.execute(() -> faults.accept(why)));
         link = link(cluster, place, founding);
         JoinToken token = cluster.token();
-        // Kept only by a directory that was let in.
+        // Persist the cluster ID only after the cluster has admitted this directory.
         if (token != null && !directory.birth().equals(birth.text())) {
           Joining.await(link, token, directory.stamp(), options.openWait());
           directory.born(birth.text());
@@ -101,9 +102,8 @@ final class NodeOpening {
   }
 
   /**
-   * A directory that was made for a node of a cluster, and has got nothing from it yet: on its own
-   * it would write, and then bring that into the cluster (guarantee G13).
-   */
+ * Prevents an empty cluster directory from opening standalone, since it could later bring its own writes into the cluster (guarantee G13).
+ */
   private static void refuseUnbegun(NodeStorage storage) {
     DataDirectory directory = storage.directory();
     boolean ofCluster = !directory.birth().isEmpty() || directory.identity().incarnation() > 0;
@@ -115,7 +115,9 @@ final class NodeOpening {
     }
   }
 
-  /** A node that cannot keep what it knows of the beginning must not go on (guarantee G16). */
+  /**
+ * Persists the bootstrap state, stopping the node on failure (guarantee G16).
+ */
   private static void keepBirth(
       DataDirectory directory, String text, Consumer<? super HoldfastException> faults) {
     try {
@@ -147,7 +149,7 @@ final class NodeOpening {
                     LinkTls.load(tls.authorities(), tls.certificate(), tls.key()), place.book())));
   }
 
-  /** What the log is opened with. */
+  
   LogSpec spec(
       ConsensusGroup.Opener opener,
       Scheduler scheduler,

@@ -22,15 +22,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node of which cluster a data directory is, whatever the node was started with: the
- * directory's own identity stands, and what the node is told must agree with it (guarantee G13).
- * Immutable, but for the book, which says so itself.
- *
- * @param self this node
- * @param founders the voters that the group begins with, where its log has none yet
- * @param book of the other nodes' addresses
- * @param peers keeps the list of nodes from one start to the next
- * @param own where this node was told to listen; null: where the list says
+ * The cluster identity of a data directory. The stored identity is authoritative, and the configuration must agree with it (guarantee G13). Thread-safe.
+ * @param founders the initial voters, used if the log has no configuration
+ * @param peers persists the member list across restarts
+ * @param own the configured peer address, or null to use the member list
  */
 record NodePlace(
     Member self,
@@ -40,18 +35,19 @@ record NodePlace(
     @Nullable InetSocketAddress own) {
   private static final String NODE = "node-";
 
-  /** The identity of a store that is on its own. */
+  /**
+ * Returns the identity of a standalone store.
+ */
   static Identity alone(Optional<Identity> found) {
     return new Identity(
         found.map(Identity::clusterId).orElseGet(() -> UUID.randomUUID().toString()), NODE + 1, 0);
   }
 
   /**
-   * The identity that the directory of a node of a cluster has, or is to get.
-   *
-   * @throws InvalidArgumentException when it is empty and must not be
-   * @throws DirectoryRefusedException when it is another node's
-   */
+ * Returns the existing or new identity of a cluster node's directory.
+ * @throws InvalidArgumentException if it is empty and the node is neither bootstrapping nor joining
+ * @throws DirectoryRefusedException if it belongs to another node
+ */
   static Identity expected(ClusterOptions options, Path directory, Optional<Identity> found) {
     JoinToken token = options.token();
     if (token != null) {
@@ -84,10 +80,9 @@ record NodePlace(
   }
 
   /**
-   * The place of an open directory.
-   *
-   * @throws DirectoryRefusedException when it is not that of the node that {@code options} names
-   */
+ * Reads the identity of an open directory.
+ * @throws DirectoryRefusedException if it does not match {@code options}
+ */
   static NodePlace of(
       ClusterOptions options,
       DataDirectory directory,
@@ -115,7 +110,7 @@ record NodePlace(
           "%s belongs to node '%s', and this node is '%s': check the data directory's path"
               .formatted(directory.folder(), name, options.self()));
     }
-    // With another list than it was made for, its log has to say who votes: it could elect itself.
+    // If the configured list has changed, take the voters from the log, or the node could elect itself.
     boolean first = known.version() == 0 && options.id().equals(identity.clusterId());
     List<Member> founders = first ? List.copyOf(known.members()) : List.of();
     return new NodePlace(
@@ -127,12 +122,9 @@ record NodePlace(
   }
 
   /**
-   * What the node knows of the beginning of its cluster. With a token, what it is to know once it
-   * was let in.
-   *
-   * @throws DirectoryRefusedException when its directory is another cluster's than {@code options}
-   *     say
-   */
+ * Returns the bootstrap state or, with a join token, the state to store once admitted.
+ * @throws DirectoryRefusedException if the directory belongs to another cluster
+ */
   Birth birth(ClusterOptions options, DataDirectory directory) {
     JoinToken token = options.token();
     if (token != null) {
@@ -148,7 +140,7 @@ record NodePlace(
       directory.born(awaited(directory).text());
     }
     Birth known = Birth.parse(directory.birth());
-    // Alone in its list it would vote for itself, and write, while the others wait for it.
+    // With a shorter list, the node could elect itself and accept writes while its peers wait.
     if (known instanceof Birth.Agreed agreed && !agreed.claims().keySet().equals(book.numbers())) {
       throw new DirectoryRefusedException(
           "%s is to begin a cluster of %d nodes, and the node was started with %d: start it with the list that it had at first"
@@ -158,15 +150,16 @@ record NodePlace(
   }
 
   /**
-   * One that has data, and knows of no begin, is of an earlier build: it goes on with others that
-   * have some, too, and is never taken into a new cluster, nor with an empty directory.
-   */
+ * A directory with data but no bootstrap state comes from an older build. It may only form a cluster with other such directories, never with empty ones.
+ */
   private static Birth awaited(DataDirectory directory) {
     String place = directory.identity().clusterId() + (directory.member() ? "+data" : "");
     return new Birth.Awaited(place, directory.stamp());
   }
 
-  /** What this node knows of the others; null when they cannot be those of this directory. */
+  /**
+ * Returns the best known member list, or null if the configuration is for another cluster.
+ */
   private static @Nullable Roster known(
       ClusterOptions options, Identity identity, @Nullable Roster met) {
     JoinToken token = options.token();
@@ -181,8 +174,8 @@ record NodePlace(
   }
 
   /**
-   * Nodes move one at a time: if nobody else is where the directory says, it is another cluster.
-   */
+ * Nodes move one at a time, so at least one configured peer must match the stored list.
+ */
   private static boolean agree(ClusterOptions options, Roster met) {
     return Roster.founding(options.nodes()).nodes().stream()
         .filter(told -> !told.name().equals(options.self()))

@@ -13,17 +13,15 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * Everything a node has on its disk, opened together and closed together. Thread-safe, as its parts
- * are.
+ * A node's directory, log, vote and snapshots, opened and closed together. Thread-safe.
  */
 record NodeStorage(
     DataDirectory directory, SegmentedLog log, VoteFile vote, SnapshotFolder snapshots)
     implements AutoCloseable {
 
   /**
-   * Opens the parts of a directory, which it then owns, and marks the node as a member once they
-   * are there.
-   */
+ * Takes ownership of a directory, opens its files and then marks it as initialized.
+ */
   static NodeStorage open(
       DataDirectory directory, Fsync fsync, Consumer<? super HoldfastException> onFault) {
     var scope = directory.scope(onFault);
@@ -61,7 +59,9 @@ record NodeStorage(
     }
   }
 
-  /** A pass over every file there is now. */
+  /**
+ * Starts a verification pass over all current files.
+ */
   ScrubPass scrub() {
     return new ScrubPass(directory, vote, snapshots, log);
   }

@@ -6,10 +6,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers what other nodes ask this one: about their cluster, for the hash of its state, and, when
- * it leads, for log entries. Immutable, over parts that are thread-safe.
- *
- * @param cluster null: the node is alone, and nobody asks
+ * Routes peer requests for membership, state hashes and forwarded writes. Thread-safe.
+ * @param cluster null for a standalone node
  */
 record PeerDesk(WritePath writes, StateComparison comparison, @Nullable NodeCluster cluster) {
   /** See {@link io.holdfast.raft.engine.Replica#asked}. */

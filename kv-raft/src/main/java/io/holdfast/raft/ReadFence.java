@@ -14,15 +14,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets reads pass at once where nobody need be asked, and share confirmations otherwise: one round
- * is under way, and the next one serves everybody who came meanwhile. Nobody joins a round that has
- * already begun, since it may have looked at the log before they asked (guarantee G1).
- *
- * <p>Threads: any. Guarded by its monitor, but for a look at {@link #end}, which is volatile;
- * rounds begin and answers are completed outside of it.
+ * The barrier for linearizable reads. A sole voter passes immediately. Otherwise reads share ReadIndex rounds: one is in flight, and the next serves all reads that arrived meanwhile. A read never joins a started round, whose commit index could predate it (guarantee G1). <p>Thread-safe. Rounds start and futures complete outside the monitor.
  */
 final class ReadFence {
-  /** Reads that wait for one round, above which further ones are refused (guarantee G35). */
+  /**
+ * The maximum number of reads waiting for a round (guarantee G35).
+ */
   static final int MOST_WAITING = 16_384;
 
   private final BooleanSupplier alone;
@@ -32,9 +29,10 @@ final class ReadFence {
   private volatile @Nullable UnavailableException end;
 
   /**
-   * {@code alone} tells whether all that was acknowledged by anybody is visible here; {@code
-   * rounds} begins a confirmation that covers everything acknowledged before it was asked for.
-   */
+ * Creates a barrier.
+ * @param alone whether all acknowledged writes are known to be applied locally
+ * @param rounds starts a ReadIndex round
+ */
   ReadFence(BooleanSupplier alone, Consumer<ReadConfirmation> rounds) {
     this.alone = alone;
     this.rounds = rounds;
@@ -83,15 +81,14 @@ final class ReadFence {
     try {
       rounds.accept(round);
     } catch (RuntimeException e) {
-      // Asked before this node has joined its group: the next one may be asked.
+      // The group has not opened yet; a later round may succeed.
       round.failed(() -> new UnavailableException("nothing was read: not ready yet; try again", e));
     }
   }
 
   /**
-   * Fails everybody who waits for the next round, and who comes later. The round under way ends by
-   * itself.
-   */
+ * Fails queued and future reads. The round in flight completes normally.
+ */
   void close(UnavailableException cause) {
     List<CompletableFuture<Void>> dropped;
     synchronized (this) {
@@ -104,12 +101,16 @@ final class ReadFence {
     dropped.forEach(answer -> answer.completeExceptionally(ended(cause)));
   }
 
-  /** Each caller gets an exception of its own, since waiting adds traces to it. */
+  /**
+ * Creates an exception per caller, because blocking calls attach their stack traces.
+ */
   private static StoreClosedException ended(UnavailableException cause) {
     return new StoreClosedException("nothing was read: " + cause.getMessage(), cause);
   }
 
-  /** Brings the answer of one round to those it serves. The first answer counts. */
+  /**
+ * Completes the reads of one round. Only the first result counts.
+ */
   private final class Round implements ReadConfirmation {
     private final List<CompletableFuture<Void>> served;
     private final AtomicBoolean over = new AtomicBoolean();
@@ -121,7 +122,7 @@ final class ReadFence {
     @Override
     public void confirmed() {
       if (over.compareAndSet(false, true)) {
-        // The next round first: it runs while these answers are completed.
+        // Start the next round first, so that it overlaps with these callbacks.
         begin();
         served.forEach(answer -> answer.complete(null));
       }

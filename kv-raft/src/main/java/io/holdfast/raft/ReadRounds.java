@@ -10,9 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has reads wait for a leader, and asks the new one where the old one went: what a later try
- * confirms covers all that an earlier one would have. Thread-safe: a try counts while it is the
- * newest of its round.
+ * Retries a ReadIndex round while there is no leader or when the leader changes. This is safe because a later attempt covers everything an earlier one would. Thread-safe; only the newest attempt counts.
  */
 final class ReadRounds implements Consumer<ReadConfirmation> {
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -24,16 +22,17 @@ final class ReadRounds implements Consumer<ReadConfirmation> {
   private final AtomicReference<@Nullable Try> newest = new AtomicReference<>();
 
   /**
-   * @param group asks whoever leads for a confirmation
-   * @param longest how long a round is tried again
-   */
+ * Retries requests to {@code group} for up to {@code longest}.
+ */
   ReadRounds(Consumer<ReadConfirmation> group, Scheduler scheduler, Duration longest) {
     this.group = group;
     this.scheduler = scheduler;
     this.longest = longest;
   }
 
-  /** Begins a round, after the end of the one before. */
+  /**
+ * Starts a round. The previous one must have finished.
+ */
   @Override
   public void accept(ReadConfirmation round) {
     var first = new Try(round, scheduler.clock().nanos());
@@ -41,12 +40,16 @@ final class ReadRounds implements Consumer<ReadConfirmation> {
     group.accept(first);
   }
 
-  /** Nothing is tried again. */
+  /**
+ * Stops further retries.
+ */
   void close() {
     closed = true;
   }
 
-  /** There is another leader: the old one may never answer. */
+  /**
+ * Retries immediately, since the old leader may never respond.
+ */
   void leaderChanged() {
     Try now = newest.get();
     if (now != null) {

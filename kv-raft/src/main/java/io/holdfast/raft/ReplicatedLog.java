@@ -37,16 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log kept by a consensus group: commands are batched, made durable on a quorum, and applied in
- * one order.
- *
- * <p>A failing disk ends it (guarantee G16): inside the failing storage call, before anything that
- * depends on that call can leave the node, every command under way is answered as indeterminate,
- * and every later one as unavailable with the cause. A full disk does not end it: writes are
- * refused until there is space, reads go on (guarantee G15).
- *
- * <p>Thread-safe. Futures complete on the apply thread, on the engine's threads, or, for refusals,
- * on the caller's.
+ * A Raft-backed command log that batches commands, persists them on a quorum and applies them in order. <p>A disk failure stops the log before the failing call returns, so nothing that depends on it is acknowledged. In-flight commands fail as indeterminate and later ones as unavailable (guarantee G16). A full disk only rejects writes until space is freed (guarantee G15). <p>Thread-safe. Futures complete on the apply thread, a JRaft thread or, if rejected, the caller's.
  */
 final class ReplicatedLog implements CommandLog {
   private static final Logger logger = LoggerFactory.getLogger(ReplicatedLog.class);
@@ -62,10 +53,14 @@ final class ReplicatedLog implements CommandLog {
   private final StorageView view;
   private final Upkeep upkeep;
 
-  /** Null when the node is alone. */
+  /**
+ * Null for a standalone node.
+ */
   private final @Nullable NodeCluster cluster;
 
-  /** Taken by {@link #join}: nothing is proposed, read or captured before. */
+  /**
+ * Set by {@link #join}, before any proposal, read or snapshot.
+ */
   private final GroupSeat<ConsensusGroup> seat = new GroupSeat<>(ConsensusGroup::close);
 
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -142,14 +137,18 @@ final class ReplicatedLog implements CommandLog {
     }
   }
 
-  /** Tells the cluster, if there is one, where this node serves clients. */
+  /**
+ * Publishes this node's client address to its peers.
+ */
   void announce(String address) {
     if (cluster != null) {
       cluster.announce(address);
     }
   }
 
-  /** The cluster that this node is one of; empty when it is alone. */
+  /**
+ * Returns the cluster controls, or empty for a standalone node.
+ */
   Optional<ClusterControl> cluster() {
     return Optional.ofNullable(cluster).map(NodeCluster::control);
   }
@@ -159,12 +158,9 @@ final class ReplicatedLog implements CommandLog {
   }
 
   /**
-   * Opens a log. Alone, it returns once everything it holds is applied to {@code state}; with
-   * peers, it returns once it has joined them, since they may start later than this node.
-   *
-   * @throws HoldfastException when the node cannot start or does not lead in time; everything is
-   *     closed then
-   */
+ * Opens the log. A standalone node returns after replay. A cluster node does not wait for a leader, since its peers may start later.
+ * @throws HoldfastException if startup fails or times out, after closing all resources
+ */
   static ReplicatedLog open(LogSpec spec, AppliedState state) {
     var log = new ReplicatedLog(spec, state);
     try {
@@ -190,7 +186,9 @@ final class ReplicatedLog implements CommandLog {
     }
   }
 
-  /** Only now may others call: everything is in its place. */
+  /**
+ * Opens the group. Callbacks start here, so construction must be complete.
+ */
   private void join() {
     spec.faults().to(this::stop);
     seat.take(
@@ -233,7 +231,9 @@ final class ReplicatedLog implements CommandLog {
     return told(writes.submit(command, bytes));
   }
 
-  /** Tells the listener when {@code answer} is a refusal. */
+  /**
+ * Notifies the listener if the command was rejected immediately.
+ */
   private CompletableFuture<Outcome> told(CompletableFuture<Outcome> answer) {
     if (answer.isCompletedExceptionally()) {
       CompletionStage<Outcome> refused = answer;
@@ -253,7 +253,9 @@ final class ReplicatedLog implements CommandLog {
     return Optional.ofNullable(writes.refusal());
   }
 
-  /** See {@link AppliedReplica.Questions}; nobody asks before this node has joined its group. */
+  /**
+ * Handles a peer request. Never called before the group opens.
+ */
   private void asked(byte[] request, Consumer<byte[]> answer) {
     peerDesk.asked(request, answer);
   }
@@ -264,9 +266,8 @@ final class ReplicatedLog implements CommandLog {
   }
 
   /**
-   * Whether what this node has applied is all that anybody has acknowledged: it leads, and nobody
-   * else has had a vote. It answers its own writes after it has applied them.
-   */
+ * Returns whether this node is leader and has always been the only voter. It applies writes before acknowledging them, so its state is then current.
+ */
   private boolean isAlone() {
     return standing.leads() && group().isSoleVoter();
   }
@@ -275,7 +276,9 @@ final class ReplicatedLog implements CommandLog {
     group().confirmReads(confirmation);
   }
 
-  /** Runs {@code look} between two entries; see {@link ApplyTurn} for which thread that is. */
+  /**
+ * Runs a query between two entries; see {@link ApplyTurn}.
+ */
   @Override
   public <T> CompletableFuture<T> atOneRevision(Supplier<T> look) {
     return replica.look(look);
@@ -292,9 +295,8 @@ final class ReplicatedLog implements CommandLog {
   }
 
   /**
-   * Not on the apply thread, which the engine needs in order to begin. None is taken before this
-   * node has joined, which it does while older entries are applied: one is due again soon.
-   */
+ * Requests a snapshot off the apply thread, which JRaft needs to start one. Skipped during startup replay; another will be due soon.
+ */
   private void takeSnapshot(Runnable over) {
     spec.scheduler()
         .execute(
@@ -310,16 +312,16 @@ final class ReplicatedLog implements CommandLog {
 
   private void stop(HoldfastException cause) {
     if (closed.get() && !(cause instanceof StorageFaultException)) {
-      // A step that outlasted the close finds the files closed, which is no fault of theirs.
+      // A task that outlives close() fails on the closed files, which is not a storage fault.
       logger.debug("{} while it was closed", spec.group().self(), cause);
       return;
     }
     var reason = new StoreClosedException("the store has stopped: " + cause.getMessage(), cause);
     rounds.close();
-    // Whoever sees a write refused finds reads refused, too.
+    // Stop reads first, so that a caller whose write is rejected cannot still read.
     fence.close(reason);
     Runnable answers;
-    // Two threads may meet a fault at once: neither goes on before all answers are withheld.
+    // If two threads fail at once, neither may continue until acknowledgements are blocked.
     synchronized (this) {
       if (!seat.giveUp(cause)) {
         return;
@@ -327,19 +329,21 @@ final class ReplicatedLog implements CommandLog {
       answers = writes.stop(reason);
     }
     logger.error("{} stops: {}", spec.group().self(), cause.getMessage(), cause);
-    // First whoever may end the process, then the callers.
+    // Run the fatal handler, which may exit the process, before failing the callers.
     try {
       spec.onFatal().accept(cause);
     } finally {
       answers.run();
       if (spec.hasPeers()) {
-        // Nobody else could lead while this node stays in the group and serves nobody.
+        // Leave the group so that a working node can become leader.
         spec.scheduler().execute(seat::leave);
       }
     }
   }
 
-  /** Waits a little for what is under way, then leaves the group and closes the disk. */
+  /**
+ * Waits briefly for pending writes, then closes the group and the storage.
+ */
   @Override
   public void close() {
     if (!closed.compareAndSet(false, true)) {

@@ -5,17 +5,14 @@ import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 
 /**
- * How often, and how fast, a running node verifies its files once more (guarantee G12).
- *
- * @param period from the end of one pass to the beginning of the next, and from the opening to the
- *     first pass; at least 1 ms
- * @param bytesPerSecond the most that is read, on average, in bytes per second; at least 4096
+ * The schedule for verifying a running node's file checksums (guarantee G12).
+ * @param period the delay before the first pass and between passes, at least 1 ms
+ * @param bytesPerSecond the maximum average read rate, at least 4096
  */
 public record ScrubOptions(Duration period, long bytesPerSecond) {
   /**
-   * A pass an hour, at 4 MiB a second: 64 MiB of log and as much of snapshots take half a minute of
-   * each hour.
-   */
+ * One pass per hour at 4 MiB/s, which takes about half a minute for 128 MiB of files.
+ */
   public static final ScrubOptions DEFAULT = new ScrubOptions(Duration.ofHours(1), 4L << 20);
 
   /** Checks the ranges. */
@@ -27,12 +24,18 @@ public record ScrubOptions(Duration period, long bytesPerSecond) {
     }
   }
 
-  /** The same with another period. */
+  /**
+ * Sets the delay between passes.
+ * @param other at least 1 ms
+ * @return a copy with the new setting
+ */
   public ScrubOptions every(Duration other) {
     return new ScrubOptions(other, bytesPerSecond);
   }
 
-  /** The rest that a piece of so many bytes is followed by. */
+  /**
+ * Returns the delay after reading {@code bytes} that keeps within the rate limit.
+ */
   Duration restAfter(int bytes) {
     return Duration.ofNanos((long) (bytes * 1e9 / bytesPerSecond));
   }

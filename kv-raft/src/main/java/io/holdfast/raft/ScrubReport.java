@@ -3,10 +3,9 @@ package io.holdfast.raft;
 import java.time.Duration;
 
 /**
- * What a pass over a node's files came to, when nothing was found.
- *
- * @param files how many files were verified
- * @param bytes how many bytes were verified
- * @param took from the first to the last, rests included
+ * The result of a scrub that found no corruption.
+ * @param files the number of files verified
+ * @param bytes the number of bytes verified
+ * @param took the total duration, including rate limiting
  */
 public record ScrubReport(int files, long bytes, Duration took) {}

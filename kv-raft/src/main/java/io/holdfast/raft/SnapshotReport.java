@@ -3,10 +3,9 @@ package io.holdfast.raft;
 import java.time.Duration;
 
 /**
- * A snapshot that was taken and is durable.
- *
- * @param index the last log entry that it stands for
- * @param bytes of state in it
- * @param took from the first byte until it was durable
+ * Describes a completed snapshot.
+ * @param index the last log index included
+ * @param bytes the size of the serialized state
+ * @param took the time to write and sync it
  */
 public record SnapshotReport(long index, long bytes, Duration took) {}

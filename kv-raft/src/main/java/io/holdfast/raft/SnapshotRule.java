@@ -5,13 +5,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a snapshot is due: by what the log has taken since the last one, one at a time; not
- * before that is as much as the last one took, so that a large state is not written more often than
- * it changes. The counters are confined to the apply thread; the flag and the size are handed back
- * by whoever took the snapshot.
+ * Triggers snapshots, one at a time, based on log growth. The byte threshold is at least the last snapshot's size, which limits write amplification. The counters are confined to the apply thread.
  */
 final class SnapshotRule {
-  /** Takes a snapshot elsewhere, and runs the callback when that is over, either way. */
+  /**
+ * Takes a snapshot asynchronously and runs the callback on success or failure.
+ */
   @FunctionalInterface
   interface Taker {
     void take(Runnable over);
@@ -33,12 +32,16 @@ final class SnapshotRule {
     this.taker = taker;
   }
 
-  /** A snapshot of so many bytes is durable. Any thread. */
+  /**
+ * Records the size of a completed snapshot. Thread-safe.
+ */
   void taken(long snapshotBytes) {
     lastBytes = snapshotBytes;
   }
 
-  /** An entry of so many bytes was applied. */
+  /**
+ * Counts an applied entry and starts a snapshot if one is due.
+ */
   void applied(int entryBytes) {
     bytes += entryBytes;
     entries++;
@@ -50,7 +53,9 @@ final class SnapshotRule {
     }
   }
 
-  /** A failure to begin must neither reach the apply thread nor prevent the next one. */
+  /**
+ * Starts a snapshot. A failure must not affect the apply thread or later snapshots.
+ */
   private void take() {
     try {
       taker.take(() -> underWay.set(false));

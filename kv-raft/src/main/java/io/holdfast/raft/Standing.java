@@ -4,60 +4,64 @@ import io.holdfast.raft.engine.Member;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads, as far as this node knows. Written by the apply thread and read by any: one reference
- * to an immutable state.
+ * This node's view of the current leader. Written by the apply thread and readable from any.
  */
 final class Standing {
   /**
-   * @param leader null: nobody
-   * @param term the greatest in which this node has met a leader
-   */
+ * The leader, or null if unknown, and the highest term that had a known leader.
+ */
   private record Known(@Nullable Member leader, long term) {}
 
   private final Member self;
   private volatile Known known = new Known(null, 0);
 
-  /** Nobody leads yet. */
+  
   Standing(Member self) {
     this.self = self;
   }
 
-  /** {@code leader}, this node or another one, leads in {@code term}. */
+  
   void learn(Member leader, long term) {
     known = new Known(leader, term);
   }
 
-  /** Nobody leads any more, as far as this node knows. */
+  
   void forget() {
     known = new Known(null, known.term());
   }
 
-  /** This node. */
+  
   Member self() {
     return self;
   }
 
-  /** Null: nobody. */
+  
   @Nullable Member leader() {
     return known.leader();
   }
 
-  /** The greatest term in which this node has met a leader. */
+  /**
+ * Returns the highest term in which a leader was known.
+ */
   long term() {
     return known.term();
   }
 
-  /** Whether this node leads, and has applied every entry of earlier terms. */
+  /**
+ * Returns whether this node is leader and has applied all entries of earlier terms.
+ */
   boolean leads() {
     return leadingTerm() != 0;
   }
 
-  /** Whether this node leads in {@code term}. */
+  
   boolean leadsIn(long term) {
     return term != 0 && leadingTerm() == term;
   }
 
-  /** The term this node leads in; 0: it does not lead. */
+  /**
+ * Returns the current term if this node is leader, otherwise 0.
+ */
   long leadingTerm() {
     Known now = known;
     return self.equals(now.leader()) ? now.term() : 0;

@@ -13,30 +13,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hashes this node's state at entries that every node chooses alike: the first one at or after each
- * multiple of {@link #EVERY} of lease time, which is replicated. A node that takes long to hash
- * chooses every second of them, every fourth and so on, so that nodes of unlike speed still meet.
- *
- * <p>{@link #applied} is the apply thread's; the rest is for any thread, guarded by its monitor.
+ * Hashes the state at the first entry after each multiple of {@link #EVERY} in lease time, so all nodes choose the same entries. Slow nodes use power-of-two multiples of that interval and still share some checkpoints. <p>Thread-safe, except that only the apply thread calls {@link #applied}.
  */
 final class StateCheckpoints {
   private static final Logger logger = LoggerFactory.getLogger(StateCheckpoints.class);
 
-  /** Of lease time, which stands still while there is no leader. */
+  /**
+ * The checkpoint interval in lease time, which pauses while there is no leader.
+ */
   static final Duration EVERY = Duration.ofSeconds(10);
 
-  /** Hashing takes at most this part of the time. */
+  /**
+ * Limits hashing to one twentieth of the time.
+ */
   private static final int PART = 20;
 
-  /** Others may be some entries behind. */
+  /**
+ * Several checkpoints are retained because nodes progress at different rates.
+ */
   private static final int KEPT = 4;
 
   /**
-   * The state at one entry.
-   *
-   * @param index of the entry, the last one that was applied to it
-   * @param form see {@link AppliedState.Captured#form}
-   */
+ * The state hash at a log index.
+ * @param form see {@link AppliedState.Captured#form}
+ */
   record Checkpoint(long index, int form, long hash) {}
 
   private final Executor background;
@@ -50,10 +50,9 @@ final class StateCheckpoints {
   }
 
   /**
-   * An entry was applied that took the state from one lease time to another.
-   *
-   * @param capture captures the state as it is behind that entry; called here or not at all
-   */
+ * Starts a checkpoint if the applied entry crossed an interval boundary.
+ * @param capture captures the current state; called only during this method
+ */
   void applied(LeaseTime before, LeaseTime now, Supplier<AppliedState.Captured> capture) {
     long step = EVERY.toNanos() * stride;
     if (now.nanos() / step == before.nanos() / step || !underWay.compareAndSet(false, true)) {
@@ -63,7 +62,7 @@ final class StateCheckpoints {
       AppliedState.Captured state = capture.get();
       background.execute(() -> hash(state));
     } catch (RuntimeException | Error e) {
-      // Neither the apply thread nor the next comparison may suffer from it.
+      // A failure must not affect the apply thread or later checkpoints.
       underWay.set(false);
       logger.warn("The state could not be hashed; a later one is", e);
     }
@@ -75,7 +74,7 @@ final class StateCheckpoints {
       keep(new Checkpoint(state.appliedIndex(), state.form(), state.hash()));
       stride = strideFor(System.nanoTime() - began);
     } catch (RuntimeException | Error e) {
-      // Nothing is compared, then; what is served does not depend on it.
+      // This only skips a comparison and does not affect clients.
       logger.warn("The state at entry {} could not be hashed", state.appliedIndex(), e);
     } finally {
       underWay.set(false);
@@ -94,12 +93,14 @@ final class StateCheckpoints {
     }
   }
 
-  /** The newest one. */
+  
   synchronized Optional<Checkpoint> newest() {
     return Optional.ofNullable(kept.peekLast());
   }
 
-  /** The one at an entry, while it is kept. */
+  /**
+ * Returns the checkpoint at {@code index}, if it is still retained.
+ */
   synchronized Optional<Checkpoint> at(long index, int form) {
     return kept.stream().filter(each -> each.index() == index && each.form() == form).findFirst();
   }

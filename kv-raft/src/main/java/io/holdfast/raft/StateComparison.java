@@ -17,17 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the states of the nodes at the same entry, and stops the node that a majority differs
- * from (guarantee G7). The leader asks; whoever differs is told, looks at what it has itself, and
- * stops. Nobody stops where no majority agrees: that is said in the log.
- *
- * <p>Thread-safe: guarded by its monitor, outside of which it asks, answers and stops.
+ * Detects diverged replicas by comparing state hashes (guarantee G7). The leader collects the hashes and notifies any node that differs from the majority; that node verifies the difference and stops. If there is no majority, the error is only logged. <p>Thread-safe. Requests and the stop callback run outside the monitor.
  */
 final class StateComparison {
   private static final Logger logger = LoggerFactory.getLogger(StateComparison.class);
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Asks another node. */
+  /**
+ * Sends a request to a peer.
+ */
   @FunctionalInterface
   interface Asking {
     void ask(Member peer, byte[] question, Duration timeout, PeerAnswer answer);
@@ -46,10 +44,8 @@ final class StateComparison {
   private boolean over;
 
   /**
-   * Compares what {@code checkpoints} has.
-   *
-   * @param stop stops this node, since it differs
-   */
+ * Creates a comparison that calls {@code stop} if this node has diverged.
+ */
   StateComparison(
       Member self,
       StateCheckpoints checkpoints,
@@ -63,7 +59,9 @@ final class StateComparison {
     this.listener = listener;
   }
 
-  /** Asks whoever has not answered yet; to be called by the leader, now and then. */
+  /**
+ * Requests missing hashes. The leader calls this periodically.
+ */
   void look(Set<Member> voters) {
     Optional<Checkpoint> newest = checkpoints.newest();
     if (newest.isEmpty() || !voters.contains(self)) {
@@ -90,7 +88,9 @@ final class StateComparison {
     }
   }
 
-  /** Takes the answer of one node. */
+  /**
+ * Handles one peer's hash response.
+ */
   private final class Told implements PeerAnswer {
     private final Member peer;
     private final Checkpoint mine;
@@ -109,7 +109,7 @@ final class StateComparison {
         answer = StateQuestion.Answer.read(bytes);
       } catch (DamagedException e) {
         logger.debug("{} does not compare states", peer, e);
-        return; // An older release: not asked again about this entry.
+        return; // An older release; skip it for this checkpoint.
       }
       note(peer, mine, answer, voters);
     }
@@ -140,7 +140,7 @@ final class StateComparison {
         return;
       }
       if (!answer.known()) {
-        asked.remove(peer); // It may only be behind.
+        asked.remove(peer); // It may be lagging, so ask again later.
         return;
       }
       hashes.put(peer, answer.hash());
@@ -202,7 +202,9 @@ final class StateComparison {
     }
   }
 
-  /** Answers another node, and stops this one when a majority has another state than it has. */
+  /**
+ * Returns this node's hash, and stops the node if the request shows that it has diverged.
+ */
   StateQuestion.Answer answer(StateQuestion question) {
     Optional<Checkpoint> mine = checkpoints.at(question.index(), question.form());
     if (mine.isEmpty()) {

@@ -5,31 +5,39 @@ import io.holdfast.kv.command.BinaryWriter;
 import java.nio.ByteBuffer;
 
 /**
- * What a leader asks about the state of another node, as bytes: {@link #MARK}, the kind, the kind's
- * own fields.
+ * A leader's request about a peer's state hash, encoded as {@link #MARK}, a type byte and fields.
  */
 sealed interface StateQuestion {
-  /** How it begins; neither a forwarded batch nor a question about the cluster begins so. */
+  /**
+ * The first byte, which distinguishes this from forwarded batches and membership requests.
+ */
   int MARK = 0xC2;
 
-  /** The log entry that is asked about. */
+  /**
+ * Returns the log index of the checkpoint.
+ */
   long index();
 
-  /** Version of the form in which the state is hashed: releases that hash others cannot compare. */
+  /**
+ * Returns the snapshot format version. Hashes of different versions are not comparable.
+ */
   int form();
 
-  /** What is the hash of your state at this entry? */
+  /**
+ * Requests the state hash at a log index.
+ */
   record WhatIs(long index, int form) implements StateQuestion {}
 
-  /** A majority has {@code hash} there: have you? */
+  /**
+ * Reports the majority's hash, which the receiver compares with its own.
+ */
   record MajorityHas(long index, int form, long hash) implements StateQuestion {}
 
   /**
-   * What is answered.
-   *
-   * @param known whether the node has hashed its state at that entry, in that form
-   * @param hash 0 when it has not
-   */
+ * The response.
+ * @param known whether the node has a matching checkpoint
+ * @param hash the hash, or 0 if unknown
+ */
   record Answer(boolean known, long hash) {
     static final Answer UNKNOWN = new Answer(false, 0);
 
@@ -42,10 +50,9 @@ sealed interface StateQuestion {
     }
 
     /**
-     * Reads an answer.
-     *
-     * @throws io.holdfast.kv.DamagedException when it is none that this release knows
-     */
+ * Decodes a response.
+ * @throws io.holdfast.kv.DamagedException if it is malformed or unsupported
+ */
     static Answer read(byte[] bytes) {
       var in = new BinaryReader("answer about a state", ByteBuffer.wrap(bytes));
       int mark = in.u8();
@@ -58,12 +65,14 @@ sealed interface StateQuestion {
     }
   }
 
-  /** Whether {@code bytes} are a question of this kind. */
+  /**
+ * Returns whether {@code bytes} encode a state hash request.
+ */
   static boolean is(byte[] bytes) {
     return bytes.length > 0 && (bytes[0] & 0xff) == MARK;
   }
 
-  /** The binary form. */
+  
   default byte[] encode() {
     var out = new BinaryWriter(32);
     out.u8(MARK);
@@ -77,10 +86,9 @@ sealed interface StateQuestion {
   }
 
   /**
-   * Reads a question.
-   *
-   * @throws io.holdfast.kv.DamagedException when it is none that this release knows
-   */
+ * Decodes a request.
+ * @throws io.holdfast.kv.DamagedException if it is malformed or unsupported
+ */
   static StateQuestion read(byte[] bytes) {
     var in = new BinaryReader("question about a state", ByteBuffer.wrap(bytes));
     in.u8();

@@ -6,57 +6,100 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Hears what a store does to its disk, such as for meters. Called by the thread that did it, on the
- * way of every write; so a method must be quick, and must neither throw nor call the store.
+ * Receives storage events, for example to record metrics. Methods run on the write path, so they must be fast and must not throw or call the store.
  */
 public interface StorageListener {
-  /** Hears nothing. */
+  /**
+ * A listener that does nothing.
+ */
   StorageListener NONE = new StorageListener() {};
 
-  /** Tells several, in this order. */
+  /**
+ * Combines listeners.
+ * @param listeners the listeners, in notification order
+ * @return a listener that notifies them all
+ */
   static StorageListener all(List<StorageListener> listeners) {
     return listeners.size() == 1 ? listeners.get(0) : new StorageListeners(List.copyOf(listeners));
   }
 
-  /** The store serves from now on; {@code view} may be asked until it is closed. */
+  /**
+ * Called when the store has opened.
+ * @param view storage statistics, valid until the store closes
+ */
   default void opened(StorageView view) {}
 
-  /** The store is closed. */
+  /**
+ * Called when the store has closed.
+ */
   default void closed() {}
 
-  /** A batch of commands, of so many bytes together, goes to the log as one entry. */
+  /**
+ * Called when a batch is submitted as one log entry.
+ * @param commands the number of commands
+ * @param bytes their total size
+ */
   default void batched(int commands, long bytes) {}
 
-  /** A command was refused before anything was written. */
+  /**
+ * Called when a command is rejected before being written.
+ * @param why the reason
+ */
   default void refused(HoldfastException why) {}
 
-  /** So many bytes were written to a file. */
+  /**
+ * Called after a file write.
+ * @param file the file
+ * @param bytes the number of bytes written
+ */
   default void written(Path file, int bytes) {}
 
-  /** What was written to a file was made durable, which took so long. */
+  /**
+ * Called after a file is synced to disk.
+ * @param file the file
+ * @param took the duration of the sync
+ */
   default void synced(Path file, Duration took) {}
 
-  /** The state stood still for so long, so that its references could be copied for a snapshot. */
+  /**
+ * Called after the state is captured for a snapshot.
+ * @param took how long writes were paused
+ */
   default void captured(Duration took) {}
 
-  /** A snapshot was taken. */
+  /**
+ * Called when a snapshot is durable.
+ * @param report its index, size and duration
+ */
   default void snapshotTaken(SnapshotReport report) {}
 
-  /** Writes wait, or are refused, since the disk is full; or no longer. */
+  /**
+ * Called when the disk fills up or has space again.
+ * @param full whether writes are now blocked
+ */
   default void diskFull(boolean full) {}
 
-  /** A pass over all files ended and found nothing wrong. */
+  /**
+ * Called when a scrub finds no corruption.
+ * @param report the files and bytes verified
+ */
   default void scrubbed(ScrubReport report) {}
 
-  /** A pass over all files found damage, which ends the store. */
+  /**
+ * Called when a scrub finds corruption, which stops the store.
+ */
   default void damageFound() {}
 
-  /** A call to the disk takes longer than {@link DiskLimits#slow}; told once of each call. */
+  /**
+ * Called once for each disk operation that exceeds {@link DiskLimits#slow}.
+ * @param call the operation
+ */
   default void stalled(StalledCall call) {}
 
   /**
-   * Every node told the leader, this node, the hash of its state at a log entry: whether all are
-   * equal (guarantee G7). Must not block.
-   */
+ * Called on the leader after all voters have reported a state hash (guarantee G7). Must not block.
+ * @param index the log index compared
+ * @param equal whether all hashes match
+ */
   default void statesCompared(long index, boolean equal) {}
 }

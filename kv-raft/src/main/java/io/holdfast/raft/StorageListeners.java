@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Several listeners as one. Immutable. */
+/**
+ * Forwards events to several listeners.
+ */
 record StorageListeners(List<StorageListener> listeners) implements StorageListener {
   private void tell(Consumer<StorageListener> event) {
     listeners.forEach(event);

@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a running store has on its disk, for gauges and status pages. Thread-safe, and never waits:
- * what only the file system knows is asked for in the background, so that a page answers also while
- * the disk hangs. Those figures are {@link #SAMPLED_EVERY} old at most, older while it hangs.
+ * Storage statistics for metrics and status endpoints. Thread-safe and non-blocking: file system figures are sampled every {@link #SAMPLED_EVERY}, so they remain available, but stale, while the disk hangs.
  */
 public final class StorageView {
-  /** How often the file system is asked. */
+  /**
+ * The interval between file system samples.
+ */
   public static final Duration SAMPLED_EVERY = Duration.ofSeconds(5);
 
   private static final String SEGMENT = ".segment";
@@ -30,10 +30,12 @@ public final class StorageView {
     this.sample = look();
   }
 
-  /** What the file system said when it was asked last. */
+  
   private record Sample(long segments, long logBytes, long usableBytes) {}
 
-  /** Asks the file system, which may take as long as the disk likes. */
+  /**
+ * Refreshes the file system figures. May block on the disk.
+ */
   void sample() {
     sample = look();
   }
@@ -45,68 +47,91 @@ public final class StorageView {
     return new Sample(segments, bytes, directory().toFile().getUsableSpace());
   }
 
-  /** The data directory. */
+  /**
+ * Returns the data directory.
+ */
   public Path directory() {
     Path log = storage.directory().logFolder();
     Path root = log.getParent();
     return root == null ? log : root;
   }
 
-  /** Where, in a data directory, the server over the node keeps what is its own; may be missing. */
+  /**
+ * Locates the subdirectory for the NATS server's own files.
+ * @param directory the data directory
+ * @return the path, which may not exist
+ */
   public static Path serverFolder(Path directory) {
     return DataDirectory.serverFolder(directory);
   }
 
-  /** Id of the cluster that the directory belongs to; while it has not begun, of the directory. */
+  /**
+ * Returns the cluster ID, or the directory's ID until the cluster has bootstrapped.
+ */
   public String cluster() {
     String id = Birth.idIn(storage.directory().birth());
     return id.isEmpty() ? storage.directory().identity().clusterId() : id;
   }
 
-  /** Name of the node within its cluster. */
+  /**
+ * Returns the node's stored ID, such as {@code node-1}.
+ */
   public String node() {
     return storage.directory().identity().nodeId();
   }
 
-  /** How often the node began anew without its data. */
+  /**
+ * Returns the number of times this node has been replaced with an empty directory.
+ */
   public long incarnation() {
     return storage.directory().identity().incarnation();
   }
 
-  /** The first entry that the log holds, or will hold. */
+  /**
+ * Returns the first log index, or the next index if the log is empty.
+ */
   public long firstIndex() {
     return storage.log().firstIndex();
   }
 
-  /** The last entry that the log holds; {@code firstIndex() - 1} when it is empty. */
+  /**
+ * Returns the last log index, or {@code firstIndex() - 1} if the log is empty.
+ */
   public long lastIndex() {
     return storage.log().lastIndex();
   }
 
-  /** Commands that were taken in and have no answer yet. */
+  /**
+ * Returns the number of accepted commands that have not completed.
+ */
   public int waiting() {
     return writes.waiting();
   }
 
   /**
-   * Whether the disk has no space for the log to grow: writes that need some are refused, reads go
-   * on (guarantee G15).
-   */
+ * Returns whether writes that need space are being rejected. Reads are unaffected (guarantee G15).
+ */
   public boolean isFull() {
     return !storage.log().hasRoomAhead();
   }
 
-  /** Files that the log lies in. */
+  /**
+ * Returns the number of log segment files.
+ */
   public long segments() {
     return sample.segments();
   }
 
-  /** What the files of the log take, the prepared one included, in bytes. */
+  /**
+ * Returns the size of the log files in bytes, including the preallocated segment.
+ */
   public long logBytes() {
     return sample.logBytes();
   }
 
-  /** What the file system has left for this process, in bytes. */
+  /**
+ * Returns the disk space available to this process, in bytes.
+ */
   public long usableBytes() {
     return sample.usableBytes();
   }

@@ -12,15 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What a log does time and again while it is open: it lets leases expire, gives up what has waited
- * for too long, makes room on a full disk, reads its files again, measures them, and compares the
- * state with that of other nodes.
- *
- * <p>Threads: {@link #start} and {@link #close} may be called by any; the rest runs on the
- * scheduler's.
+ * Runs a log's periodic tasks on the scheduler: expiry, write timeouts, space reclamation, scrubbing, disk sampling and state comparison. Any thread may start or close it.
  */
 final class Upkeep implements AutoCloseable {
-  /** States are hashed less often; whoever did not answer is asked again this soon. */
+  /**
+ * The retry interval for missing hashes. Checkpoints are less frequent.
+ */
   private static final Duration COMPARED_EVERY = Duration.ofSeconds(1);
 
   private final LogSpec spec;
@@ -37,9 +34,10 @@ final class Upkeep implements AutoCloseable {
   private final Repeating comparisons;
 
   /**
-   * @param group asked for from {@link #start} on
-   * @param stop is told of damage that the scrub finds
-   */
+ * Creates the tasks.
+ * @param group not called before {@link #start}
+ * @param stop called if a scrub finds corruption
+ */
   Upkeep(
       LogSpec spec,
       LeaseClock clock,
@@ -93,7 +91,9 @@ final class Upkeep implements AutoCloseable {
     spec.scheduler().execute(() -> group.get().makeRoom(over));
   }
 
-  /** Guarantee G7; only a leader knows who has a vote. */
+  /**
+ * Runs only on the leader, which knows the voter set (guarantee G7).
+ */
   private void compareStates() {
     if (standing.leads()) {
       group.get().voters().ifPresent(voters -> comparison.look(voters.now()));

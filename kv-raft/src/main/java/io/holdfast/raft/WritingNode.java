@@ -5,7 +5,9 @@ import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.write.WritePath;
 import java.util.function.Supplier;
 
-/** The node as its writes see it. Immutable, over parts that are thread-safe. */
+/**
+ * Adapts the node for the write path. Thread-safe.
+ */
 record WritingNode(
     LogSpec spec, Standing standing, ReadFence fence, Supplier<ConsensusGroup> joined)
     implements WritePath.Node {
@@ -14,7 +16,9 @@ record WritingNode(
     return joined.get();
   }
 
-  /** Alone, there is nobody else to ask. */
+  /**
+ * A standalone node never forwards writes.
+ */
   @Override
   public boolean leadsIn(long term) {
     return !spec.hasPeers() || standing.leadsIn(term);
@@ -31,9 +35,8 @@ record WritingNode(
   }
 
   /**
-   * A read's confirmation brings what is committed, too, after more messages; whether it succeeds
-   * does not matter here.
-   */
+ * Falls back to a read barrier, which also advances the commit index but needs more messages. Its result is irrelevant here.
+ */
   @Override
   @SuppressWarnings("FutureReturnValueIgnored")
   public void catchUp(Member leader, long term, long committed) {

@@ -3,51 +3,41 @@ package io.holdfast.kv.cluster;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Shows and changes who belongs to a cluster (guarantee G32). Thread-safe; any node of the cluster
- * can be asked.
- *
- * <p>What is asked for is written to the replicated list of nodes first, and carried out by whoever
- * leads then, one step at a time, also after a fail-over: a node that is added gets everything from
- * the leader before it has a vote, and one that is removed keeps its vote until the others have
- * agreed. {@link #status} tells how far that is.
- *
- * <p>Futures fail with {@link io.holdfast.kv.InvalidArgumentException} for what can never be, with
- * {@link io.holdfast.kv.UnavailableException} when nothing was changed and trying again may help,
- * and with {@link io.holdfast.kv.IndeterminateException} when the outcome is not known.
+ * Inspects and changes cluster membership through any node (guarantee G32). Thread-safe. <p>A change is first written to the replicated member list. The leader then applies it one step at a time, and a new leader continues after a failover. An added node catches up before it can vote; a removed node votes until its removal is committed. Use {@link #status} to follow progress. <p>Futures fail with {@link io.holdfast.kv.InvalidArgumentException} for an invalid request, {@link io.holdfast.kv.UnavailableException} if nothing changed and a retry may succeed, or {@link io.holdfast.kv.IndeterminateException} if the outcome is unknown.
  */
 public interface ClusterControl {
   /**
-   * Asks every node how it is. A node that does not answer within a second is shown as such; the
-   * future fails only when this node knows of no cluster.
-   */
+ * Queries every node. Nodes that do not respond within one second are reported as unreachable.
+ * @return the status; fails only if this node does not belong to a cluster
+ */
   CompletableFuture<ClusterStatus> status();
 
   /**
-   * Adds a node, which is to be started with the token that this answers, on an empty directory.
-   *
-   * @param name 1 to 64 letters, digits, '-' and '_'; no other node's
-   * @param address {@code HOST:PORT} where it listens for the others; no other node's
-   * @return the token, which serves for one directory
-   */
+ * Adds a node. Start it on an empty data directory with the returned token.
+ * @param name a unique name of 1 to 64 letters, digits, '-' and '_'
+ * @param address the node's unique peer address, as {@code HOST:PORT}
+ * @return a join token, valid for one data directory
+ */
   CompletableFuture<String> add(String name, String address);
 
   /**
-   * Removes a node. Completes once it has no vote any more: before that, let it run. Asked of the
-   * node that is to go, it completes earlier, since the others stop answering that one.
-   *
-   * <p>Refused when it is one of the last two, when those that are left and answer would be no
-   * majority, and while another one is leaving.
-   */
+ * Removes a node, which should keep running until the removal completes. The request is rejected if only two nodes remain, if the remaining reachable nodes would not form a majority, or if another node is leaving.
+ * @param name the node to remove
+ * @return a future that completes when the node is no longer a voter, or earlier if called on that node, because its peers stop responding to it
+ */
   CompletableFuture<Void> remove(String name);
 
-  /** Has another node lead; done when this node, or whoever leads, has let go of the lead. */
+  /**
+ * Transfers leadership.
+ * @param name the node that should become leader
+ * @return a future that completes when the current leader has stepped down
+ */
   CompletableFuture<Void> transfer(String name);
 
   /**
-   * Replaces a node that has lost its directory, or whose directory is damaged, by a new one of the
-   * same name and address: the lost one never has a vote again (guarantee G13).
-   *
-   * @return the token that the new one is to be started with, as for {@link #add}
-   */
+ * Replaces a node whose data directory is lost or corrupt, keeping its name and address. The old instance can never vote again (guarantee G13).
+ * @param name the node to replace
+ * @return the join token for the replacement, as for {@link #add}
+ */
   CompletableFuture<String> heal(String name);
 }

@@ -4,12 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A cluster as its nodes tell of it. Immutable.
- *
- * @param cluster its id
- * @param version of the list of nodes, one more with each change; 0: it has not been written yet
- * @param term the greatest that a node told of
- * @param nodes in the order of their numbers
+ * The status of a cluster as reported by its nodes. Immutable.
+ * @param cluster the cluster ID
+ * @param version the member list version, incremented on each change; 0 until first written
+ * @param term the highest Raft term reported
+ * @param nodes the nodes, ordered by number
  */
 public record ClusterStatus(String cluster, long version, long term, List<NodeStatus> nodes) {
   /** Copies the list. */
@@ -17,32 +16,44 @@ public record ClusterStatus(String cluster, long version, long term, List<NodeSt
     nodes = List.copyOf(nodes);
   }
 
-  /** What a node does in the cluster. */
+  /**
+ * The role of a node in the cluster.
+ */
   public enum Role {
-    /** It leads. */
+    /**
+ * The Raft leader.
+ */
     LEADER,
-    /** It has a vote and follows. */
+    /**
+ * A voting member that is not the leader.
+ */
     FOLLOWER,
-    /** It is in the list and has no vote yet: it has not started, or is still catching up. */
+    /**
+ * A member that cannot vote yet because it has not started or is catching up.
+ */
     JOINING,
-    /** It is not in the list any more, and still has a vote. */
+    /**
+ * A node that was removed from the member list but is still a voter.
+ */
     LEAVING,
-    /** Nobody leads who could tell. */
+    /**
+ * The role cannot be determined because there is no leader.
+ */
     UNKNOWN
   }
 
   /**
-   * One node.
-   *
-   * @param number by which the cluster knows it, from 1
-   * @param incarnation how often it was replaced
-   * @param address where the others reach it
-   * @param answers whether it answered
-   * @param applied index of the last log entry that it has applied; 0 when it did not answer
-   * @param release version of its software; empty when it did not answer
-   * @param clients {@code HOST:PORT} where it serves NATS clients; empty when it did not answer, or
-   *     serves none
-   */
+ * The status of one node.
+ * @param name the configured name
+ * @param number the node's number in the cluster, starting at 1
+ * @param incarnation the number of times the node has been replaced
+ * @param address the peer address
+ * @param role the current role
+ * @param answers whether the node responded
+ * @param applied the last applied log index, or 0 if unreachable
+ * @param release the software version, or empty if unreachable
+ * @param clients the NATS client address as {@code HOST:PORT}, or empty if unreachable or not serving clients
+ */
   public record NodeStatus(
       String name,
       int number,
@@ -54,7 +65,9 @@ public record ClusterStatus(String cluster, long version, long term, List<NodeSt
       String release,
       String clients) {}
 
-  /** The node that leads, if any tells so. */
+  /**
+ * Returns the leader, if any node reports that role.
+ */
   public Optional<NodeStatus> leader() {
     return nodes.stream().filter(node -> node.role() == Role.LEADER).findFirst();
   }

@@ -1,6 +1,5 @@
 /**
- * Who belongs to a cluster, and how that is changed while it runs: adding, removing and replacing
- * nodes, and handing the lead over.
+ * Cluster administration: status, membership changes and leadership transfer.
  */
 @NullMarked
 package io.holdfast.kv.cluster;

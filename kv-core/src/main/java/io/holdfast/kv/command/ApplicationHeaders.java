@@ -5,19 +5,15 @@ import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 
 /**
- * Refuses from applications the headers that are reserved to the store, see {@link
- * io.holdfast.kv.Headers}: stored, they would be read as what the entry is, as another kind, time
- * to live or owner. NATS clients send some on purpose; what came over their wire is not checked
- * here.
+ * Rejects reserved {@link io.holdfast.kv.Headers} in application writes, because readers would interpret them as the entry's kind, TTL or owner. Writes over the NATS protocol use these headers deliberately and are not checked here.
  */
 public final class ApplicationHeaders {
   private ApplicationHeaders() {}
 
   /**
-   * Returns {@code operation}.
-   *
-   * @throws InvalidArgumentException when it has a reserved header, which the message names
-   */
+ * Validates and returns {@code operation}.
+ * @throws InvalidArgumentException if it has a reserved header
+ */
   public static <T extends Operation> T check(T operation) {
     var reserved = operation.headers().firstReserved();
     if (reserved.isPresent()) {
@@ -33,7 +29,9 @@ public final class ApplicationHeaders {
     return operation;
   }
 
-  /** The same for each operation of {@code transaction}, which is returned. */
+  /**
+ * Validates every operation and returns {@code transaction}.
+ */
   public static Transaction check(Transaction transaction) {
     transaction.operations().forEach(ApplicationHeaders::check);
     return transaction;

@@ -10,12 +10,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reads the elements of the binary form (ADR 002) that {@link BinaryWriter} wrote. Confined to one
- * thread at a time.
- *
- * <p>Every method throws {@link DamagedException}, naming the offset, for bytes that the writer
- * cannot have written; no length is trusted before the bytes are there, so damaged input never
- * makes it allocate more than it holds.
+ * Reads the binary format written by {@link BinaryWriter} (ADR 002). Not thread-safe. <p>Malformed input throws {@link DamagedException} with the offset. Lengths are checked against the remaining input, so corrupt data cannot cause a large allocation.
  */
 public final class BinaryReader {
   private static final char REPLACEMENT = '\uFFFD';
@@ -25,23 +20,26 @@ public final class BinaryReader {
   private final int start;
 
   /**
-   * A reader of all that remains in {@code source}, whose own position does not move.
-   *
-   * @param what is read, for error messages: "log entry", "snapshot"
-   */
+ * Creates a reader over the remaining bytes of {@code source}, without moving its position.
+ * @param what the input's name for error messages, such as "snapshot"
+ */
   public BinaryReader(String what, ByteBuffer source) {
     this.what = what;
     this.source = source.slice();
     this.start = source.position();
   }
 
-  /** One byte, 0 to 255. */
+  /**
+ * Reads an unsigned byte.
+ */
   public int u8() {
     need(1);
     return source.get() & 0xff;
   }
 
-  /** One byte that is 1 or 0. */
+  /**
+ * Reads a byte that must be 0 or 1.
+ */
   public boolean bool() {
     int found = u8();
     if (found > 1) {
@@ -50,19 +48,25 @@ public final class BinaryReader {
     return found == 1;
   }
 
-  /** Four bytes, big-endian. */
+  /**
+ * Reads a big-endian int.
+ */
   public int fixed32() {
     need(Integer.BYTES);
     return source.getInt();
   }
 
-  /** Eight bytes, big-endian. */
+  /**
+ * Reads a big-endian long.
+ */
   public long fixed64() {
     need(Long.BYTES);
     return source.getLong();
   }
 
-  /** Unsigned LEB128 in its shortest form; what does not fit 63 bits comes out negative. */
+  /**
+ * Reads a minimally encoded unsigned LEB128. Values that need 64 bits are returned as negative.
+ */
   public long varint() {
     long value = 0;
     for (int shift = 0; shift < 70; shift += 7) {
@@ -79,7 +83,9 @@ public final class BinaryReader {
     throw damagedBefore(1, "found a varint of more than 10 bytes");
   }
 
-  /** A varint that is not negative: a revision, an index, a count of things elsewhere. */
+  /**
+ * Reads a varint that must be a non-negative {@code long}.
+ */
   public long unsigned() {
     int before = source.position();
     long value = varint();
@@ -90,7 +96,9 @@ public final class BinaryReader {
     return value;
   }
 
-  /** A varint that fits a non-negative {@code int}. */
+  /**
+ * Reads a varint that must be a non-negative {@code int}.
+ */
   public int unsignedInt() {
     int before = source.position();
     long value = varint();
@@ -102,14 +110,15 @@ public final class BinaryReader {
     return (int) value;
   }
 
-  /** A length and that much UTF-8. */
+  /**
+ * Reads a length-prefixed UTF-8 string.
+ */
   public String string() {
     int before = source.position();
     var utf8 = new byte[length()];
     source.get(utf8);
     String text = new String(utf8, StandardCharsets.UTF_8);
-    // What cannot be decoded becomes this character, which only a strict look tells from one that
-    // was written.
+    // Only strict decoding can distinguish malformed input from a literal U+FFFD.
     if (text.indexOf(REPLACEMENT) >= 0) {
       checkUtf8(utf8, before);
     }
@@ -124,14 +133,18 @@ public final class BinaryReader {
     }
   }
 
-  /** A length and that many bytes, copied. */
+  /**
+ * Reads and copies a length-prefixed byte sequence.
+ */
   public Bytes bytes() {
     var data = new byte[length()];
     source.get(data);
     return Bytes.wrap(data);
   }
 
-  /** A count and that many items, each read by {@code item}. */
+  /**
+ * Reads a count, then that many elements using {@code item}.
+ */
   public <T> List<T> list(Supplier<? extends T> item) {
     int count = length();
     var items = new ArrayList<T>(Math.min(count, 1024));
@@ -141,19 +154,25 @@ public final class BinaryReader {
     return items;
   }
 
-  /** Bytes not read yet. */
+  /**
+ * Returns the number of unread bytes.
+ */
   public int remaining() {
     return source.remaining();
   }
 
-  /** Refuses bytes that are left over: the form has to be read to its end. */
+  /**
+ * Checks that all input has been consumed.
+ */
   public void end() {
     if (source.hasRemaining()) {
       throw damagedAt(source.position(), "found " + source.remaining() + " bytes after the end");
     }
   }
 
-  /** The error for an element of {@code width} bytes, just read, that is not {@code known}. */
+  /**
+ * Creates an exception for an unrecognized value in the last {@code width} bytes read.
+ */
   public DamagedException unknown(String element, int width, long found, String known) {
     return damagedBefore(
         width,
@@ -166,16 +185,17 @@ public final class BinaryReader {
             + "; use a release that knows it, or restore the data if it is damaged");
   }
 
-  /** The error for content that was just read and makes no sense. */
+  /**
+ * Creates an exception for content that was decoded but is invalid.
+ */
   public DamagedException nonsense(RuntimeException cause) {
     return new DamagedException(
         what + " at offset " + (start + source.position()) + ": " + cause.getMessage(), cause);
   }
 
   /**
-   * A length or count: every byte or item it promises takes at least one byte, so more than remains
-   * is damage.
-   */
+ * Reads a length or count. Each element takes at least one byte, which bounds the valid range.
+ */
   private int length() {
     int before = source.position();
     long length = varint();

@@ -10,11 +10,7 @@ import java.util.Collection;
 import java.util.function.Consumer;
 
 /**
- * Collects the elements of the binary form (ADR 002) in one growing array. Confined to one thread
- * at a time.
- *
- * <p>Its twin is {@link BinaryReader}; each method here is read back by the one of the same name
- * there.
+ * Writes the binary format (ADR 002) to a growable array. Each method has a counterpart of the same name in {@link BinaryReader}. Not thread-safe.
  */
 public class BinaryWriter {
   private static final byte[] NOTHING = {};
@@ -22,28 +18,38 @@ public class BinaryWriter {
   private byte[] buffer;
   private int size;
 
-  /** A writer without room, for {@link CommandSize}, which counts and writes nothing. */
+  /**
+ * Creates a writer without a buffer, for {@link CommandSize}.
+ */
   BinaryWriter() {
     buffer = NOTHING;
   }
 
-  /** A writer with room for {@code expectedBytes}; it grows as needed. */
+  /**
+ * Creates a writer with an initial capacity of {@code expectedBytes}.
+ */
   public BinaryWriter(int expectedBytes) {
     buffer = new byte[Math.max(16, expectedBytes)];
   }
 
-  /** One byte: the low eight bits of {@code value}. */
+  /**
+ * Writes the low eight bits of {@code value}.
+ */
   public void u8(int value) {
     ensure(1);
     buffer[size++] = (byte) value;
   }
 
-  /** One byte: 1 or 0. */
+  /**
+ * Writes a byte that is 0 or 1.
+ */
   public final void bool(boolean value) {
     u8(value ? 1 : 0);
   }
 
-  /** Four bytes, big-endian. */
+  /**
+ * Writes a big-endian int.
+ */
   public void fixed32(int value) {
     ensure(Integer.BYTES);
     for (int shift = 24; shift >= 0; shift -= 8) {
@@ -51,7 +57,9 @@ public class BinaryWriter {
     }
   }
 
-  /** Eight bytes, big-endian. */
+  /**
+ * Writes a big-endian long.
+ */
   public void fixed64(long value) {
     ensure(Long.BYTES);
     for (int shift = 56; shift >= 0; shift -= 8) {
@@ -60,9 +68,8 @@ public class BinaryWriter {
   }
 
   /**
-   * Unsigned LEB128 in as few bytes as possible; a negative number counts as unsigned and takes
-   * ten.
-   */
+ * Writes a minimally encoded unsigned LEB128. Negative values take ten bytes.
+ */
   public void varint(long value) {
     ensure(10);
     long rest = value;
@@ -74,11 +81,9 @@ public class BinaryWriter {
   }
 
   /**
-   * The length as a varint, then the UTF-8 bytes.
-   *
-   * @throws InvalidArgumentException for half a surrogate pair: it has no UTF-8 form, and a
-   *     replacement would make one replica read another name than the next
-   */
+ * Writes a varint length followed by UTF-8 bytes.
+ * @throws InvalidArgumentException if the text has an unpaired surrogate; replacing it could make replicas diverge
+ */
   public void string(String text) {
     checkPairs(text);
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
@@ -88,7 +93,9 @@ public class BinaryWriter {
     size += utf8.length;
   }
 
-  /** The length as a varint, then the bytes. */
+  /**
+ * Writes a varint length followed by the bytes.
+ */
   public void bytes(Bytes data) {
     varint(data.length());
     ensure(data.length());
@@ -96,33 +103,45 @@ public class BinaryWriter {
     size += data.length();
   }
 
-  /** The count as a varint, then each item as {@code item} writes it. */
+  /**
+ * Writes a varint count, then each element using {@code item}.
+ */
   public final <T> void list(Collection<T> items, Consumer<? super T> item) {
     varint(items.size());
     items.forEach(item);
   }
 
-  /** Number of bytes written so far. */
+  /**
+ * Returns the number of bytes written.
+ */
   public final int size() {
     return size;
   }
 
-  /** A fresh copy of what was written. */
+  /**
+ * Returns a copy of the bytes written.
+ */
   public final byte[] toArray() {
     return Arrays.copyOf(buffer, size);
   }
 
-  /** Hands what was written to {@code sink}. */
+  /**
+ * Copies the bytes written so far to {@code sink}.
+ */
   public final void writeTo(OutputStream sink) throws IOException {
     sink.write(buffer, 0, size);
   }
 
-  /** Forgets what was written and keeps the room. */
+  /**
+ * Discards the contents and keeps the buffer.
+ */
   public final void clear() {
     size = 0;
   }
 
-  /** Refuses half a surrogate pair, see {@link #string}. */
+  /**
+ * Rejects unpaired surrogates; see {@link #string}.
+ */
   static void checkPairs(String text) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);

@@ -8,12 +8,16 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The binary form of a bucket's configuration (ADR 002), in commands and in snapshots. */
+/**
+ * Encodes bucket configurations in commands and snapshots (ADR 002).
+ */
 public final class BucketConfigCodec {
   private static final ByteTable<StorageKind> STORAGE =
       new ByteTable<>("storage kind", List.of(StorageKind.FILE, StorageKind.MEMORY));
 
-  /** Added to the last flag where parts follow that the first releases did not know. */
+  /**
+ * A bit in the last flag byte that indicates optional sections added after the original format.
+ */
   private static final int PARTS_FOLLOW = 2;
 
   private BucketConfigCodec() {}
@@ -47,11 +51,10 @@ public final class BucketConfigCodec {
   }
 
   /**
-   * Reads a configuration.
-   *
-   * @throws io.holdfast.kv.DamagedException when the bytes are none
-   * @throws io.holdfast.kv.InvalidArgumentException when they are one that is not valid
-   */
+ * Reads a configuration.
+ * @throws io.holdfast.kv.DamagedException if the bytes are malformed
+ * @throws io.holdfast.kv.InvalidArgumentException if the decoded configuration is invalid
+ */
   public static BucketConfig read(BinaryReader in) {
     BucketConfig.Builder config = readBeforeFlags(in).toBuilder();
     boolean allowDirect = in.bool();

@@ -6,8 +6,7 @@ import io.holdfast.kv.BucketSource;
 import io.holdfast.kv.Republish;
 
 /**
- * The parts of a bucket's configuration that most buckets do not have, in their binary form (ADR
- * 002): a count, then for each a tag byte and its fields, in the order of the tags.
+ * Encodes the optional sections of a bucket configuration (ADR 002): a count, then a tag byte and fields for each section, in tag order.
  */
 final class BucketPartsCodec {
   private static final int REPUBLISH = 1;
@@ -17,7 +16,9 @@ final class BucketPartsCodec {
 
   private BucketPartsCodec() {}
 
-  /** How many parts {@code config} has. */
+  /**
+ * Returns the number of optional sections in {@code config}.
+ */
   static int count(BucketConfig config) {
     return (config.republish() == null ? 0 : 1)
         + (config.flags().atomicBatches() ? 1 : 0)
@@ -62,7 +63,9 @@ final class BucketPartsCodec {
         in.fixed64());
   }
 
-  /** Adds the parts that follow to {@code config}, whose flags are {@code flags} so far. */
+  /**
+ * Reads the optional sections into {@code config}, extending the {@code flags} already read.
+ */
   static void read(BinaryReader in, BucketConfig.Builder config, StreamFlags flags) {
     int before = 0;
     for (int left = in.unsignedInt(); left > 0; left--) {

@@ -3,12 +3,9 @@ package io.holdfast.kv.command;
 import java.util.List;
 
 /**
- * Gives each constant of an enum its byte in the binary form: the place in a list, from 1. The list
- * is written out where the table is made, so that reordering the enum changes no byte; it is only
- * ever appended to. Immutable.
- *
- * @param what the enum means, for error messages
- * @param values in the order of their bytes
+ * Encodes an enum constant as its one-based position in an explicit list, so that reordering the enum cannot change the format. Only append to such lists. Immutable.
+ * @param what the enum's name for error messages
+ * @param values the constants in encoding order
  */
 public record ByteTable<E extends Enum<E>>(String what, List<E> values) {
   /** Copies the list. */

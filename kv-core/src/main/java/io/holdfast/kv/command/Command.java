@@ -8,12 +8,12 @@ import io.holdfast.kv.watch.StateUsage;
 import java.util.List;
 
 /**
- * A change to the replicated state. Immutable. Constructors check only what can never change
- * (structure), since old logs are replayed through them; limits are checked when the command is
- * applied.
+ * An immutable change to the replicated state. This is advanced API, exposed by {@link io.holdfast.kv.store.LocalStore}. <p>Constructors validate only structure, because old logs are replayed through them. Limits are checked when a command is applied.
  */
 public sealed interface Command {
-  /** Creates a bucket; accepted without effect when it exists with an equal configuration. */
+  /**
+ * Creates a bucket. Succeeds without effect if it exists with an equal configuration.
+ */
   record CreateBucket(BucketConfig config) implements Command {}
 
   /** Changes the configuration of an existing bucket. */
@@ -23,12 +23,9 @@ public sealed interface Command {
   record DeleteBucket(String bucket) implements Command {}
 
   /**
-   * Writes to one bucket: all of {@code operations}, at consecutive revisions, if every condition
-   * holds.
-   *
-   * @param notAfter applied only while lease time is not later than this; {@link LeaseTime#NEVER}:
-   *     always
-   */
+ * Applies {@code operations} to one bucket at consecutive revisions if every condition holds.
+ * @param notAfter the latest lease time at which the write may apply, or {@link LeaseTime#NEVER} for no deadline
+ */
   record Write(
       String bucket,
       List<Condition> conditions,
@@ -46,7 +43,9 @@ public sealed interface Command {
       }
     }
 
-    /** One operation under conditions. */
+    /**
+ * Creates a conditional write with one operation.
+ */
     public static Write of(String bucket, Operation operation, Condition... conditions) {
       return new Write(
           bucket, List.of(conditions), List.of(operation), MessageId.NONE, LeaseTime.NEVER);
@@ -57,30 +56,26 @@ public sealed interface Command {
   record RemoveRevision(String bucket, long revision) implements Command {}
 
   /**
-   * Removes entries without leaving markers (source: NATS stream purge).
-   *
-   * @param filter which keys; {@code >}: all
-   * @param below only entries with a smaller revision; {@link Long#MAX_VALUE}: no such limit
-   * @param keep leaves this many of the newest matching entries; 0: none
-   */
+ * Removes entries without leaving markers, like a NATS stream purge.
+ * @param filter the keys to purge; {@code >} matches all
+ * @param below the exclusive upper revision, or {@link Long#MAX_VALUE} for no bound
+ * @param keep the number of newest matching entries to retain
+ */
   record PurgeEntries(String bucket, String filter, long below, long keep) implements Command {}
 
   /**
-   * Expires what is due at the lease time of its log entry, up to 100,000 entries; kept for the
-   * logs that have it. {@link Expire} has taken its place, since so many hold up writes.
-   */
+ * Expires up to 100,000 overdue entries. Retained for replaying old logs; {@link Expire} replaced it because such large batches delay writes.
+ */
   record AdvanceTime(long term) implements Command {}
 
   /**
-   * Expires what is due at the lease time of its log entry, in (deadline, revision) order. Void
-   * unless {@code term} is that of its own log entry, so that a deposed leader's late tick does
-   * nothing.
-   *
-   * @param most expires no further entry once so many are gone, at least 1; what a lease owns
-   *     counts, and goes with it
-   */
+ * Expires entries due at the log entry's lease time, in (deadline, revision) order. Ignored unless {@code term} equals the log entry's term, so a deposed leader's late tick has no effect.
+ * @param most the number of removals after which expiry stops, at least 1; a lease's keys count toward it but are always removed with the lease
+ */
   record Expire(long term, int most) implements Command {
-    /** So many take a few milliseconds. */
+    /**
+ * The default batch size, which takes a few milliseconds to apply.
+ */
     public static final int USUALLY = 1_000;
 
     /** Checks the range. */
@@ -90,21 +85,21 @@ public sealed interface Command {
       }
     }
 
-    /** As much as is usual. */
+    /**
+ * Creates an expiry command with the default batch size.
+ */
     public static Expire in(long term) {
       return new Expire(term, USUALLY);
     }
   }
 
   /**
-   * Writes what was read from a source of the bucket, at consecutive revisions, if {@code after} is
-   * up to where that source was copied; from then on {@code upTo} is.
-   *
-   * @param source its {@link io.holdfast.kv.BucketSource#id}
-   * @param incarnation of the source; a new one begins at 0 again
-   * @param after revision of the source up to which it was copied before; 0: nothing was
-   * @param upTo revision of the source of the last operation, greater than {@code after}
-   */
+ * Writes entries copied from a source bucket at consecutive revisions, and atomically advances the copy position from {@code after} to {@code upTo}.
+ * @param source the {@link io.holdfast.kv.BucketSource#id}
+ * @param incarnation the source's incarnation; a new one resets the position to 0
+ * @param after the expected position, or 0 if nothing has been copied
+ * @param upTo the source revision of the last operation, greater than {@code after}
+ */
   record Copy(
       String bucket,
       String source,
@@ -124,11 +119,9 @@ public sealed interface Command {
   }
 
   /**
-   * Sets the quota on the size of the whole state. What is there stays, also where it is more;
-   * growth is refused from then on.
-   *
-   * @param bytes as {@link StateUsage} counts them; {@link StateUsage#NO_QUOTA}: no limit
-   */
+ * Sets the quota for the whole state. Existing data is kept even if it exceeds the quota, but further growth is rejected.
+ * @param bytes the quota as measured by {@link StateUsage}, or {@link StateUsage#NO_QUOTA}
+ */
   record SetQuota(long bytes) implements Command {
     /** Checks the range. */
     public SetQuota {
@@ -140,10 +133,8 @@ public sealed interface Command {
   }
 
   /**
-   * Replaces the list of the cluster's members if it still is of version {@code expected}; its
-   * version grows by one.
-   *
-   * @param list see {@link io.holdfast.kv.log.MemberList#text}
-   */
+ * Replaces the member list and increments its version, if the current version is {@code expected}.
+ * @param list the new {@link io.holdfast.kv.log.MemberList#text}
+ */
   record SetMembers(long expected, String list) implements Command {}
 }

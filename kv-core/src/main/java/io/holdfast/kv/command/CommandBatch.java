@@ -4,12 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one log entry carries: commands, and the times at which their batch was sealed. Immutable.
- *
- * @param wall the leader's wall time
+ * The payload of a log entry: commands and the time at which they were batched. Immutable.
+ * @param wall the leader's wall-clock time
  * @param lease the lease time
- * @param commands in the order in which they apply; may be empty
- * @param origin the node that asked the leader for it; null: the leader itself
+ * @param commands the commands in apply order; may be empty
+ * @param origin identifies a forwarded batch, or null if the leader created it
  */
 public record CommandBatch(
     WallTime wall, LeaseTime lease, List<Command> commands, @Nullable Origin origin) {
@@ -18,7 +17,9 @@ public record CommandBatch(
     commands = List.copyOf(commands);
   }
 
-  /** A batch of the leader's own. */
+  /**
+ * Creates a batch that originated on the leader.
+ */
   public CommandBatch(WallTime wall, LeaseTime lease, List<Command> commands) {
     this(wall, lease, commands, null);
   }

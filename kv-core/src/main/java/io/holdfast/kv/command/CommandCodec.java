@@ -5,23 +5,26 @@ import io.holdfast.kv.InvalidArgumentException;
 import java.nio.ByteBuffer;
 
 /**
- * The binary form of commands and of the batches that log entries carry (ADR 002). Stateless.
- *
- * <p>{@code decode(encode(batch))} equals {@code batch} for every batch that can be built; bytes
- * that are no batch, cut short, or of a newer version are refused, never skipped.
+ * Encodes commands and command batches (ADR 002). Every batch round-trips exactly. Malformed or truncated input and unknown versions are rejected, never skipped.
  */
 public final class CommandCodec {
-  /** The newest version that is known: that of a batch with an {@link Origin}. */
+  /**
+ * The newest format version, used for batches with an {@link Origin}.
+ */
   public static final int VERSION = 2;
 
-  /** The version of a batch without one, in which nothing else is different. */
+  /**
+ * The format version for batches without an origin, which is otherwise identical.
+ */
   private static final int WITHOUT_ORIGIN = 1;
 
   private static final int USUAL_COMMAND_BYTES = 128;
 
   private CommandCodec() {}
 
-  /** The binary form of {@code batch}, as a fresh array. */
+  /**
+ * Encodes {@code batch} into a new array.
+ */
   public static byte[] encode(CommandBatch batch) {
     var out = new BinaryWriter(32 + USUAL_COMMAND_BYTES * batch.commands().size());
     Origin origin = batch.origin();
@@ -37,11 +40,9 @@ public final class CommandCodec {
   }
 
   /**
-   * Reads the batch that fills all that remains in {@code source}, whose position does not move.
-   * The batch shares no bytes with it.
-   *
-   * @throws DamagedException naming the offset, what was found and what is known
-   */
+ * Decodes the remaining bytes of {@code source} without moving its position or retaining the buffer.
+ * @throws DamagedException if the bytes are not exactly one valid batch
+ */
   public static CommandBatch decode(ByteBuffer source) {
     var in = new BinaryReader("command batch", source);
     try {
@@ -115,11 +116,10 @@ public final class CommandCodec {
   }
 
   /**
-   * Reads one command.
-   *
-   * @throws DamagedException when the bytes are none
-   * @throws InvalidArgumentException when they are one that cannot be built
-   */
+ * Reads one command.
+ * @throws DamagedException if the bytes are malformed
+ * @throws InvalidArgumentException if the decoded command is invalid
+ */
   public static Command read(BinaryReader in) {
     int tag = in.u8();
     return switch (tag) {

@@ -19,40 +19,50 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * What may enter a store: the one place where callers' input is checked, before anything is tried.
- * What passes has a binary form, of bounded size, so that a log never chokes on it. Immutable.
- *
- * <p>Old logs are replayed past these rules: they may be tightened, and what was accepted before
- * stays readable.
- *
- * @param maxCommandBytes largest binary form of one command, 1 KiB to {@value #MOST_COMMAND_BYTES}
- *     bytes
+ * Validates commands before they enter the log, so that each one can be encoded within a bounded size. Immutable. <p>Log replay bypasses these rules, so tightening them does not affect stored data.
+ * @param maxCommandBytes the maximum encoded command size, from 1 KiB to {@value #MOST_COMMAND_BYTES} bytes
  */
 public record CommandRules(int maxCommandBytes) {
-  /** Longest description of a bucket, in UTF-8 bytes (source: NATS). */
+  /**
+ * The maximum length of a bucket description in UTF-8 bytes, as in NATS.
+ */
   public static final int MAX_DESCRIPTION_BYTES = 4096;
 
-  /** Most metadata of a bucket, names and values together, in UTF-8 bytes (source: NATS). */
+  /**
+ * The maximum total size of bucket metadata in UTF-8 bytes, as in NATS.
+ */
   public static final int MAX_METADATA_BYTES = 128 << 10;
 
-  /** Longest message id, in UTF-8 bytes; each is kept for the bucket's duplicate window. */
+  /**
+ * The maximum length of a message ID in UTF-8 bytes. IDs are retained for the duplicate window.
+ */
   public static final int MAX_MESSAGE_ID_BYTES = 1024;
 
-  /** Longest subject, or pattern of subjects, in a bucket's configuration, in UTF-8 bytes. */
+  /**
+ * The maximum length of a subject or pattern in a bucket configuration, in UTF-8 bytes.
+ */
   public static final int MAX_SUBJECT_BYTES = 1024;
 
-  /** Most sources of a bucket, and most mappings of each. */
+  /**
+ * The maximum number of sources per bucket, and of mappings per source.
+ */
   public static final int MAX_SOURCES = 64;
 
-  /** Longest duplicate window of a bucket. */
+  /**
+ * The maximum duplicate window of a bucket.
+ */
   public static final Duration MAX_DUPLICATE_WINDOW = Duration.ofDays(1);
 
-  /** The most that {@link #maxCommandBytes} may be: a log entry has to hold it. */
+  /**
+ * The upper bound of {@link #maxCommandBytes}, since a command must fit in one log entry.
+ */
   public static final int MOST_COMMAND_BYTES = 256 << 20;
 
   private static final int LEAST_COMMAND_BYTES = 1 << 10;
 
-  /** Commands of up to 16 MiB. */
+  /**
+ * Allows commands of up to 16 MiB.
+ */
   public static final CommandRules DEFAULT = new CommandRules(16 << 20);
 
   /** Checks the range. */
@@ -60,7 +70,9 @@ public record CommandRules(int maxCommandBytes) {
     checkMaxCommandBytes(maxCommandBytes);
   }
 
-  /** Refuses what {@link #maxCommandBytes} cannot be. */
+  /**
+ * Checks that a command size limit is within the supported range.
+ */
   public static void checkMaxCommandBytes(int maxCommandBytes) {
     if (maxCommandBytes < LEAST_COMMAND_BYTES || maxCommandBytes > MOST_COMMAND_BYTES) {
       throw new InvalidArgumentException(
@@ -74,12 +86,10 @@ public record CommandRules(int maxCommandBytes) {
   }
 
   /**
-   * Returns the size of {@code command} in bytes, see {@link CommandSize}, if a store may take it
-   * in.
-   *
-   * @throws InvalidArgumentException when no store ever could
-   * @throws LimitExceededException when it is too large for this one
-   */
+ * Validates {@code command} and returns its encoded size in bytes.
+ * @throws InvalidArgumentException if the command is invalid
+ * @throws LimitExceededException if it is too large
+ */
   public long check(Command command) {
     if (command instanceof Command.Write write) {
       write.conditions().forEach(CommandRules::check);
@@ -204,7 +214,9 @@ public record CommandRules(int maxCommandBytes) {
     }
   }
 
-  /** Returns {@code revision} if an entry can have it. */
+  /**
+ * Checks that {@code revision} is at least 1 and returns it.
+ */
   public static long checkRevision(String key, long revision) {
     if (revision < 1) {
       throw new InvalidArgumentException(
@@ -275,7 +287,9 @@ public record CommandRules(int maxCommandBytes) {
     }
   }
 
-  /** Returns the length of {@code text} in UTF-8. */
+  /**
+ * Validates {@code text} and returns its UTF-8 length.
+ */
   private static int checkText(String what, String text, int mostBytes) {
     if (!isAscii(text) && !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
       throw new InvalidArgumentException(what + " has half a surrogate pair: it has no UTF-8 form");

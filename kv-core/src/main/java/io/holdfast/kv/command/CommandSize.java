@@ -4,25 +4,24 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Names;
 
 /**
- * How many bytes a command takes in its binary form, found by writing it to nowhere: the codec
- * alone knows the form. Stateless.
+ * Measures the encoded size of a command by running the codec against a counting writer.
  */
 public final class CommandSize {
   private CommandSize() {}
 
   /**
-   * The size of {@code command} in a batch, in bytes.
-   *
-   * @throws io.holdfast.kv.InvalidArgumentException when it has no binary form, see {@link
-   *     BinaryWriter#string}
-   */
+ * Returns the encoded size of {@code command} in bytes.
+ * @throws io.holdfast.kv.InvalidArgumentException if it cannot be encoded; see {@link BinaryWriter#string}
+ */
   public static long of(Command command) {
     var counter = new Counter();
     CommandCodec.write(counter, command);
     return counter.bytes;
   }
 
-  /** Counts where its parent writes. */
+  /**
+ * Counts bytes instead of storing them.
+ */
   private static final class Counter extends BinaryWriter {
     private long bytes;
 

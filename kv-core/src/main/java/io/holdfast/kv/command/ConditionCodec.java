@@ -3,8 +3,7 @@ package io.holdfast.kv.command;
 import io.holdfast.kv.Condition;
 
 /**
- * The binary form of a {@link Condition} (ADR 002): a tag byte, then the fields of the record in
- * order.
+ * Encodes a {@link Condition} as a tag byte followed by the record's fields (ADR 002).
  */
 final class ConditionCodec {
   private ConditionCodec() {}

@@ -1,12 +1,10 @@
 package io.holdfast.kv.command;
 
 /**
- * What the log knows about the entry that carries a command. The state machine sees nothing else of
- * the world.
- *
- * @param index of the log entry, from 1
- * @param term of the log entry; a log without terms uses 1
- * @param wall the leader's wall time when the batch was sealed
+ * The metadata of a log entry, which is the state machine's only input besides commands.
+ * @param index the log index, starting at 1
+ * @param term the Raft term, or 1 for a log without terms
+ * @param wall the leader's wall-clock time when the batch was sealed
  * @param lease the lease time when the batch was sealed
  */
 public record EntryHeader(long index, long term, WallTime wall, LeaseTime lease) {}

@@ -3,7 +3,9 @@ package io.holdfast.kv.command;
 import io.holdfast.kv.LeaseRef;
 import org.jspecify.annotations.Nullable;
 
-/** The binary form of a {@link LeaseRef} (ADR 002), in commands and in snapshots. */
+/**
+ * Encodes a {@link LeaseRef} in commands and snapshots (ADR 002).
+ */
 public final class LeaseRefCodec {
   private LeaseRefCodec() {}
 
@@ -18,7 +20,9 @@ public final class LeaseRefCodec {
     return new LeaseRef(in.string(), in.varint());
   }
 
-  /** Writes whether there is an owner, and who. */
+  /**
+ * Writes a presence flag followed by the owner, if any.
+ */
   public static void writeOwner(BinaryWriter out, @Nullable LeaseRef owner) {
     out.bool(owner != null);
     if (owner != null) {

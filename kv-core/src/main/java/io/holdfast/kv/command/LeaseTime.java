@@ -1,21 +1,22 @@
 package io.holdfast.kv.command;
 
 /**
- * A point on the log's logical clock: nanoseconds since the store's first log entry, advanced by
- * the leader's monotonic clock, never going back, standing still while nobody leads (guarantee
- * G25). Not wall time and not {@code nanoTime}.
+ * A point on the log's logical clock, in nanoseconds since the first log entry. The leader's monotonic clock advances it. It never goes backward and pauses while there is no leader (guarantee G25). It is not comparable with wall-clock time or {@code nanoTime}.
  */
 public record LeaseTime(long nanos) implements Comparable<LeaseTime> {
-  /** The beginning. */
+  /**
+ * The start of the log.
+ */
   public static final LeaseTime ZERO = new LeaseTime(0);
 
-  /** Later than anything that happens. */
+  /**
+ * A time that is never reached.
+ */
   public static final LeaseTime NEVER = new LeaseTime(Long.MAX_VALUE);
 
   /**
-   * The point {@code nanosLater} nanoseconds (not negative) later; {@link #NEVER} when that is out
-   * of range.
-   */
+ * Adds a non-negative number of nanoseconds, returning {@link #NEVER} on overflow.
+ */
   public LeaseTime plusNanos(long nanosLater) {
     long sum = nanos + nanosLater;
     return sum < nanos ? NEVER : new LeaseTime(sum);

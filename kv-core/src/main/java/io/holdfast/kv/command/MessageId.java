@@ -4,8 +4,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import java.time.Duration;
 
 /**
- * Marks a write so that a retry of it is recognised (guarantee G5): that of a foreign client inside
- * the bucket's duplicate window, that of our own for at least {@link Request#SHORTEST_MEMORY}.
+ * Identifies a write so that retries can be deduplicated (guarantee G5). NATS message IDs are retained for the bucket's duplicate window, and Holdfast request IDs for at least {@link Request#SHORTEST_MEMORY}.
  */
 public sealed interface MessageId {
   /** No id: a retry is a new write. */
@@ -15,11 +14,12 @@ public sealed interface MessageId {
   record None() implements MessageId {}
 
   /**
-   * An id chosen by a foreign client ({@code Nats-Msg-Id}). Only acceptances are remembered, as
-   * NATS does.
-   */
+ * A {@code Nats-Msg-Id} chosen by a NATS client. As in NATS, only successful writes are deduplicated.
+ */
   record Foreign(String id) implements MessageId {
-    /** Refuses an empty id. */
+    /**
+ * Rejects an empty ID.
+ */
     public Foreign {
       if (id.isEmpty()) {
         throw new InvalidArgumentException("message id is empty");
@@ -28,21 +28,15 @@ public sealed interface MessageId {
   }
 
   /**
-   * A request number of one of our own clients. Refusals are remembered too, with a hash of the
-   * command, so that a retry answers exactly the first outcome and a number reused for other
-   * content is an error. They are remembered for {@link #SHORTEST_MEMORY} of lease time or the
-   * bucket's duplicate window, whichever is longer.
-   *
-   * @param client a random id of the client's life
-   * @param sequence of the request, from 1, never reused
-   * @param settledBelow the client has the answers of all requests below this one and will not
-   *     retry them, so that their outcomes can be forgotten
-   */
+ * The request ID of a Holdfast client. The outcome, including a rejection, is stored with a hash of the command: a retry gets the original outcome, and reusing the ID for other content is an error. Outcomes are retained for the longer of {@link #SHORTEST_MEMORY} and the duplicate window.
+ * @param client a random ID of the client instance
+ * @param sequence the request number, starting at 1 and never reused
+ * @param settledBelow the client will not retry requests below this number, so their outcomes can be discarded
+ */
   record Request(String client, long sequence, long settledBelow) implements MessageId {
     /**
-     * How long an answer is remembered at least, in lease time, however short the bucket's window;
-     * a client gives up its retries well before.
-     */
+ * The minimum retention of an outcome, in lease time. Clients stop retrying much sooner.
+ */
     public static final Duration SHORTEST_MEMORY = Duration.ofMinutes(2);
 
     /** Checks the ranges. */

@@ -1,6 +1,8 @@
 package io.holdfast.kv.command;
 
-/** The binary form of a {@link MessageId} (ADR 002), in commands and in snapshots. */
+/**
+ * Encodes a {@link MessageId} in commands and snapshots (ADR 002).
+ */
 public final class MessageIdCodec {
   private MessageIdCodec() {}
 

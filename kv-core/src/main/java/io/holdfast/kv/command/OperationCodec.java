@@ -7,8 +7,7 @@ import io.holdfast.kv.Ttl;
 import java.util.List;
 
 /**
- * The binary form of an {@link Operation} (ADR 002): a tag byte, then the fields of the record in
- * order.
+ * Encodes an {@link Operation} as a tag byte followed by the record's fields (ADR 002).
  */
 final class OperationCodec {
   private static final ByteTable<Rollup> ROLLUP =

@@ -1,22 +1,25 @@
 package io.holdfast.kv.command;
 
 /**
- * Why a command changed nothing. Every replica reaches the same one.
- *
- * @param code the kind
- * @param subject the bucket, key, lease or limit concerned
- * @param conditionIndex which condition failed, from 0; -1 where none is concerned
- * @param expected the revision or limit asked for; 0 where none is concerned
- * @param actual the revision or size found; 0 where none is concerned
+ * The reason a command was rejected, identical on every replica.
+ * @param code the type of rejection
+ * @param subject the affected bucket, key, lease or limit
+ * @param conditionIndex the zero-based index of the failed condition, or -1
+ * @param expected the expected revision or the limit, or 0 if not applicable
+ * @param actual the actual revision or size, or 0 if not applicable
  */
 public record Refusal(Code code, String subject, int conditionIndex, long expected, long actual) {
-  /** The kinds of refusal. The order is part of the binary form: only ever append. */
+  /**
+ * The types of rejection. Their order is part of the binary format, so only append.
+ */
   public enum Code {
     /** No such bucket. */
     BUCKET_NOT_FOUND,
     /** The bucket exists with another configuration. */
     BUCKET_EXISTS,
-    /** A bucket update that is not allowed; the subject says which field. */
+    /**
+ * The update would change an immutable setting, named by the subject.
+ */
     BUCKET_UPDATE_FORBIDDEN,
     /** A condition did not hold. */
     CONDITION_FAILED,
@@ -38,15 +41,23 @@ public record Refusal(Code code, String subject, int conditionIndex, long expect
     REVISION_NOT_FOUND,
     /** Lease time had passed the command's {@code notAfter}. */
     TOO_LATE,
-    /** The request number was used for another command, or its outcome is already forgotten. */
+    /**
+ * The request ID was used for a different command, or its outcome is no longer retained.
+ */
     REQUEST_ID_REUSED,
-    /** The state may not grow: its quota is used up. */
+    /**
+ * The write would exceed the state quota.
+ */
     QUOTA_EXCEEDED,
-    /** The list of the cluster's members is of another version than expected. */
+    /**
+ * The member list is not at the expected version.
+ */
     MEMBERS_CHANGED
   }
 
-  /** A refusal that concerns no numbers. */
+  /**
+ * Creates a rejection without a condition index, revision or size.
+ */
   public static Refusal of(Code code, String subject) {
     return new Refusal(code, subject, -1, 0, 0);
   }

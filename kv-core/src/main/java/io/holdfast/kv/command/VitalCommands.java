@@ -5,14 +5,14 @@ import io.holdfast.kv.Operation;
 import java.util.List;
 
 /**
- * Which commands keep or free what a client holds, rather than asking for more: renewals, releases,
- * hand-overs, deletes, the tick. The one definition of what passes where growth is refused, by a
- * full disk (guarantee G15) or for want of room among what is under way (guarantee G35). Stateless.
+ * Identifies priority commands, which keep or release existing resources: renewals, releases, hand-overs, deletes and expiry. They are still accepted when the disk is full (guarantee G15) or the store is overloaded (guarantee G35).
  */
 public final class VitalCommands {
   private VitalCommands() {}
 
-  /** Whether {@code command} is one of them. */
+  /**
+ * Returns whether {@code command} has priority.
+ */
   public static boolean include(Command command) {
     if (command instanceof Command.Write write) {
       return include(write.operations(), write.conditions());
@@ -23,9 +23,8 @@ public final class VitalCommands {
   }
 
   /**
-   * Whether the write of {@code operations} on {@code conditions} is one of them: only when every
-   * operation is, since one release among them must not carry others along.
-   */
+ * Returns whether a write has priority. Every operation must qualify, so that adding a release cannot give priority to other writes.
+ */
   public static boolean include(List<Operation> operations, List<Condition> conditions) {
     for (Operation operation : operations) {
       if (!frees(operation) && !keeps(operation, conditions)) {
@@ -41,7 +40,9 @@ public final class VitalCommands {
         || operation instanceof Operation.HandOver;
   }
 
-  /** Whether it renews a lease, or hands on or rewrites what one holds. */
+  /**
+ * Returns whether the operation conditionally rewrites a key with a TTL or an owner, as a renewal does.
+ */
   private static boolean keeps(Operation operation, List<Condition> conditions) {
     return operation instanceof Operation.Put put
         && (put.ttl().isFinite() || put.owner() != null)

@@ -3,16 +3,19 @@ package io.holdfast.kv.command;
 import java.time.Instant;
 
 /**
- * Wall time as nanoseconds since the Unix epoch, as the leader saw it; for people, never for
- * deciding.
+ * The leader's wall-clock time in nanoseconds since the epoch. Informational only.
  */
 public record WallTime(long epochNanos) {
-  /** Milliseconds since the epoch. */
+  /**
+ * Returns the time in milliseconds since the epoch.
+ */
   public long epochMillis() {
     return Math.floorDiv(epochNanos, 1_000_000L);
   }
 
-  /** The same as an instant. */
+  /**
+ * Returns the time as an instant.
+ */
   public Instant instant() {
     return Instant.ofEpochSecond(
         Math.floorDiv(epochNanos, 1_000_000_000L), Math.floorMod(epochNanos, 1_000_000_000L));

@@ -1,4 +1,6 @@
-/** What the log carries: sealed commands, their outcomes, and their one binary form. */
+/**
+ * Log commands, their outcomes and their binary encoding.
+ */
 @NullMarked
 package io.holdfast.kv.command;
 

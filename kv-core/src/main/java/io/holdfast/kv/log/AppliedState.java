@@ -12,77 +12,84 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log drives: a deterministic function from (state, entry header, commands) to (state,
- * outcomes). Confined: every method is called by one thread, the log's apply thread (or before that
- * thread starts).
+ * A deterministic state machine driven by a log. All methods are called on the log's apply thread, or before that thread starts.
  */
 public interface AppliedState {
   /**
-   * Applies the commands of one log entry in order; the result has one outcome per command. Never
-   * throws for anything a client can cause.
-   */
+ * Applies the commands of one log entry in order and returns one outcome per command. Client input never causes an exception.
+ */
   List<Outcome> apply(EntryHeader header, List<Command> commands);
 
   /**
-   * What {@link #apply} would answer, when it would refuse every command and remember nothing of
-   * them; null when it would change anything, or when that is not certain. Changes nothing.
-   *
-   * @param now lease time at which the entry would be applied
-   */
+ * Evaluates commands without changing state.
+ * @param now the lease time at which they would be applied
+ * @return the outcomes if {@link #apply} would certainly reject all of them and record nothing, otherwise null
+ */
   default @Nullable List<Outcome> refusals(LeaseTime now, List<Command> commands) {
     return null;
   }
 
-  /** Lease time of the last applied entry. */
+  /**
+ * Returns the lease time of the last applied entry.
+ */
   LeaseTime leaseTime();
 
-  /** Wall time of the last applied entry. */
+  /**
+ * Returns the wall-clock time of the last applied entry.
+ */
   WallTime wallTime();
 
-  /** The lease time at which something next expires; {@link LeaseTime#NEVER} when nothing will. */
+  /**
+ * Returns the earliest expiry deadline, or {@link LeaseTime#NEVER} if there is none.
+ */
   LeaseTime nextDeadline();
 
-  /** Who belongs to the cluster. */
+  /**
+ * Returns the replicated member list.
+ */
   default MemberList members() {
     return MemberList.NONE;
   }
 
-  /** Index of the last applied log entry; 0 before the first. */
+  /**
+ * Returns the index of the last applied log entry, or 0 if none.
+ */
   long appliedIndex();
 
   /**
-   * Captures the state by copying references, within milliseconds. The captured state never changes
-   * and may be written by any thread while applying goes on.
-   */
+ * Captures an immutable snapshot in milliseconds by copying references. Any thread may serialize it while further entries are applied.
+ */
   Captured capture();
 
   /**
-   * Replaces the whole state by one that {@link Captured#writeTo} wrote.
-   *
-   * @throws IOException when the stream fails
-   * @throws io.holdfast.kv.DamagedException when the content is not a state, or of an unknown
-   *     version
-   */
+ * Replaces the state with a snapshot written by {@link Captured#writeTo}.
+ * @throws IOException if reading fails
+ * @throws io.holdfast.kv.DamagedException if the content is corrupt or has an unknown version
+ */
   void restore(InputStream source) throws IOException;
 
-  /** A state at one index, to be written as a snapshot. Immutable. */
+  /**
+ * An immutable snapshot of the state at one log index.
+ */
   interface Captured {
-    /** The applied index it stands for. */
+    /**
+ * Returns the last log index included in the snapshot.
+ */
     long appliedIndex();
 
     /**
-     * The version of the form that {@link #writeTo} writes, and of what {@link #hash} takes of it.
-     */
+ * Returns the format version used by {@link #writeTo} and {@link #hash}.
+ */
     int form();
 
     /**
-     * A hash of everything in it: equal on all replicas that applied the same log up to this index,
-     * in releases of one {@link #form}. Takes as long as {@link #writeTo} would to a sink that
-     * costs nothing.
-     */
+ * Returns a hash of the whole state, equal on all replicas at the same index and format version. This costs as much CPU as serializing the state.
+ */
     long hash();
 
-    /** Writes it in the versioned snapshot form. The caller adds checksums and durability. */
+    /**
+ * Serializes the snapshot. The caller provides checksums and durability.
+ */
     void writeTo(OutputStream sink) throws IOException;
   }
 }

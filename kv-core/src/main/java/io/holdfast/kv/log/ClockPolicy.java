@@ -3,28 +3,22 @@ package io.holdfast.kv.log;
 import java.time.Duration;
 
 /**
- * How every log counts lease time, so that a lease ends alike on each of them.
- *
- * <p>A longer step would charge more of a pause to leases, and a shorter one lets time fall behind
- * on a busy machine, where a tick comes late: with these, ticks may be 450 ms late for ever and no
- * time is lost (guarantee G26), and one pause costs a lease of 1 s or more, renewed at a third of
- * its time, never its life (guarantee G25).
+ * Lease clock settings shared by all log implementations. <p>A larger maximum step would count more of a process pause against leases; a smaller one would slow the clock on a busy machine. With these values, ticks can be consistently 450 ms late without losing time (guarantee G26), and a single pause cannot expire a lease of 1 s or more that is renewed at a third of its TTL (guarantee G25).
  */
 public final class ClockPolicy {
   /**
-   * How often time is stamped, and looked whether something expires: expiry comes at most this
-   * late, scheduling aside.
-   */
+ * The interval between expiry checks, which bounds expiry delay apart from scheduling.
+ */
   public static final Duration TICK = Duration.ofMillis(50);
 
-  /** A longer pause of the process is charged to leases only this far. */
+  /**
+ * The maximum lease time that can elapse during a single process pause.
+ */
   public static final Duration LONGEST_STEP = TICK.multipliedBy(10);
 
   /**
-   * How often a durable log notes the time while something is to expire, though nobody writes. A
-   * restart, and the next leader, go on from the newest entry: leases live that much longer at
-   * most.
-   */
+ * How often an idle durable log records lease time while expiries are pending. A restart or new leader resumes from the last entry, which extends leases by at most this amount.
+ */
   public static final Duration NOTED_EVERY = Duration.ofSeconds(10);
 
   private ClockPolicy() {}

@@ -7,39 +7,40 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs tasks one at a time without a thread of its own: whoever brings a task when none runs, runs
- * it, and then those that others brought meanwhile (flat combining). Nobody ever waits. Thread-safe
- * and lock-free.
- *
- * <p>Threading: {@link #waiting} counts the tasks that are queued or running. Who raises it from 0
- * runs tasks until it is 0 again; raising and lowering it is the happens-before edge from each task
- * to the next. Tasks of one thread run in their order. A task must not throw.
+ * A lock-free serial executor that uses flat combining: a caller that finds it idle runs its own task, then any tasks that others queue in the meantime. Tasks from one thread run in order and must not throw. <p>{@link #waiting} counts queued and running tasks. The thread that increments it from 0 runs tasks until it returns to 0. These updates provide the happens-before edge between tasks.
  */
 final class Combiner {
-  /** Tasks that one call runs for others before it hands the rest over. */
+  /**
+ * The number of queued tasks a caller runs before delegating the rest to the executor.
+ */
   private static final int FAIR_RUN = 1024;
 
   private final Executor helpers;
   private final Queue<Runnable> tasks;
   private final AtomicInteger waiting = new AtomicInteger();
 
-  /** A combiner that hands long runs over to {@code helpers}. */
+  /**
+ * Creates a combiner that delegates long backlogs to {@code helpers}.
+ */
   Combiner(Executor helpers) {
     this(helpers, new ConcurrentLinkedQueue<>());
   }
 
-  /** The same with a concurrent queue of the caller's, which tests hold up. */
+  /**
+ * Accepts a custom concurrent queue so that tests can inject delays.
+ */
   Combiner(Executor helpers, Queue<Runnable> tasks) {
     this.helpers = helpers;
     this.tasks = tasks;
   }
 
-  /** Runs {@code task} on this thread at once, or leaves it to the thread that is running tasks. */
+  /**
+ * Runs {@code task} immediately if idle, otherwise queues it for the active thread.
+ */
   void run(Runnable task) {
     if (waiting.compareAndSet(0, 1)) {
       if (!tasks.isEmpty()) {
-        // Somebody has added a task and not counted it yet, so that one was run too many of those
-        // that are counted: an earlier one of this thread may still be there.
+        // Another thread's task was queued but not yet counted, and may have run in place of a counted one. An earlier task of this thread may therefore still be queued.
         tasks.add(task);
         drain();
         return;
@@ -56,7 +57,9 @@ final class Combiner {
     }
   }
 
-  /** How many tasks are queued or running, at this moment. */
+  /**
+ * Returns the number of queued and running tasks.
+ */
   int waiting() {
     return waiting.get();
   }

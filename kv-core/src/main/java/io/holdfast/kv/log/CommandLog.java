@@ -10,74 +10,59 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Orders commands, makes them durable and has them applied to one {@link AppliedState}.
- * Thread-safe.
- *
- * <p>The futures complete on the log's own threads, usually the apply thread: what is chained to
- * them must not block.
+ * Orders commands, persists them and applies them to an {@link AppliedState}. Thread-safe. <p>Futures complete on the log's threads, usually the apply thread, so callbacks must not block.
  */
 public interface CommandLog extends AutoCloseable {
   /**
-   * Submits a command. The future completes once it is durable and applied. Commands submitted by
-   * one thread apply in that order.
-   *
-   * <p>It fails with {@link io.holdfast.kv.UnavailableException} or {@link
-   * io.holdfast.kv.OverloadedException} when the command certainly has not been and will not be
-   * applied, and with {@link io.holdfast.kv.IndeterminateException} when that cannot be known
-   * (guarantee G6).
-   */
+ * Submits a command. The future completes once it is durable and applied. Commands from one thread apply in submission order. <p>The future fails with {@link io.holdfast.kv.UnavailableException} or {@link io.holdfast.kv.OverloadedException} if the command will never be applied, or with {@link io.holdfast.kv.IndeterminateException} if the outcome is unknown (guarantee G6).
+ */
   CompletableFuture<Outcome> submit(Command command);
 
   /**
-   * The same for a caller that knows the command's size already.
-   *
-   * @param bytes as {@link io.holdfast.kv.command.CommandSize} counts them
-   */
+ * Submits a command whose size is already known.
+ * @param bytes the size computed by {@link io.holdfast.kv.command.CommandSize}
+ */
   default CompletableFuture<Outcome> submit(Command command, long bytes) {
     return submit(command);
   }
 
   /**
-   * Why a write would be refused at this moment, whatever it is; empty when nothing stands against
-   * it. A log that cannot tell answers with empty.
-   */
+ * Returns the reason writes are currently rejected, or empty if none is known.
+ */
   default Optional<HoldfastException> writeRefusal() {
     return Optional.empty();
   }
 
   /**
-   * Completes once everything acknowledged before this call, by any node, is visible in the local
-   * state (guarantee G1); fails with {@link io.holdfast.kv.UnavailableException} when that cannot
-   * be confirmed.
-   */
+ * Completes once all writes acknowledged by any node before this call are visible locally (guarantee G1). Fails with {@link io.holdfast.kv.UnavailableException} if that cannot be confirmed.
+ */
   CompletableFuture<Void> readBarrier();
 
   /**
-   * Whether {@link #readBarrier} would be complete at once, so that a read may do without it; false
-   * when that takes asking.
-   */
+ * Returns whether local state is known to be current, so that a read can skip {@link #readBarrier}.
+ */
   default boolean isFresh() {
     return false;
   }
 
   /**
-   * Runs {@code look} between two entries, on whichever thread gets the turn, perhaps the caller's.
-   * It must only copy references, within milliseconds.
-   */
+ * Runs {@code look} between two log entries, possibly on the calling thread. It must only copy references and finish within milliseconds.
+ */
   <T> CompletableFuture<T> atOneRevision(Supplier<T> look);
 
   /**
-   * An estimate of the current lease time; never ahead of what the next entry will carry by more
-   * than a tick.
-   */
+ * Estimates the current lease time. The result is at most one tick ahead of the next entry's time.
+ */
   LeaseTime leaseNow();
 
-  /** What an acknowledgement of this log means. */
+  /**
+ * Returns the durability of an acknowledged command.
+ */
   Capabilities.Durability durability();
 
   /**
-   * Stops: what is under way fails as documented at {@link #submit}. Idempotent; bounded in time.
-   */
+ * Stops the log in bounded time. Pending commands fail as described in {@link #submit}. Idempotent.
+ */
   @Override
   void close();
 }

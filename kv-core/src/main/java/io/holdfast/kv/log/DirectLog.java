@@ -18,15 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log in memory, for one process: each command is an entry of its own, applied as soon as its
- * turn comes. Nothing survives the process. Thread-safe.
- *
- * <p>Threading: the state, the clock and the fields below it are confined to the tasks of {@link
- * Combiner}, which run one at a time, on the threads of the callers; that is the apply thread of
- * this log. Futures complete there.
+ * A non-persistent, single-process log that applies each command as its own entry. Thread-safe. <p>The state, clock and non-volatile fields are accessed only in {@link Combiner} tasks, which run serially on callers' threads and act as the apply thread. Futures complete in those tasks.
  */
 public final class DirectLog implements CommandLog {
-  /** Most commands that wait or run at once; above it, a submit is refused (guarantee G35). */
+  /**
+ * The maximum number of pending commands; further ones are rejected (guarantee G35).
+ */
   public static final int MAX_WAITING = 65_536;
 
   private static final long TERM = 1;
@@ -56,11 +53,9 @@ public final class DirectLog implements CommandLog {
   }
 
   /**
-   * A log that drives {@code state}, which it takes over, from its last applied entry on.
-   *
-   * @param scheduler runs the ticks of time, and long runs of commands that many threads brought;
-   *     stays the caller's to close, after the log
-   */
+ * Opens a log that takes ownership of {@code state} and continues from its last applied entry.
+ * @param scheduler runs expiry ticks and long backlogs; the caller closes it after the log
+ */
   public static DirectLog open(AppliedState state, Scheduler scheduler) {
     var opened = new DirectLog(state, scheduler);
     opened.scheduleTick();
@@ -82,7 +77,7 @@ public final class DirectLog implements CommandLog {
 
   @Override
   public CompletableFuture<Void> readBarrier() {
-    // What was acknowledged was applied before, so there is nothing to wait for.
+    // Commands are applied before they are acknowledged, so there is nothing to wait for.
     return closed
         ? CompletableFuture.failedFuture(Stop.CLOSED.failure())
         : CompletableFuture.completedFuture(null);
@@ -193,7 +188,7 @@ public final class DirectLog implements CommandLog {
       }
       if (outcome instanceof Outcome.Advanced advanced
           && advanced.leavesMoreDue(before, state.nextDeadline(), now.lease())) {
-        // Behind the commands that wait.
+        // Continue after the commands already queued.
         applying.run(this::tick);
         return;
       }
@@ -201,7 +196,9 @@ public final class DirectLog implements CommandLog {
     scheduleTick();
   }
 
-  /** The state may be half changed: nothing more may be read from it or written to it. */
+  /**
+ * Stops all reads and writes, because the state may be partially updated.
+ */
   private void stopAfter(Command command, Throwable broken) {
     log.error("Applying {} as entry {} failed; the store stops", command, index, broken);
     closed = true;
@@ -209,9 +206,8 @@ public final class DirectLog implements CommandLog {
   }
 
   /**
-   * Why nothing is applied any more. Each caller gets an exception of its own, since waiting adds
-   * traces to it.
-   */
+ * The reason the log stopped. Each caller gets a new exception, because blocking calls attach their stack traces to it.
+ */
   private record Stop(String message, @Nullable Throwable cause) {
     static final Stop CLOSED = new Stop("the store is closed: open a new one", null);
 

@@ -6,13 +6,7 @@ import io.holdfast.kv.time.Clock;
 import java.time.Duration;
 
 /**
- * Stamps log entries for one leader: wall time that never goes back nor stands still, and lease
- * time that goes on from where the log left it (guarantee G25). Confined to the thread that seals
- * batches.
- *
- * <p>Time between two stamps counts for at most {@code longestStep}: a leader that was paused does
- * not charge the pause to anybody's lease, so the renewals that waited behind the pause are applied
- * before anything expires. Stamp at least twice per step, also when idle, or lease time runs slow.
+ * Timestamps a leader's log entries with strictly increasing wall-clock time, and with lease time that resumes from the last entry (guarantee G25). Confined to the thread that seals batches. <p>Lease time advances by at most {@code longestStep} between stamps, so renewals delayed by a leader pause are applied before their leases expire. Call {@link #stamp} at least twice per step, even when idle, or lease time runs slow.
  */
 public final class LogClock {
   private final Clock clock;
@@ -22,7 +16,9 @@ public final class LogClock {
   private long wallEpochNanos;
   private long leaseNanos;
 
-  /** A clock that reads {@code clock} and has stood still so far. */
+  /**
+ * Creates a clock that starts at lease time zero.
+ */
   public LogClock(Clock clock, Duration longestStep) {
     this.clock = clock;
     this.longestStepNanos = longestStep.toNanos();
@@ -30,16 +26,17 @@ public final class LogClock {
   }
 
   /**
-   * Goes on from the times of the last applied entry; what passed since is not counted. Called when
-   * leading begins.
-   */
+ * Resumes from the last applied entry when this node becomes leader. Time since that entry is not counted.
+ */
   public void resume(WallTime lastWall, LeaseTime lastLease) {
     wallEpochNanos = lastWall.epochNanos();
     leaseNanos = lastLease.nanos();
     lastStampNanos = clock.nanos();
   }
 
-  /** The time now; its wall time is later than that of any stamp before. */
+  /**
+ * Returns the current time. The wall-clock part is greater than in any previous stamp.
+ */
   public Stamp stamp() {
     long now = clock.nanos();
     leaseNanos += Math.min(Math.max(0, now - lastStampNanos), longestStepNanos);
@@ -50,6 +47,8 @@ public final class LogClock {
     return new Stamp(new WallTime(wallEpochNanos), new LeaseTime(leaseNanos));
   }
 
-  /** Both times of one moment. */
+  /**
+ * The wall-clock and lease time of one instant.
+ */
   public record Stamp(WallTime wall, LeaseTime lease) {}
 }

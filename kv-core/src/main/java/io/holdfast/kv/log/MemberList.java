@@ -1,13 +1,13 @@
 package io.holdfast.kv.log;
 
 /**
- * Who belongs to the cluster, as replicated with the state: what the log's owner wrote, which
- * nobody else reads. Immutable.
- *
- * @param version of the list, one more with each change; 0: there never was one
- * @param text empty when there never was one
+ * The replicated cluster member list, which is opaque to the state machine. Immutable.
+ * @param version incremented on each change; 0 if never written
+ * @param text the encoded list; empty if never written
  */
 public record MemberList(long version, String text) {
-  /** That of a log that no cluster has written to. */
+  /**
+ * The value before any member list has been written.
+ */
   public static final MemberList NONE = new MemberList(0, "");
 }

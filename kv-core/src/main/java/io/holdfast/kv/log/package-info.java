@@ -1,6 +1,5 @@
 /**
- * The seam to consensus: a log takes commands in, orders them, makes them durable and has them
- * applied.
+ * The interface between the state machine and consensus, and an in-memory implementation.
  */
 @NullMarked
 package io.holdfast.kv.log;

@@ -10,9 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue that grows old at its front, and whose content is captured at the price of one reference
- * per some hundred items: they lie in chunks that are only ever appended to. Confined to the apply
- * thread; a capture is immutable. A chunk goes when its last item has been removed.
+ * A FIFO queue of append-only chunks, so that an immutable snapshot copies only one reference per chunk. A chunk is released when its last item is removed. Confined to the apply thread.
  */
 final class AgeingQueue<T> {
   private static final int FIRST_CHUNK = 4;
@@ -39,17 +37,21 @@ final class AgeingQueue<T> {
     size++;
   }
 
-  /** Items in it. */
+  
   int size() {
     return size;
   }
 
-  /** The oldest item; null when there is none. */
+  /**
+ * Returns the oldest item, or null if the queue is empty.
+ */
   @Nullable T peek() {
     return size == 0 ? null : chunks.getFirst()[removed];
   }
 
-  /** Removes the oldest item; there must be one. */
+  /**
+ * Removes the oldest item. The queue must not be empty.
+ */
   T remove() {
     T oldest = chunks.getFirst()[removed];
     removed++;
@@ -64,7 +66,9 @@ final class AgeingQueue<T> {
     return oldest;
   }
 
-  /** The newest item that is {@code wanted}; null when none is. */
+  /**
+ * Returns the newest matching item, or null if none matches.
+ */
   @Nullable T findNewest(Predicate<? super T> wanted) {
     int left = size;
     int at = filled;
@@ -82,17 +86,21 @@ final class AgeingQueue<T> {
     return null;
   }
 
-  /** What is in it now, oldest first. */
+  /**
+ * Returns an immutable snapshot, oldest first.
+ */
   Collection<T> capture() {
     return new Captured<>(List.copyOf(chunks), removed, size);
   }
 
-  @SuppressWarnings("unchecked") // Nobody outside sees the array.
+  @SuppressWarnings("unchecked") // The array never escapes this class.
   private T[] chunk(int length) {
     return (T[]) new Object[length];
   }
 
-  /** The items of some chunks, from {@code first} in the first one on. */
+  /**
+ * A view of chunks that starts at offset {@code first} in the first chunk.
+ */
   private static final class Captured<T> extends AbstractCollection<T> {
     private final List<T[]> chunks;
     private final int first;

@@ -8,8 +8,7 @@ import io.holdfast.kv.command.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the writes to a bucket: as before where the request is known, else by doing it or by
- * saying why not.
+ * Deduplicates, validates and applies the writes to one bucket.
  */
 final class AnsweredWrites {
   private final BucketState bucket;
@@ -21,9 +20,8 @@ final class AnsweredWrites {
   }
 
   /**
-   * The known answer comes before every check, so that a retry is never refused for its own first
-   * attempt.
-   */
+ * Deduplicates before validating, so that a retry cannot conflict with its own first attempt.
+ */
   Outcome answer(Command.Write write, Moment now) {
     MessageId id = write.id();
     if (id instanceof MessageId.None) {
@@ -32,7 +30,7 @@ final class AnsweredWrites {
     long hash = ContentHash.of(write);
     long window = bucket.config().duplicateWindow().toNanos();
     Outcome before = bucket.ids.answered(id, hash, now.leaseNanos(), window);
-    bucket.count(); // What was forgotten just now makes room.
+    bucket.count(); // The lookup may have evicted old IDs and freed quota.
     if (before != null) {
       return before;
     }
@@ -43,9 +41,8 @@ final class AnsweredWrites {
   }
 
   /**
-   * Why the write would be refused, if so and if nothing of it would be remembered; else null. Only
-   * writes with conditions or a time limit are looked at, since others are rarely refused.
-   */
+ * Returns the rejection if the write would fail without recording an outcome, otherwise null. Only writes with conditions or a deadline are checked, since others rarely fail.
+ */
   @Nullable Refusal refusalWithoutTrace(Command.Write write, Moment now) {
     boolean limited = !write.conditions().isEmpty() || !write.notAfter().equals(LeaseTime.NEVER);
     return limited && write.id() instanceof MessageId.None

@@ -25,14 +25,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One bucket: its entries with the indexes that only the apply thread uses. Its steps keep these
- * together; what may happen at all is decided before, by {@link AnsweredWrites}.
+ * The entries of one bucket and the indexes used by the apply thread. Methods keep them consistent; {@link AnsweredWrites} validates writes first.
  */
 final class BucketState {
   /**
-   * Life of the marker of an owned key where the bucket does not say: long enough for every watcher
-   * to see it.
-   */
+ * The default TTL of a lease-ended marker, long enough for watchers to observe it.
+ */
   private static final Ttl LEASE_MARKER_TTL = new Ttl(TimeUnit.SECONDS.toNanos(60));
 
   final BucketId id;
@@ -51,17 +49,21 @@ final class BucketState {
   private long lastRevision;
   private String lastMessageId = "";
 
-  /** The entry written last: the next one shares with it what is equal. */
+  /**
+ * The last entry written, with which the next one can share attributes.
+ */
   private @Nullable StoredEntry like;
 
-  /** A bucket that has just been created. */
+  /**
+ * Creates an empty bucket.
+ */
   BucketState(
       BucketId id, BucketConfig config, WallTime created, Quota quota, Republishing republishing) {
     this(config, created, new EntryTable(id, config, created.instant()), quota, republishing);
     count();
   }
 
-  @SuppressWarnings("this-escape") // The parts keep the reference and do not use it yet.
+  @SuppressWarnings("this-escape") // The components only store the reference during construction.
   private BucketState(
       BucketConfig config,
       WallTime created,
@@ -83,9 +85,8 @@ final class BucketState {
   }
 
   /**
-   * The bucket of a snapshot; {@code known}: the table that readers have of this life of the
-   * bucket, if any.
-   */
+ * Restores a bucket from a snapshot, reusing the {@code known} table if its incarnation matches.
+ */
   static BucketState restore(
       CapturedBucket captured, @Nullable EntryTable known, Quota quota, Republishing republishing) {
     BucketConfig config = captured.config();
@@ -109,7 +110,7 @@ final class BucketState {
     return bucket;
   }
 
-  /** The bucket as it is, for a snapshot. */
+  
   CapturedBucket capture() {
     return new CapturedBucket(
         config,
@@ -132,17 +133,23 @@ final class BucketState {
     return lastRevision;
   }
 
-  /** The foreign message id of the newest entry; empty: it has none. */
+  /**
+ * Returns the NATS message ID of the newest entry, or an empty string.
+ */
   String lastMessageId() {
     return lastMessageId;
   }
 
-  /** The newest entry of {@code key}, marker or not. */
+  /**
+ * Returns the newest value or marker of {@code key}, or null.
+ */
   @Nullable StoredEntry newest(String key) {
     return table.newest(key);
   }
 
-  /** Performs a write that nothing speaks against. */
+  /**
+ * Applies a validated write.
+ */
   Outcome.Written perform(Command.Write write, Moment now) {
     long first = lastRevision + 1;
     String messageId = write.id() instanceof MessageId.Foreign foreign ? foreign.id() : "";
@@ -169,7 +176,9 @@ final class BucketState {
     store(NewEntry.marker(key, MarkerReason.EXPIRED, ttl), now);
   }
 
-  /** Removes an entry without a marker, and with it what depended on it. */
+  /**
+ * Removes an entry without a marker and updates the indexes and lease ownership.
+ */
   void remove(StoredEntry stored) {
     String key = stored.key();
     KeyTrace trace = table.trace(key);
@@ -194,9 +203,8 @@ final class BucketState {
   }
 
   /**
-   * Removes the keys whose leases ended, with markers, until no dead instance owns anything;
-   * returns how many.
-   */
+ * Recursively purges the keys owned by ended leases and returns their number.
+ */
   int cascade(Moment now) {
     int keys = 0;
     Duration marker = config.limitMarkerTtl();
@@ -212,9 +220,8 @@ final class BucketState {
   }
 
   /**
-   * Ends a command: what is owned by the dead goes, a full bucket sheds its oldest, and all of it
-   * becomes visible.
-   */
+ * Finishes a command: purges keys of ended leases, evicts entries over the size limit and publishes the result.
+ */
   void settle(Moment now) {
     cascade(now);
     if (config.maxBytes() >= 0 && !config.flags().discardNew()) {
@@ -231,12 +238,16 @@ final class BucketState {
     table.publish(config, lastRevision);
   }
 
-  /** Counts towards the quota what the bucket takes now. */
+  /**
+ * Updates this bucket's quota usage.
+ */
   void count() {
     share.count(table, ids);
   }
 
-  /** Takes a new configuration; the caller has checked that it is allowed. */
+  /**
+ * Applies a validated configuration.
+ */
   void reconfigure(BucketConfig newConfig, Moment now) {
     int before = config.history();
     config = newConfig;
@@ -259,7 +270,7 @@ final class BucketState {
     StoredEntry before = trace == null ? null : trace.newest();
     boolean wasLive = before != null && before.isLive();
     long revision = ++lastRevision;
-    // One key string serves all entries of the key and its index.
+    // Share one key string among all its entries and indexes.
     String key = before == null ? next.key() : before.key();
     Entry entry =
         new Entry(
@@ -310,9 +321,8 @@ final class BucketState {
   }
 
   /**
-   * An older value is the newest again: it is live, but no lease instance, since its instance has
-   * ended.
-   */
+ * Handles an older value becoming the newest again. The key is live, but its lease stays ended.
+ */
   private void surface(KeyTrace trace) {
     StoredEntry again = trace.newest();
     if (again.isLive()) {
@@ -331,7 +341,9 @@ final class BucketState {
     }
   }
 
-  /** Where expiry leaves markers, nothing lives shorter than they do (source: NATS ADR-43). */
+  /**
+ * Raises a TTL to the limit marker TTL if the bucket keeps history (NATS ADR-43).
+ */
   Ttl effective(Ttl asked) {
     long marker = config.limitMarkerTtl().toNanos();
     return asked.isFinite() && config.history() != 1 && asked.nanos() < marker

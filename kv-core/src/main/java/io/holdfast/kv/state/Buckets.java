@@ -13,8 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All buckets: they come, change and go here, together with the tables that readers have of them
- * and with what they take of the quota. Confined to the apply thread.
+ * Creates, updates and deletes buckets, maintaining their read views and quota usage. Confined to the apply thread.
  */
 final class Buckets {
   final Tables tables = new Tables();
@@ -27,12 +26,16 @@ final class Buckets {
     return byName.get(name);
   }
 
-  /** All of them, by name. */
+  /**
+ * Returns all buckets in name order.
+ */
   Collection<BucketState> all() {
     return byName.values();
   }
 
-  /** The incarnation that the newest bucket got; each gets a greater one than all before. */
+  /**
+ * Returns the highest incarnation assigned so far.
+ */
   long incarnations() {
     return incarnations;
   }
@@ -55,7 +58,9 @@ final class Buckets {
     return new Outcome.BucketReady(incarnations, true);
   }
 
-  /** Gives the bucket another configuration, where that is allowed and there is room for it. */
+  /**
+ * Applies a new configuration if the change is allowed and fits the quota.
+ */
   Outcome reconfigure(BucketState bucket, BucketConfig config, Moment now) {
     Refusal refusal = ConfigChange.refusal(bucket.config(), config);
     if (refusal == null) {
@@ -77,7 +82,7 @@ final class Buckets {
     return new Outcome.Removed(1);
   }
 
-  /** The answer to a command about a bucket that does not exist. */
+  
   static Outcome notFound(String bucket) {
     return refused(Refusal.Code.BUCKET_NOT_FOUND, bucket);
   }
@@ -86,7 +91,9 @@ final class Buckets {
     return new Outcome.Refused(Refusal.of(code, subject));
   }
 
-  /** Shows readers what of the quota is taken now. */
+  /**
+ * Publishes the current quota usage to readers.
+ */
   void showUsage() {
     tables.usage(quota.used(), quota.limit());
   }
@@ -100,9 +107,8 @@ final class Buckets {
   }
 
   /**
-   * Replaces all buckets by those of a snapshot. Readers keep the table of a bucket that is in both
-   * and was not created anew in between; the other tables end.
-   */
+ * Replaces all buckets from a snapshot. Tables with an unchanged incarnation are reused; the others are closed.
+ */
   void restore(CapturedState captured) {
     incarnations = captured.incarnations();
     quota.limit(captured.quota());

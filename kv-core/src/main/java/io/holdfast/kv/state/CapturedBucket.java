@@ -8,12 +8,11 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * One bucket at one moment, as a snapshot holds it. Immutable.
- *
- * @param sourcePositions up to where each source was copied
- * @param entries in revision order
- * @param foreign message ids, oldest first
- * @param clients with their answers, longest idle first
+ * An immutable snapshot of one bucket.
+ * @param sourcePositions the copy position of each source
+ * @param entries the entries in revision order
+ * @param foreign the retained NATS message IDs, oldest first
+ * @param clients the stored outcomes per client, least recently active first
  */
 record CapturedBucket(
     BucketConfig config,

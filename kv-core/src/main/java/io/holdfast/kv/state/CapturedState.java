@@ -12,8 +12,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * The whole state at one applied index. Immutable; may be written and hashed on any thread while
- * applying goes on, since the entries it refers to never change.
+ * An immutable snapshot of the whole state. Any thread can serialize or hash it while further entries are applied.
  */
 public final class CapturedState implements AppliedState.Captured {
   private final long appliedIndex;
@@ -54,22 +53,28 @@ public final class CapturedState implements AppliedState.Captured {
     return leaseNanos;
   }
 
-  /** The greatest incarnation given so far. */
+  /**
+ * Returns the highest incarnation assigned so far.
+ */
   long incarnations() {
     return incarnations;
   }
 
-  /** Bytes that the state may take; {@link StateUsage#NO_QUOTA}: no limit. */
+  /**
+ * Returns the quota in bytes, or {@link StateUsage#NO_QUOTA}.
+ */
   long quota() {
     return quota;
   }
 
-  /** Who belongs to the cluster. */
+  
   MemberList members() {
     return members;
   }
 
-  /** In name order. */
+  /**
+ * Returns the buckets in name order.
+ */
   List<CapturedBucket> buckets() {
     return buckets;
   }

@@ -5,12 +5,18 @@ import io.holdfast.kv.command.Outcome;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/** The answers that one client of ours may still ask for again, in the order they were given. */
+/**
+ * The outcomes of requests that one Holdfast client may still retry, in apply order.
+ */
 final class ClientAnswers {
-  /** One request, a hash of what it asked, and the answer. */
+  /**
+ * A request's sequence number, content hash and outcome.
+ */
   record Answer(long sequence, long contentHash, long leaseNanos, Outcome outcome) {}
 
-  /** A client's table at one moment. */
+  /**
+ * An immutable snapshot of one client's outcomes.
+ */
   record Captured(
       String client,
       long greatestSequence,
@@ -25,7 +31,7 @@ final class ClientAnswers {
 
   ClientAnswers() {}
 
-  /** From a snapshot. */
+  
   ClientAnswers(Captured captured) {
     this.greatestSequence = captured.greatestSequence();
     this.forgottenBelow = captured.forgottenBelow();
@@ -33,16 +39,15 @@ final class ClientAnswers {
     captured.answers().forEach(answers::add);
   }
 
-  /** For a snapshot. */
+  
   Captured capture(String client) {
     return new Captured(
         client, greatestSequence, forgottenBelow, lastLeaseNanos, answers.capture());
   }
 
   /**
-   * The first answer again, or a refusal where the number was used for something else or is
-   * forgotten; else null. What was answered until {@code untilLeaseNanos} is forgotten first.
-   */
+ * Returns the stored outcome, a rejection if the ID was reused or has expired, or null for a new request. First evicts outcomes up to {@code untilLeaseNanos}.
+ */
   @Nullable Outcome find(MessageId.Request request, long contentHash, long untilLeaseNanos) {
     forgetUntil(untilLeaseNanos);
     long sequence = request.sequence();
@@ -73,7 +78,9 @@ final class ClientAnswers {
     }
   }
 
-  /** A later retry of what is forgotten here is refused rather than done twice. */
+  /**
+ * Evicts old outcomes. Later retries of those requests are rejected rather than applied twice.
+ */
   private void forgetUntil(long leaseNanos) {
     for (Answer oldest = answers.peek();
         oldest != null && oldest.leaseNanos() <= leaseNanos;
@@ -82,7 +89,7 @@ final class ClientAnswers {
     }
   }
 
-  /** Answers that are kept. */
+  
   int size() {
     return answers.size();
   }

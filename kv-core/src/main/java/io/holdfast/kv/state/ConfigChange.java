@@ -4,11 +4,15 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.command.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** Which changes of a bucket's configuration are allowed (source: NATS stream update). */
+/**
+ * Validates bucket configuration changes using the rules for NATS stream updates.
+ */
 final class ConfigChange {
   private ConfigChange() {}
 
-  /** Why {@code after} may not follow {@code before}; null when it may. */
+  /**
+ * Returns the reason the change is forbidden, or null if it is allowed.
+ */
   static @Nullable Refusal refusal(BucketConfig before, BucketConfig after) {
     String field = null;
     if (before.storage() != after.storage()) {

@@ -9,9 +9,7 @@ import io.holdfast.kv.command.MessageId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A 64-bit hash of what a write asks for: its conditions and operations. Not of its message id, and
- * not of {@code notAfter}, which each attempt of one request counts anew. Equal on every replica
- * and in every release: it is part of snapshots. It guards against mistakes, not against forgery.
+ * A non-cryptographic 64-bit hash of a write's conditions and operations. It excludes the message ID and {@code notAfter}, which changes between retries. Snapshots store the hash, so it must be identical across replicas and releases.
  */
 final class ContentHash {
   private static final long PRIME = 0x9E3779B97F4A7C15L;
@@ -20,7 +18,9 @@ final class ContentHash {
 
   private ContentHash() {}
 
-  /** The hash of {@code write}; 0 when it carries no request number, since nobody will ask. */
+  /**
+ * Returns the hash of {@code write}, or 0 if it has no request ID and needs none.
+ */
   static long of(Command.Write write) {
     if (!(write.id() instanceof MessageId.Request)) {
       return 0;

@@ -4,9 +4,7 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * Revisions by deadline, earliest first, equal deadlines by revision: a binary heap of two numbers
- * per entry. An entry that goes before its deadline stays inside as a stale one and is passed over;
- * when more than half are stale the heap is built anew, so its size follows what is retained.
+ * A binary heap ordered by (deadline, revision). Entries removed before their deadline are deleted lazily. The heap is rebuilt when more than half are stale, which bounds its size.
  */
 final class DeadlineQueue {
   private static final int SLACK = 1024;
@@ -17,7 +15,9 @@ final class DeadlineQueue {
   private int size;
   private int stale;
 
-  /** A queue that asks {@code retained} whether a revision is still there. */
+  /**
+ * Creates a queue that uses {@code retained} to detect stale revisions.
+ */
   DeadlineQueue(LongPredicate retained) {
     this.retained = retained;
   }
@@ -39,7 +39,9 @@ final class DeadlineQueue {
     set(at, deadlineNanos, revision);
   }
 
-  /** Notes that an entry that was added is no longer retained. */
+  /**
+ * Records that one queued entry has become stale.
+ */
   void noteGone() {
     stale++;
     if (stale > size / 2 + SLACK) {
@@ -47,13 +49,17 @@ final class DeadlineQueue {
     }
   }
 
-  /** The earliest deadline; {@link Long#MAX_VALUE} when there is none. */
+  /**
+ * Returns the earliest deadline, or {@link Long#MAX_VALUE} if empty.
+ */
   long earliest() {
     dropStale();
     return size == 0 ? Long.MAX_VALUE : deadlines[0];
   }
 
-  /** The revision with the earliest deadline; there must be one. */
+  /**
+ * Returns the revision with the earliest deadline. The queue must not be empty.
+ */
   long revision() {
     return revisions[0];
   }

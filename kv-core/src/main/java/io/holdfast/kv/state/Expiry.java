@@ -7,15 +7,16 @@ import io.holdfast.kv.watch.KeyTrace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the entries of a bucket expire. An entry's own time to live waits in a queue; the bucket's
- * age limit needs none, since it runs out in revision order.
+ * Expires the entries of a bucket. Per-key TTLs use a priority queue. The bucket TTL needs none, because it expires entries in revision order.
  */
 final class Expiry {
   private final BucketState bucket;
   private final DeadlineQueue queue;
   private long ageLimitNanos;
 
-  /** Everything retained below this revision never ages. */
+  /**
+ * Retained entries below this revision are exempt from the bucket TTL.
+ */
   private long ageingFrom = 1;
 
   Expiry(BucketState bucket) {
@@ -31,23 +32,31 @@ final class Expiry {
     }
   }
 
-  /** Notes that an entry with a time to live of its own was removed. */
+  /**
+ * Records the removal of an entry with a per-key TTL.
+ */
   void noteGone() {
     queue.noteGone();
   }
 
-  /** The age limit may have changed; it counts for everything retained. */
+  /**
+ * Reloads the bucket TTL, which applies to existing entries too.
+ */
   void reconfigured() {
     ageLimitNanos = bucket.config().ttl().toNanos();
     ageingFrom = 1;
   }
 
-  /** The lease time at which something next expires; {@link Long#MAX_VALUE}: nothing will. */
+  /**
+ * Returns the earliest deadline in lease time, or {@link Long#MAX_VALUE} if none.
+ */
   long nextDeadline() {
     return Math.min(queue.earliest(), ageDeadline(ageing()));
   }
 
-  /** Removes what is due, at most {@code most} entries; the result tells how much of either. */
+  /**
+ * Removes up to {@code most} expired entries.
+ */
   Expired expire(Moment now, int most) {
     long keys = 0;
     int entries = 0;
@@ -63,9 +72,8 @@ final class Expiry {
   }
 
   /**
-   * The same, but what a lease owned goes right after it, and counts; it goes as a whole, so there
-   * may be more in the end.
-   */
+ * Removes expired entries and the keys they own. A lease's keys are removed together, so the total can exceed {@code most}.
+ */
   Expired expireWithOwned(Moment now, int most) {
     long keys = 0;
     int entries = 0;
@@ -80,7 +88,9 @@ final class Expiry {
     return new Expired(keys, entries);
   }
 
-  /** What a tick did to a bucket: live keys that ended, and entries removed in all. */
+  /**
+ * The number of live keys that expired and the total number of entries removed.
+ */
   record Expired(long keys, int entries) {}
 
   private @Nullable StoredEntry nextDue(long leaseNanos) {

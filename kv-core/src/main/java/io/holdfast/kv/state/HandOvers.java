@@ -10,13 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Turns a hand-over into what it comes to in the present state: a put and a delete, or a purge. All
- * checks and limits then apply as to any write. Stateless; called by the apply thread.
+ * Expands a hand-over into a put and a delete, or a purge, so that the usual checks and limits apply. Called on the apply thread.
  */
 final class HandOvers {
   private HandOvers() {}
 
-  /** {@code write} without a hand-over; itself where it has none. */
+  /**
+ * Returns {@code write} with any hand-over expanded.
+ */
   static Command.Write resolved(Command.Write write, BucketState bucket) {
     List<Operation> asked = write.operations();
     for (int i = 0; i < asked.size(); i++) {

@@ -17,17 +17,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a bucket in order, for questions about prefixes. Each of its two indexes is built
- * when the first question comes that needs it and kept up to date from then on, so that buckets
- * without such conditions do not pay for it. The answers do not depend on when it was built.
- *
- * <p>Questions about live keys have an index of their own: a queue whose waiters come and go leaves
- * thousands of markers for each of its live tickets.
+ * Sorted key indexes for prefix queries. Each index is built on first use, so other buckets pay nothing; results do not depend on when it was built. <p>Live keys have a separate index because a busy lock queue leaves thousands of markers per live entry.
  */
 final class KeyOrder {
   private final EntryTable table;
 
-  /** Every key of which anything is kept. */
+  /**
+ * All keys with a retained value or marker.
+ */
   private @Nullable NavigableSet<String> all;
 
   /** The keys whose newest entry is live. */
@@ -39,7 +36,9 @@ final class KeyOrder {
     this.table = table;
   }
 
-  /** Something was kept or removed of {@code key}, or its newest entry is another one. */
+  /**
+ * Updates the indexes after the newest entry of {@code key} has changed.
+ */
   void changed(String key) {
     if (all == null && live == null) {
       return;
@@ -59,13 +58,17 @@ final class KeyOrder {
     }
   }
 
-  /** The smallest revision of a live key that begins with {@code prefix}; 0: there is none. */
+  /**
+ * Returns the lowest live revision under {@code prefix}, or 0 if none.
+ */
   long oldestLiveUnder(String prefix) {
     var entries = prefixes.under(prefix);
     return entries.isEmpty() ? 0 : entries.firstKey();
   }
 
-  /** The oldest live entry that a lease owns, of a key that begins with {@code prefix}. */
+  /**
+ * Returns the oldest live, lease-owned entry under {@code prefix}, or null.
+ */
   @Nullable StoredEntry oldestOwnedUnder(String prefix) {
     for (StoredEntry entry : prefixes.under(prefix).values()) {
       if (entry.owner().isPresent()) {
@@ -75,13 +78,15 @@ final class KeyOrder {
     return null;
   }
 
-  /** The greatest revision of a live key that begins with {@code prefix}; 0: there is none. */
+  /**
+ * Returns the highest live revision under {@code prefix}, or 0 if none.
+ */
   long newestLiveUnder(String prefix) {
     var entries = prefixes.under(prefix);
     return entries.isEmpty() ? 0 : entries.lastKey();
   }
 
-  /** Whether fewer than {@code count} live keys begin with {@code prefix}. */
+  
   boolean hasFewerLiveUnder(String prefix, long count) {
     return prefixes.under(prefix).size() < count;
   }
@@ -108,9 +113,8 @@ final class KeyOrder {
   }
 
   /**
-   * The greatest revision, markers included, of a key that matches {@code filter}; 0: there is
-   * none.
-   */
+ * Returns the highest revision of a matching value or marker, or 0 if none.
+ */
   long newestMatching(String filter) {
     if (KeyFilter.isLiteral(filter)) {
       StoredEntry newest = table.newest(filter);
@@ -132,10 +136,8 @@ final class KeyOrder {
   }
 
   /**
-   * The newest entries of the live keys that may match {@code filter}, at least of all that do, in
-   * revision order; null when they cannot be told without visiting more than {@code most} keys, or
-   * without an index that nobody has needed so far.
-   */
+ * Returns a superset of the matching live entries in revision order, or null if that would require visiting more than {@code most} keys or building an index.
+ */
   @Nullable List<StoredEntry> liveUnder(KeyFilter filter, int most) {
     var found = new TreeMap<Long, StoredEntry>();
     int visited = 0;

@@ -11,11 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 
 /**
- * The live entries of a bucket that match a filter, at one revision. Immutable; found or captured
- * on the apply thread at once, however much it is, and meant to be sifted on any other.
+ * An immutable snapshot for listing live entries. It is captured cheaply on the apply thread and can be filtered on another.
  */
 public final class LiveEntries {
-  /** So many are sifted in less time than it takes to wake another thread. */
+  /**
+ * Filtering this many entries is cheaper than waking another thread.
+ */
   static final int FEW = 256;
 
   private final Collection<StoredEntry> captured;
@@ -30,12 +31,16 @@ public final class LiveEntries {
     this.revision = revision;
   }
 
-  /** Whether {@link #listing} takes microseconds only. */
+  /**
+ * Returns whether {@link #listing} is cheap enough to run inline.
+ */
   public boolean isQuick() {
     return captured.size() <= FEW;
   }
 
-  /** The entries in revision order. */
+  /**
+ * Returns the matching live entries in revision order.
+ */
   public Listing<Entry> listing() {
     var found = new ArrayList<Entry>();
     for (StoredEntry stored : oneEach ? captured : newestOfEach()) {

@@ -1,9 +1,8 @@
 package io.holdfast.kv.state;
 
 /**
- * When a command is applied. Immutable.
- *
- * @param wallNanos wall time, nanoseconds since the epoch, never going back from entry to entry
- * @param leaseNanos lease time in nanoseconds, never going back
+ * The time at which a command is applied. Neither part ever decreases.
+ * @param wallNanos the wall-clock time in epoch nanoseconds
+ * @param leaseNanos the lease time in nanoseconds
  */
 record Moment(long wallNanos, long leaseNanos) {}

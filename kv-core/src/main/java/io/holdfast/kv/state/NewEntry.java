@@ -11,10 +11,9 @@ import io.holdfast.kv.Ttl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be written under a key, before it has a revision. Immutable.
- *
- * @param ttl as asked for; the bucket may lengthen it
- * @param alone whether it takes the place of everything kept of the key
+ * An entry that has not yet been assigned a revision.
+ * @param ttl the requested TTL, which the bucket may extend
+ * @param alone whether the entry replaces the key's entire history
  */
 record NewEntry(
     String key,
@@ -26,7 +25,7 @@ record NewEntry(
     @Nullable LeaseRef owner,
     boolean alone) {
 
-  /** What a client's operation writes. */
+  
   static NewEntry of(Operation operation) {
     if (operation instanceof Operation.Put put) {
       return new NewEntry(
@@ -54,7 +53,9 @@ record NewEntry(
         purge);
   }
 
-  /** The marker of a key that the store itself ends. */
+  /**
+ * Creates the marker for an expired key or a key whose lease ended.
+ */
   static NewEntry marker(String key, MarkerReason reason, Ttl ttl) {
     return new NewEntry(key, EntryKind.PURGE, reason, Bytes.EMPTY, Headers.NONE, ttl, null, true);
   }

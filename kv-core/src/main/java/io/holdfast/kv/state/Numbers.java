@@ -5,16 +5,16 @@ import io.holdfast.kv.Operation;
 import io.holdfast.kv.StoredEntry;
 
 /**
- * Whether a renewal says what the entry before it said, but for its numbers: a counter or a time
- * gets longer now and then. That is bounded, however often it happens: no number may have more
- * digits than a {@code long}.
+ * Recognizes renewals that change only decimal numbers, such as a counter or timestamp. Their growth is bounded because no number may have more digits than a {@code long}.
  */
 final class Numbers {
   private static final int MOST_DIGITS = 19;
 
   private Numbers() {}
 
-  /** Whether {@code put} differs from {@code before} in decimal numbers alone. */
+  /**
+ * Returns whether {@code put} differs from {@code before} only in decimal numbers.
+ */
   static boolean alone(StoredEntry before, Operation.Put put) {
     return alone(before.headers().block(), put.headers().block())
         && alone(before.value(), put.value());

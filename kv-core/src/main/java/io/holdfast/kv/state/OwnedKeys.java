@@ -9,8 +9,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which live keys each lease instance owns, and which instances have ended in the command under
- * way.
+ * Tracks the live keys of each lease, and the leases ended by the current command.
  */
 final class OwnedKeys {
   private final Map<LeaseRef, TreeSet<String>> byLease = new HashMap<>();
@@ -27,12 +26,16 @@ final class OwnedKeys {
     }
   }
 
-  /** Notes that an instance is dead: what it owns, now or until the command ends, is to go. */
+  /**
+ * Schedules the removal of a lease's keys, including any attached later in this command.
+ */
   void noteEnded(LeaseRef lease) {
     ended.add(lease);
   }
 
-  /** The instance that ended first and still owns something; null when all is done. */
+  /**
+ * Returns the next ended lease that still owns keys, or null.
+ */
   @Nullable LeaseRef nextEnded() {
     LeaseRef next = ended.poll();
     while (next != null && !byLease.containsKey(next)) {
@@ -41,7 +44,9 @@ final class OwnedKeys {
     return next;
   }
 
-  /** Takes the keys of {@code owner}, in key order. */
+  /**
+ * Removes and returns the keys of {@code owner} in sorted order.
+ */
   SortedSet<String> take(LeaseRef owner) {
     TreeSet<String> keys = byLease.remove(owner);
     return keys == null ? new TreeSet<>() : keys;

@@ -7,9 +7,7 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which keys of a bucket live only as long as another one does. The life of a key, from a first
- * value to its end, is a lease instance, and may own keys; what it owns is to go when it ends. The
- * table is told of each change first: its newest entries say which lives go on.
+ * Tracks lease ownership in a bucket. Any key can act as a lease from its creation to its removal, at which point the keys it owns are removed too. Callers update the table first, because it determines which leases are alive.
  */
 final class Ownership {
   private final EntryTable table;
@@ -24,7 +22,9 @@ final class Ownership {
     return newest != null && newest.isLive() && newest.birth() == lease.revision();
   }
 
-  /** An entry came with a snapshot. */
+  /**
+ * Indexes an entry loaded from a snapshot.
+ */
   void restored(StoredEntry stored) {
     LeaseRef owner = stored.owner().orElse(null);
     StoredEntry newest = owner == null ? null : table.newest(stored.key());
@@ -33,7 +33,9 @@ final class Ownership {
     }
   }
 
-  /** {@code stored} is the newest of its key now, in the place of {@code before}, if any. */
+  /**
+ * Updates ownership after {@code stored} has replaced {@code before} as the newest entry.
+ */
   void written(@Nullable StoredEntry before, StoredEntry stored) {
     LeaseRef owner = stored.owner().orElse(null);
     if (before != null && before.isLive()) {
@@ -48,7 +50,9 @@ final class Ownership {
     }
   }
 
-  /** The life of a key ended with {@code live}, its newest entry. */
+  /**
+ * Updates ownership after the current value of a key was removed.
+ */
   void ended(StoredEntry live) {
     LeaseRef owner = live.owner().orElse(null);
     if (owner != null) {
@@ -59,7 +63,9 @@ final class Ownership {
     }
   }
 
-  /** An older value is the newest of its key again. */
+  /**
+ * Updates ownership after an older value has become the newest again.
+ */
   void surfaced(StoredEntry again) {
     LeaseRef owner = again.owner().orElse(null);
     if (owner != null) {
@@ -67,12 +73,16 @@ final class Ownership {
     }
   }
 
-  /** The instance that ended first and still owns something; null when all is done. */
+  /**
+ * Returns the next ended lease that still owns keys, or null.
+ */
   @Nullable LeaseRef nextEnded() {
     return owned.nextEnded();
   }
 
-  /** Takes the keys of {@code owner}, in key order. */
+  /**
+ * Removes and returns the keys of {@code owner} in sorted order.
+ */
   SortedSet<String> take(LeaseRef owner) {
     return owned.take(owner);
   }
@@ -84,7 +94,9 @@ final class Ownership {
     }
   }
 
-  /** An instance that ended earlier in this command passes the key on to its end. */
+  /**
+ * Attaches a key to a lease, scheduling its removal if the lease has already ended.
+ */
   private void own(LeaseRef owner, String key) {
     owned.add(owner, key);
     if (!isAlive(owner)) {

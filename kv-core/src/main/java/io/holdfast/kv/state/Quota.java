@@ -7,8 +7,7 @@ import io.holdfast.kv.watch.StateUsage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The quota on the size of the whole state, and what of it is used. Part of the replicated state:
- * every replica counts the same and so refuses the same. Confined to the apply thread.
+ * The size limit and usage of the whole state. Accounting is deterministic, so all replicas reject the same writes. Confined to the apply thread.
  */
 final class Quota {
   private long limit = StateUsage.NO_QUOTA;
@@ -22,34 +21,44 @@ final class Quota {
     return limit != StateUsage.NO_QUOTA;
   }
 
-  /** What is used; more than the limit where that was lowered, or where markers came on top. */
+  /**
+ * Returns the usage, which can exceed the limit because of markers or a lowered limit.
+ */
   long used() {
     return used;
   }
 
-  /** Sets the limit, in bytes; {@link StateUsage#NO_QUOTA}: none. */
+  /**
+ * Sets the limit in bytes, or {@link StateUsage#NO_QUOTA}.
+ */
   void limit(long bytes) {
     limit = bytes;
   }
 
-  /** Why the state may not grow by so many bytes for {@code subject}; null when it may. */
+  /**
+ * Returns a rejection if {@code growth} bytes would exceed the quota, otherwise null.
+ */
   @Nullable Refusal refusal(String subject, long growth) {
     return isSet() && growth > 0 && used + growth > limit
         ? new Refusal(Refusal.Code.QUOTA_EXCEEDED, subject, -1, limit, used + growth)
         : null;
   }
 
-  /** What a bucket uses of it, from nothing on. */
+  
   Share share() {
     return new Share();
   }
 
-  /** What one bucket uses of the quota, as of its last count. */
+  /**
+ * The quota usage of one bucket.
+ */
   final class Share {
     private long config;
     private long counted;
 
-    /** What it would take more with that configuration. */
+    /**
+ * Returns the additional bytes that the new configuration would use.
+ */
     long growth(BucketConfig after) {
       return StateUsage.ofConfig(after) - config;
     }
@@ -58,12 +67,16 @@ final class Quota {
       config = StateUsage.ofConfig(now);
     }
 
-    /** Counts what the bucket takes now, in constant time. */
+    /**
+ * Recomputes the bucket's usage in constant time.
+ */
     void count(EntryTable table, RememberedIds ids) {
       count(config + StateUsage.ofEntries(table.entries(), table.bytes()) + ids.bytes());
     }
 
-    /** The bucket is gone. */
+    /**
+ * Releases the usage of a deleted bucket.
+ */
     void end() {
       count(0);
     }

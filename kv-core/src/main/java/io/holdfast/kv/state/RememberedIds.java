@@ -13,30 +13,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message ids of one bucket and what they were answered (guarantee G5). Foreign ids are kept
- * for the bucket's duplicate window; the answers to our own clients, which retry for longer than
- * that may be, for at least {@link MessageId.Request#SHORTEST_MEMORY}. Time is lease time. Both
- * tables are in the order in which their items run out, so the old leave from the front.
+ * Stores a bucket's message IDs and outcomes for deduplication (guarantee G5). NATS IDs are retained for the duplicate window. Holdfast clients may retry for longer, so their outcomes are retained for at least {@link MessageId.Request#SHORTEST_MEMORY}. Both tables are in expiry order and use lease time.
  */
 final class RememberedIds {
-  /** What a foreign id was accepted as. */
+  /**
+ * A NATS message ID and the outcome of its write.
+ */
   record Accepted(String id, long leaseNanos, Outcome.Written outcome) {}
 
   private final HashMap<String, Accepted> foreign = new HashMap<>();
   private final AgeingQueue<Accepted> foreignByAge = new AgeingQueue<>();
   private final LinkedHashMap<String, ClientAnswers> clients = new LinkedHashMap<>();
 
-  /** What the items take, but for the answers in {@link #clients}. */
+  /**
+ * Quota usage, excluding the outcomes in {@link #clients}.
+ */
   private long bytes;
 
   private long answers;
 
-  /** What all of it takes in memory, as the quota counts it. */
+  /**
+ * Returns the total quota usage.
+ */
   long bytes() {
     return bytes + answers * StateUsage.ANSWER_BYTES;
   }
 
-  /** What a foreign id takes. */
+  /**
+ * Returns the quota usage of one NATS message ID.
+ */
   static long bytes(String id) {
     return (long) StateUsage.ID_BYTES + Names.utf8Length(id);
   }
@@ -45,7 +50,9 @@ final class RememberedIds {
     return (long) StateUsage.CLIENT_BYTES + Names.utf8Length(client);
   }
 
-  /** The answer that {@code id} already has; null when the write is new. */
+  /**
+ * Returns the stored outcome for {@code id}, or null for a new write.
+ */
   @Nullable Outcome answered(MessageId id, long contentHash, long leaseNanos, long windowNanos) {
     forget(leaseNanos, windowNanos);
     if (id instanceof MessageId.Foreign named) {
@@ -65,7 +72,9 @@ final class RememberedIds {
     return null;
   }
 
-  /** Remembers the first answer to {@code id}. */
+  /**
+ * Stores the first outcome for {@code id}.
+ */
   void remember(MessageId id, long contentHash, Outcome outcome, long leaseNanos) {
     if (id instanceof MessageId.Foreign named) {
       if (outcome instanceof Outcome.Written written) {
@@ -84,19 +93,23 @@ final class RememberedIds {
     }
   }
 
-  /** The foreign ids, oldest first. */
+  /**
+ * Returns the NATS message IDs, oldest first.
+ */
   Collection<Accepted> captureForeign() {
     return foreignByAge.capture();
   }
 
-  /** The clients, longest idle first. */
+  /**
+ * Returns the clients, least recently active first.
+ */
   List<ClientAnswers.Captured> captureClients() {
     var captured = new ArrayList<ClientAnswers.Captured>();
     clients.forEach((client, answers) -> captured.add(answers.capture(client)));
     return captured;
   }
 
-  /** Takes over what a snapshot holds. */
+  
   void restore(Collection<Accepted> accepted, List<ClientAnswers.Captured> captured) {
     accepted.forEach(this::accept);
     for (ClientAnswers.Captured next : captured) {
@@ -107,7 +120,9 @@ final class RememberedIds {
     }
   }
 
-  /** Drops what has been kept long enough, in a bucket whose duplicate window is that. */
+  /**
+ * Evicts IDs and clients whose retention period has elapsed.
+ */
   void forget(long leaseNanos, long windowNanos) {
     long before = leaseNanos - windowNanos;
     for (Accepted oldest = foreignByAge.peek();

@@ -12,7 +12,9 @@ import java.util.List;
 /** Removes entries of a bucket without leaving markers, where its configuration allows it. */
 @FunctionalInterface
 interface Removal {
-  /** Removes from {@code bucket}, or says why not. */
+  /**
+ * Performs the removal and returns its outcome.
+ */
   Outcome from(BucketState bucket);
 
   /** Removes one revision. */
@@ -29,7 +31,9 @@ interface Removal {
     return new Outcome.Removed(1);
   }
 
-  /** Removes the matching entries, oldest first, but for the newest {@code keep} of them. */
+  /**
+ * Removes matching entries, oldest first, retaining the newest {@code keep}.
+ */
   static Outcome entries(BucketState bucket, Command.PurgeEntries purge) {
     if (bucket.config().flags().denyPurge()) {
       return new Outcome.Refused(Refusal.of(Refusal.Code.PURGE_DISABLED, bucket.id.name()));

@@ -17,18 +17,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether there is room for a write: in its bucket, and in the quota of the whole state. What makes
- * room, or keeps leases and locks going, always has it: markers, values no larger than what they
- * displace, and renewals. Each of these is bounded, so that none is a way past the quota.
+ * Checks a write against the bucket size limit and the state quota. Markers, renewals and values no larger than those they replace are allowed, so that space can be freed and locks keep working. Each exemption is bounded and cannot be used to bypass the quota.
  */
 final class Room {
-  /** A marker that is gone after so long counts nothing: it settles an attempt, then goes. */
+  /**
+ * Markers that expire within this time, such as those cancelling an acquire, are exempt.
+ */
   static final long BRIEF_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  /** An id that is forgotten after so long counts once it is there, but stops no write. */
+  /**
+ * Message IDs retained for at most this time count as usage but never cause a rejection.
+ */
   private static final Duration BRIEF_MEMORY = MessageId.Request.SHORTEST_MEMORY;
 
-  /** Headers that a marker may carry beside its key, in bytes; more counts like a value. */
+  /**
+ * The header bytes of a marker that are exempt; any excess counts like a value.
+ */
   static final int MARKER_HEADERS = 256;
 
   private static final Freed NOTHING = new Freed(0, 0);
@@ -41,16 +45,22 @@ final class Room {
     this.quota = quota;
   }
 
-  /** What goes in the same step as an operation. */
+  /**
+ * The entries and bytes that an operation frees.
+ */
   private record Freed(long entries, long bytes) {}
 
-  /** Why there is none for a write of that id; null when there is. */
+  /**
+ * Returns a rejection if the write does not fit, otherwise null.
+ */
   @Nullable Refusal refusal(List<Operation> operations, MessageId id) {
     Refusal full = bucket.config().maxBytes() >= 0 ? inBucket(operations) : null;
     return full == null && quota.isSet() ? inQuota(operations, id) : full;
   }
 
-  /** Source: NATS discard policy, with markers let through. */
+  /**
+ * Applies the NATS discard policy, except that markers are always allowed.
+ */
   private @Nullable Refusal inBucket(List<Operation> operations) {
     long limit = bucket.config().maxBytes();
     boolean discardNew = bucket.config().flags().discardNew();
@@ -77,9 +87,8 @@ final class Room {
   }
 
   /**
-   * What a write frees counts for it, so that a lock can be handed over: its next holder's record
-   * comes from the ticket that goes.
-   */
+ * Checks net growth, so that a lock hand-over can reuse the space of the waiter's queue entry.
+ */
   private @Nullable Refusal inQuota(List<Operation> operations, MessageId id) {
     long growth = growth(id);
     var step = new Step(operations);
@@ -95,13 +104,17 @@ final class Room {
     return grows == null ? null : quota.refusal(grows, growth);
   }
 
-  /** Ids that are soon forgotten may come on top, so that deletes and renewals may carry them. */
+  /**
+ * Exempts short-lived message IDs so that deletes and renewals can carry them.
+ */
   private long growth(MessageId id) {
     boolean stays = bucket.config().duplicateWindow().compareTo(BRIEF_MEMORY) > 0;
     return stays && id instanceof MessageId.Foreign foreign ? RememberedIds.bytes(foreign.id()) : 0;
   }
 
-  /** By how much the state grows for good; negative where it shrinks. */
+  /**
+ * Returns the permanent growth in bytes, which is negative if space is freed.
+ */
   private long growth(Operation operation, boolean first, Freed freed) {
     long less = StateUsage.ofEntries(freed.entries(), freed.bytes());
     long net = StateUsage.ofEntries(1, size(operation)) - less;
@@ -119,7 +132,9 @@ final class Room {
     return ends && net > 0 ? Math.max(0, net - marker) : net;
   }
 
-  /** Whether a marker leaves nothing behind soon: a deletion is followed by the limit's own. */
+  /**
+ * Returns whether a marker expires soon, including the limit marker that follows an expired delete.
+ */
   private boolean isBrief(Operation marker) {
     Ttl ttl = bucket.effective(marker.ttl());
     long then = marker instanceof Operation.Purge ? 0 : bucket.config().limitMarkerTtl().toNanos();
@@ -140,9 +155,13 @@ final class Room {
     return Names.utf8Length(operation.key()) + operation.headers().block().length() + value;
   }
 
-  /** What one write frees, each entry once, however often the write meets it. */
+  /**
+ * Tracks the space freed by one write, counting each entry only once.
+ */
   private final class Step {
-    /** The keys touched so far; null where there is one operation, which needs none. */
+    /**
+ * The keys seen so far, or null for a single-operation write.
+ */
     private final @Nullable Set<String> keys;
 
     private final boolean endsAll;
@@ -157,7 +176,9 @@ final class Room {
       return operation instanceof Operation.Put put && put.rollup() == Rollup.BUCKET;
     }
 
-    /** Whether {@code operation} is the first to meet what is there of its key. */
+    /**
+ * Returns whether {@code operation} is the first in this write to affect its key.
+ */
     boolean touches(Operation operation) {
       return !endsAll && (keys == null || keys.add(operation.key()));
     }

@@ -5,7 +5,9 @@ import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.command.ByteTable;
 import java.util.List;
 
-/** The bytes of the enums in a snapshot. */
+/**
+ * The encoding of enums in snapshots.
+ */
 final class SnapshotForm {
   static final ByteTable<EntryKind> KINDS =
       new ByteTable<>("entry kind", List.of(EntryKind.PUT, EntryKind.DELETE, EntryKind.PURGE));

@@ -26,8 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link SnapshotWriter} wrote, in this version or an older one, and refuses anything
- * else before any state is changed.
+ * Reads current and older {@link SnapshotWriter} formats. Invalid input is rejected before any state changes.
  */
 final class SnapshotReader {
   private static final String WHAT = "state snapshot";

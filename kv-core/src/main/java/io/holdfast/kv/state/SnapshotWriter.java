@@ -9,27 +9,32 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * Writes a state in its snapshot form: blocks of a 4-byte length and that many bytes in the binary
- * form of commands. The first block has the format's mark and version, the times, the quota, the
- * members and the number of buckets; each bucket has a head with the numbers of its items, followed
- * by its items, packed into blocks of at least one; a last block repeats the index.
- *
- * <p>{@link SnapshotReader} is its twin. The form may only change together with {@link #VERSION}.
+ * Serializes a snapshot as blocks, each a 4-byte length followed by data in the command encoding. The first block holds the magic number, version, times, quota, members and bucket count. Each bucket has a header block with item counts, followed by blocks of one or more items. The last block repeats the log index. <p>Any format change requires a new {@link #VERSION} and support in {@link SnapshotReader}.
  */
 final class SnapshotWriter {
-  /** "HFKV". */
+  /**
+ * The magic number, "HFKV" in ASCII.
+ */
   static final int MARK = 0x48464B56;
 
-  /** Version 1 had no quota, version 2 no positions of sources, and version 3 no members. */
+  /**
+ * Version 2 added the quota, version 3 source positions, and version 4 the member list.
+ */
   static final int VERSION = 4;
 
-  /** The first version that has the members of a cluster. */
+  /**
+ * The first version with a member list.
+ */
   static final int WITH_MEMBERS = 4;
 
-  /** What is written where no bucket has copied anything, so that a release before can read it. */
+  /**
+ * Used if there are no source positions or members, so that older releases can read it.
+ */
   private static final int WITHOUT_POSITIONS = 2;
 
-  /** What is written where there are positions but no members, for the same reason. */
+  /**
+ * Used if there are source positions but no members, so that older releases can read it.
+ */
   private static final int WITHOUT_MEMBERS = 3;
 
   private static final int BLOCK_BYTES = 64 * 1024;

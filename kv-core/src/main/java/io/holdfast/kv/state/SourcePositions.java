@@ -15,9 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Up to which revision a bucket has copied each of its sources. A copy counts only if it goes on
- * where the last one ended, so that whoever copies, and however often, nothing is copied twice or
- * left out.
+ * Tracks how far a bucket has copied each source. A copy is accepted only if it starts at the current position, so concurrent or repeated copies cannot duplicate or skip entries.
  */
 final class SourcePositions {
   private final BucketState bucket;
@@ -27,7 +25,9 @@ final class SourcePositions {
     this.bucket = bucket;
   }
 
-  /** The positions of the sources, by their ids; those never copied are left out. */
+  /**
+ * Returns the positions by source ID, omitting sources that were never copied.
+ */
   SortedMap<String, SourcePosition> capture() {
     return new TreeMap<>(positions);
   }
@@ -37,7 +37,9 @@ final class SourcePositions {
     publish();
   }
 
-  /** Forgets the sources that {@code config} has no more. */
+  /**
+ * Drops the positions of sources that are no longer configured.
+ */
   void reconfigure(BucketConfig config) {
     positions
         .keySet()

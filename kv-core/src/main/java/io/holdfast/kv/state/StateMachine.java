@@ -27,11 +27,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: all buckets, as a pure function of the log entries applied so far. Confined
- * to the apply thread, but for {@link #view}, whose readers need no lock.
+ * The replicated state machine: all buckets, as a pure function of the applied log entries. Confined to the apply thread, except for the lock-free {@link #view}.
  */
 public final class StateMachine implements AppliedState {
-  /** Entries that one {@link Command.AdvanceTime} may expire; the next one goes on. */
+  /**
+ * The maximum number of entries expired by one {@link Command.AdvanceTime}.
+ */
   static final int EXPIRED_PER_TICK = 100_000;
 
   private final Buckets buckets = new Buckets();
@@ -42,23 +43,21 @@ public final class StateMachine implements AppliedState {
   private long leaseNanos;
   private MemberList members = MemberList.NONE;
 
-  /** An empty state, before the first log entry. */
+  /**
+ * Creates an empty state machine.
+ */
   public StateMachine() {}
 
   /**
-   * The buckets as applied so far, for readers on any thread. The same object for the life of this
-   * state machine.
-   */
+ * Returns the thread-safe read view, which is always the same object.
+ */
   public StoreView view() {
     return buckets.tables;
   }
 
   /**
-   * Finds the live entries of {@code bucket} whose keys match, at one revision and within
-   * milliseconds; null when there is no such bucket. Apply thread only. A few under prefixes that
-   * conditions ask about, too, are found in their index; otherwise everything is captured, to be
-   * sifted elsewhere.
-   */
+ * Captures the matching live entries within milliseconds, or returns null if the bucket does not exist. Small results come from an existing prefix index; otherwise the whole bucket is captured for filtering on another thread. Apply thread only.
+ */
   public @Nullable LiveEntries liveEntries(String bucket, KeyFilter filter) {
     BucketState state = buckets.find(bucket);
     if (state == null) {
@@ -85,16 +84,16 @@ public final class StateMachine implements AppliedState {
   }
 
   /**
-   * Throws when an entry could not be applied: the state may be half changed, and nothing may be
-   * read from it any more. Any thread.
-   *
-   * @throws io.holdfast.kv.StoreClosedException then
-   */
+ * Checks that the state is safe to read. Thread-safe.
+ * @throws io.holdfast.kv.StoreClosedException if applying an entry failed and may have left a partial update
+ */
   public void requireSound() {
     buckets.tables.requireSound();
   }
 
-  /** Whether {@link #requireSound} would throw. Any thread. */
+  /**
+ * Returns whether all entries so far were applied without failure. Thread-safe.
+ */
   public boolean isSound() {
     return buckets.tables.isSound();
   }
@@ -118,8 +117,7 @@ public final class StateMachine implements AppliedState {
     for (Command command : commands) {
       outcomes.add(apply(command, header.term(), now));
     }
-    // Pairs with the fence of a cursor that registers: it sees what was published, or the signal
-    // below sees it.
+    // Pairs with the fence in cursor registration: either the cursor sees the published entries or the signal below sees the cursor.
     VarHandle.fullFence();
     for (EntryTable table : touched) {
       table.signal();
@@ -171,7 +169,9 @@ public final class StateMachine implements AppliedState {
     return members;
   }
 
-  /** Bytes of state as the quota counts them. Apply thread only; others ask the {@link #view}. */
+  /**
+ * Returns the quota usage. Apply thread only; other threads use {@link #view}.
+ */
   long usedBytes() {
     return buckets.quota.used();
   }
@@ -194,17 +194,15 @@ public final class StateMachine implements AppliedState {
   }
 
   /**
-   * A hash of the whole state, to compare replicas at one applied index. Apply thread only, and
-   * slow: to hash beside it, {@link #capture} and hash that.
-   */
+ * Hashes the whole state to compare replicas. This is slow and must run on the apply thread; use {@link #capture} to hash in the background.
+ */
   public long hash() {
     return capture().hash();
   }
 
   /**
-   * Reads everything before it changes anything, so that a damaged source leaves the state as it
-   * was.
-   */
+ * Parses the whole snapshot first, so that corrupt input leaves the state unchanged.
+ */
   @Override
   public void restore(InputStream source) throws IOException {
     CapturedState captured = new SnapshotReader(source).read();
@@ -285,7 +283,9 @@ public final class StateMachine implements AppliedState {
     return bucket.sources.copy(copy, now);
   }
 
-  /** How the entries of one bucket expire, at most so many. */
+  /**
+ * An expiry strategy that removes a bounded number of entries from one bucket.
+ */
   @FunctionalInterface
   private interface Step {
     Expiry.Expired expire(Expiry expiry, Moment now, int most);

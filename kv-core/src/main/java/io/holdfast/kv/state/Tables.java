@@ -12,8 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables of all buckets, for readers. Thread-safe: the apply thread changes a concurrent map
- * that others read, and a volatile record.
+ * The read views of all buckets. Written by the apply thread and readable from any thread.
  */
 final class Tables implements StoreView {
   private final ConcurrentHashMap<String, EntryTable> byName = new ConcurrentHashMap<>();
@@ -47,7 +46,9 @@ final class Tables implements StoreView {
     republishing.remove(listener);
   }
 
-  /** Shows how much is taken now; nothing new where it is the same. */
+  /**
+ * Publishes the usage if it has changed.
+ */
   void usage(long bytes, long quota) {
     StateUsage before = usage;
     if (before.bytes() != bytes || before.quota() != quota) {
@@ -65,15 +66,16 @@ final class Tables implements StoreView {
     bucketsListeners.remove(changed);
   }
 
-  /** A bucket has another configuration. */
+  /**
+ * Notifies listeners that a bucket was created, reconfigured or deleted.
+ */
   void changed() {
     bucketsListeners.forEach(Runnable::run);
   }
 
   /**
-   * The state may be half changed: no reader begins any more, and those who wait for the end of the
-   * change go on with an error.
-   */
+ * Fails current and future readers, because the state may be partially updated.
+ */
   void fail(Throwable cause) {
     failure = cause;
     byName.values().forEach(table -> table.fail(cause));

@@ -13,9 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a write may happen, without changing anything. The order of checks is that of
- * NATS where it has the same check: time to live, conditions, roll-up, size, room; lateness comes
- * first and owner leases come with the conditions.
+ * Validates a write without changing state. The order follows NATS where it has the same check: deadline, TTL, conditions, owning leases, rollup, value size and capacity.
  */
 final class WriteCheck {
   private final BucketState bucket;
@@ -27,11 +25,9 @@ final class WriteCheck {
   }
 
   /**
-   * Why {@code write} is refused; null when it may happen.
-   *
-   * @param asked the same before its hand-over was resolved: what is handed over is in the bucket
-   *     already, and a smaller limit set meanwhile must not keep a lock from its next holder
-   */
+ * Returns the reason {@code write} is rejected, or null if it is allowed.
+ * @param asked the write before hand-over expansion, used for the value size check so that lowering the limit cannot block a hand-over of an existing value
+ */
   @Nullable Refusal refusal(Command.Write asked, Command.Write write, Moment now) {
     if (now.leaseNanos() > write.notAfter().nanos()) {
       return new Refusal(

@@ -16,13 +16,14 @@ import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
 
 /**
- * What outcomes and refusals of commands mean to a caller: results, or the one exception that says
- * why not.
+ * Converts command outcomes into API results and exceptions.
  */
 final class Answers {
   private Answers() {}
 
-  /** The revision that a write of one operation was given. */
+  /**
+ * Returns the revision of a single-operation write, or throws if it was rejected.
+ */
   static long revision(Command.Write write, Outcome outcome) {
     if (outcome instanceof Outcome.Written written) {
       return written.firstRevision();
@@ -34,7 +35,7 @@ final class Answers {
     throw failure(write.bucket(), refusal);
   }
 
-  /** What became of a transaction. */
+  
   static Result result(String bucket, Outcome outcome) {
     if (outcome instanceof Outcome.Written written) {
       return new Result.Committed(
@@ -48,7 +49,9 @@ final class Answers {
     };
   }
 
-  /** Whether a bucket was created or changed as asked: returns its incarnation. */
+  /**
+ * Returns the incarnation of a created or updated bucket, or throws if the command was rejected.
+ */
   static long incarnation(String bucket, Outcome outcome) {
     if (outcome instanceof Outcome.BucketReady ready) {
       return ready.incarnation();
@@ -56,7 +59,9 @@ final class Answers {
     throw failure(bucket, refusal(outcome));
   }
 
-  /** Whether a bucket was there to be deleted. */
+  /**
+ * Returns whether the deleted bucket existed.
+ */
   static boolean wasThere(String bucket, Outcome outcome) {
     if (outcome instanceof Outcome.Removed removed) {
       return removed.count() > 0;

@@ -29,11 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One bucket of a {@link LogBackedStore}, by its name: after a delete and a new create the handle
- * speaks to the new bucket, whose incarnation its status shows. Immutable.
- *
- * <p>The waiting twins of writes and gets wait for the log's own answer, which saves them the hop
- * to a callback thread.
+ * A handle to a bucket of a {@link LogBackedStore}. It is resolved by name, so it follows a bucket that is deleted and recreated. Immutable. <p>Blocking writes and gets wait directly on the log's future to avoid a switch to a callback thread.
  */
 final class BucketHandle implements Bucket {
   private final String name;

@@ -9,13 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands what callers and listeners are to hear over to callback threads: a burst, such as the
- * answers to one batch of the log, takes a few threads and not one per task, and a task that blocks
- * holds up no other. Thread-safe and lock-free.
- *
- * <p>Threading: while a task waits in the queue, either a thread is about to start ({@link
- * #starting}), or a running one has yet to look at the queue before it runs its next task. So
- * whoever runs a task, which may block, has first seen to a successor for those behind it.
+ * A lock-free executor for user callbacks. A burst of tasks shares a few threads, yet a blocking task never delays the others. <p>Invariant: while a task is queued, either a thread is {@link #starting} or a running thread will check the queue before its next task. A thread therefore starts a successor before running a task that has others behind it.
  */
 final class Callbacks implements Executor {
   private static final Logger log = LoggerFactory.getLogger(Callbacks.class);
@@ -29,9 +23,8 @@ final class Callbacks implements Executor {
   }
 
   /**
-   * Runs {@code task} on another thread; here when the threads are closed, since somebody may wait
-   * for it.
-   */
+ * Runs {@code task} on another thread, or inline after shutdown because a caller may be waiting for it.
+ */
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
@@ -40,7 +33,9 @@ final class Callbacks implements Executor {
     }
   }
 
-  /** Sees to it that a thread is about to start; false when none can any more. */
+  /**
+ * Ensures that a thread is starting. Returns false after shutdown.
+ */
   private boolean isStarted() {
     if (!starting.compareAndSet(false, true)) {
       return true;

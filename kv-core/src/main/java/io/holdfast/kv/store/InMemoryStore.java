@@ -9,29 +9,37 @@ import io.micrometer.core.instrument.MeterRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens stores that live in the memory of this process and end with it: for tests, and to try
- * things out.
+ * Opens non-persistent, in-process stores for tests and experiments.
  */
 public final class InMemoryStore {
   private static final String DESCRIPTION = "in memory";
 
   private InMemoryStore() {}
 
-  /** A store with callback threads of its own, which its {@code close} ends. */
+  /**
+ * Opens a store with its own callback threads.
+ * @return the store, which stops those threads when closed
+ */
   public static LocalStore open() {
     var scheduler = ThreadScheduler.create("holdfast-memory");
     return open(scheduler, null, scheduler::close);
   }
 
   /**
-   * A store whose time and callback threads are those of {@code scheduler}, which stays the
-   * caller's to close.
-   */
+ * Opens a store on an existing scheduler.
+ * @param scheduler supplies time and callback threads; the caller remains responsible for closing it
+ * @return the store
+ */
   public static LocalStore open(Scheduler scheduler) {
     return open(scheduler, null, () -> {});
   }
 
-  /** The same; its requests, sizes and watches are shown in {@code meters}, if there is one. */
+  /**
+ * Opens a store that publishes request, size and watch metrics.
+ * @param scheduler supplies time and callback threads; the caller remains responsible for closing it
+ * @param meters the registry, or null to disable metrics
+ * @return the store
+ */
   public static LocalStore open(Scheduler scheduler, @Nullable MeterRegistry meters) {
     return open(scheduler, meters, () -> {});
   }

@@ -15,54 +15,57 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A store whose state is in this process. What a server needs beyond {@link KeyValueStore}: raw
- * commands, the read fence and lock-free views. Thread-safe.
+ * A store whose state is in this process. Thread-safe. <p>The methods added to {@link KeyValueStore} are advanced API for building servers: raw commands, read barriers and lock-free views. Their futures may complete on the apply thread, so callbacks must never block.
  */
 public interface LocalStore extends KeyValueStore {
   /**
-   * See {@link io.holdfast.kv.log.CommandLog#submit}: completes on the apply thread; never block
-   * there. Fails as well with what {@link io.holdfast.kv.command.CommandRules} refuses.
-   */
+ * Validates and submits a raw command; see {@link io.holdfast.kv.log.CommandLog#submit}.
+ * @param command the command
+ * @return its outcome; fails if {@link io.holdfast.kv.command.CommandRules} rejects the command
+ */
   CompletableFuture<Outcome> submit(Command command);
 
   /**
-   * See {@link io.holdfast.kv.log.CommandLog#readBarrier}: may complete on the apply thread; never
-   * block there.
-   */
+ * Waits for local state to become current.
+ * @return a future that completes once all writes acknowledged before this call are visible in {@link #view}
+ */
   CompletableFuture<Void> readBarrier();
 
   /**
-   * Completes when the store serves: reads pass the fence and writes are taken. Fails with the
-   * reason when one of them does not, within the request time-out. Writes nothing.
-   */
+ * Checks that the store can serve reads and writes, without writing anything.
+ * @return a future that succeeds, or fails with the reason, within the request timeout
+ */
   CompletableFuture<Void> readiness();
 
   /**
-   * See {@link io.holdfast.kv.log.CommandLog#writeRefusal}: what is known without asking anybody.
-   */
+ * Returns the locally known reason that writes are currently rejected, if any.
+ */
   Optional<HoldfastException> writeRefusal();
 
-  /** The state as applied so far; fresh only after {@link #readBarrier}. */
+  /**
+ * Returns a view of the applied state, which may be stale unless preceded by {@link #readBarrier}.
+ */
   StoreView view();
 
   /**
-   * The live entries of {@code bucket} whose keys match any of {@code filters}, in revision order,
-   * past the read fence and taken at one revision. A few are found between two log entries, on a
-   * thread that may be the apply thread and completes the future: never block there. Many are
-   * captured there and sifted on the store's callback threads. It fails with {@link
-   * io.holdfast.kv.NotFoundException} when there is no such bucket.
-   */
+ * Lists live entries linearizably, at one revision. Large results are filtered on a callback thread.
+ * @param bucket the bucket name
+ * @param filters keys or wildcard patterns
+ * @return the entries in revision order; fails with {@link io.holdfast.kv.NotFoundException} if the bucket does not exist
+ */
   CompletableFuture<Listing<Entry>> liveEntries(String bucket, List<String> filters);
 
   /**
-   * Everything kept of {@code keys} in {@code bucket}, markers included, key by key and oldest
-   * first, past the read fence and taken at one revision. References are copied between two log
-   * entries, and the future may complete on the apply thread: never block there. It fails with
-   * {@link io.holdfast.kv.NotFoundException} when there is no such bucket.
-   */
+ * Reads the history of several keys linearizably, at one revision.
+ * @param bucket the bucket name
+ * @param keys the keys
+ * @return values and markers grouped by key, oldest first; fails with {@link io.holdfast.kv.NotFoundException} if the bucket does not exist
+ */
   CompletableFuture<Listing<Entry>> keptEntries(String bucket, List<String> keys);
 
-  /** An estimate of the current lease time, for {@code notAfter}. */
+  /**
+ * Returns an estimate of the current lease time, for computing write deadlines.
+ */
   LeaseTime leaseNow();
 
   /**

@@ -41,12 +41,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store over a log: operations become commands, outcomes become results, reads pass the fence.
- * Thread-safe: its own state is the set of running watches; everything else is in the log and the
- * state that the log drives.
+ * Implements the store API on a {@link CommandLog}: writes become commands, and reads use the read barrier. Thread-safe. This is advanced API for implementing stores.
  */
 public final class LogBackedStore implements LocalStore {
-  /** How long a request may take. */
+  /**
+ * The default request timeout.
+ */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
   private final CommandLog log;
@@ -64,24 +64,24 @@ public final class LogBackedStore implements LocalStore {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
-   * A store over {@code log}, which it takes over.
-   *
-   * @param description for people: what it is and where
-   * @param state the one that {@code log} drives
-   * @param scheduler where callbacks run and time-outs are counted; stays the caller's to close,
-   *     after the store
-   */
+ * Creates a store with default settings.
+ * @param description the store's type and location, for messages
+ * @param log the log, which is closed with the store
+ * @param state the state machine that the log drives
+ * @param scheduler runs callbacks and timeouts; the caller closes it after the store
+ */
   public LogBackedStore(
       String description, CommandLog log, StateMachine state, Scheduler scheduler) {
     this(description, log, state, scheduler, DEFAULT_TIMEOUT, CommandRules.DEFAULT, null, () -> {});
   }
 
   /**
-   * The same with another request time-out, and something to do once everything is closed.
-   *
-   * @param rules what is taken in
-   * @param meters where requests, sizes and watches are shown; null: nowhere, at no cost
-   */
+ * Creates a store with explicit settings.
+ * @param requestTimeout the maximum duration of a request
+ * @param rules validates commands
+ * @param meters the registry, or null to disable metrics
+ * @param afterClose runs after the store has closed
+ */
   public LogBackedStore(
       String description,
       CommandLog log,
@@ -217,9 +217,8 @@ public final class LogBackedStore implements LocalStore {
   }
 
   /**
-   * Submits {@code command} and translates its outcome; the time-out leaves its fate open
-   * (guarantee G6). What the rules refuse is thrown at once.
-   */
+ * Submits a command and converts its outcome. A timeout is indeterminate (guarantee G6). Invalid commands throw immediately.
+ */
   <T> CompletableFuture<T> write(Command command, Function<Outcome, T> translation) {
     long began = events.begin();
     CompletableFuture<T> answer =
@@ -234,7 +233,9 @@ public final class LogBackedStore implements LocalStore {
     return answer;
   }
 
-  /** {@code answer} as callers outside may hold it. */
+  /**
+ * Returns a future that completes on a callback thread and is safe to expose to users.
+ */
   <T> CompletableFuture<T> outward(CompletableFuture<T> answer) {
     return requests.onCallbacks(answer);
   }
@@ -272,10 +273,8 @@ public final class LogBackedStore implements LocalStore {
   }
 
   /**
-   * Fixes where a watch for updates alone begins: at this call, not when the mailbox gets to it. A
-   * replica that lags may so deliver a little from before the call; the alternative is to miss what
-   * comes after it.
-   */
+ * Pins the start of an updates-only watch at call time. A lagging replica may then deliver slightly older entries, but cannot miss newer ones.
+ */
   private WatchOptions begunNow(String bucket, WatchOptions options) {
     BucketView now = view().bucket(bucket);
     return now != null && options.start() instanceof Start.Updates

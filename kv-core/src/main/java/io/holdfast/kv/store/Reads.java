@@ -29,12 +29,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads of a store: a fence where one is asked for, then a look at the lock-free view, or,
- * where several entries must be seen at one revision, a copy of references between two log entries
- * (guarantees G1, G3, G4). Thread-safe.
+ * Serves reads, after a read barrier if required (guarantees G1, G3, G4). Single entries come from the lock-free view. Multiple entries are captured between two log entries. Thread-safe.
  */
 final class Reads {
-  /** How often a read that asks for a revision looks whether it is there. */
+  /**
+ * The polling interval while waiting for a minimum revision.
+ */
   private static final Duration RETRY = Duration.ofMillis(10);
 
   private final CommandLog log;
@@ -75,9 +75,8 @@ final class Reads {
   }
 
   /**
-   * The waiting form of {@link #get}, for the hottest read there is: where nothing has to be waited
-   * for, it looks and makes no future.
-   */
+ * Performs a blocking get, without allocating a future if no barrier is needed.
+ */
   Optional<Entry> awaitGet(String bucket, String key, Consistency consistency)
       throws InterruptedException {
     if (isDirect(consistency)) {
@@ -180,7 +179,9 @@ final class Reads {
                 listing.items().stream().map(Entry::key).sorted().toList(), listing.revision()));
   }
 
-  /** Sifts on a callback thread: the copy may be large, and the caller an event loop. */
+  /**
+ * Filters large results on a callback thread, since the caller may be an event loop.
+ */
   private CompletableFuture<Listing<Entry>> sifted(CompletionStage<LiveEntries> copy) {
     var hopped = new CompletableFuture<LiveEntries>();
     long began = events.begin();
@@ -224,7 +225,7 @@ final class Reads {
     return answer;
   }
 
-  /** Nothing is read any more. */
+  
   void close() {
     closed = true;
   }
@@ -242,11 +243,11 @@ final class Reads {
   }
 
   /**
-   * Looks now, and again every {@link #RETRY}: only a replica that lags gets past the first look.
-   */
+ * Polls every {@link #RETRY} until the revision is applied. Only a lagging replica has to wait.
+ */
   private CompletableFuture<Optional<Entry>> atLeast(AtLeastRead read) {
     if (state.view().bucket(read.bucket()) == null) {
-      // A replica that lags may not know the bucket yet; behind the fence its absence is certain.
+      // A lagging replica may not have the bucket yet. Its absence is certain only after a barrier.
       CompletionStage<Void> fence = log.readBarrier();
       fence.whenComplete(
           (passed, failure) -> {

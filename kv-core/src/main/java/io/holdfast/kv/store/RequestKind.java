@@ -6,7 +6,9 @@ import io.holdfast.kv.command.Command;
 import java.util.List;
 import java.util.Locale;
 
-/** What a request is for, as its meter is tagged: first the writes, then the reads. */
+/**
+ * The operation tag of request metrics. Writes must be declared before reads.
+ */
 enum RequestKind {
   PUT,
   CREATE,
@@ -14,7 +16,9 @@ enum RequestKind {
   DELETE,
   PURGE,
   TRANSACTION,
-  /** Making, changing or removing a bucket. */
+  /**
+ * Creating, updating or deleting a bucket.
+ */
   BUCKET,
   GET,
   /** Keys or entries of a bucket. */
@@ -22,7 +26,9 @@ enum RequestKind {
   HISTORY,
   /** The status of one bucket or of all. */
   STATUS,
-  /** The read fence alone, by which a server reads. */
+  /**
+ * A standalone read barrier, which precedes a server's reads.
+ */
   FENCE;
 
   boolean reads() {

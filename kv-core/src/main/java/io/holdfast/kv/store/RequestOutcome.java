@@ -11,10 +11,14 @@ import io.holdfast.kv.command.Outcome;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What became of a request, as its meter is tagged. */
+/**
+ * The outcome tag of request metrics.
+ */
 enum RequestOutcome {
   OK,
-  /** The state or the limits of the bucket do not allow it: nothing is wrong with the store. */
+  /**
+ * A healthy store rejected the request because of a condition or limit.
+ */
   REFUSED,
   OVERLOADED,
   UNAVAILABLE,

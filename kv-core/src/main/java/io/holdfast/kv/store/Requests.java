@@ -15,12 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns what a log answers into what callers hold: translated, bounded in time, and completed away
- * from the apply thread. Thread-safe.
- *
- * <p>An answer that is there already costs neither a timer nor a hop. For the others one timer
- * serves all: the time-out is the same for each, so they end in the order in which they began, and
- * {@link #sweep} looks at the oldest.
+ * Adds timeouts to the log's futures and moves their completion off the apply thread. Thread-safe. <p>Completed futures need neither. Pending ones share a timer: all have the same timeout, so {@link #sweep} checks them in FIFO order.
  */
 final class Requests {
   private static final int SWEEPS_PER_TIMEOUT = 20;
@@ -40,16 +35,17 @@ final class Requests {
   }
 
   /**
-   * The translation of what {@code source} completes with; its failure, or that of {@code
-   * translation}, unwrapped.
-   */
+ * Maps the result of {@code source}, propagating failures without wrapping them.
+ */
   static <A, T> CompletableFuture<T> map(CompletionStage<A> source, Function<A, T> translation) {
     var answer = new CompletableFuture<T>();
     source.whenComplete((value, failure) -> settle(answer, value, failure, translation));
     return answer;
   }
 
-  /** {@code answer}, which fails with {@code tooLate} once the time-out has passed. */
+  /**
+ * Fails {@code answer} with {@code tooLate} if it does not complete within the timeout.
+ */
   <T> CompletableFuture<T> bounded(
       CompletableFuture<T> answer, Supplier<HoldfastException> tooLate) {
     if (!answer.isDone()) {
@@ -59,7 +55,9 @@ final class Requests {
     return answer;
   }
 
-  /** {@code answer}, completed on a callback thread; itself when it is complete already. */
+  /**
+ * Returns a future that completes on a callback thread, or {@code answer} itself if already done.
+ */
   <T> CompletableFuture<T> onCallbacks(CompletableFuture<T> answer) {
     if (answer.isDone()) {
       return answer;
@@ -121,7 +119,9 @@ final class Requests {
     }
   }
 
-  /** A request under way; its time is on the monotonic clock. */
+  /**
+ * A pending request with a deadline on the monotonic clock.
+ */
   private record Waiter(
       long deadlineNanos, CompletableFuture<?> answer, Supplier<HoldfastException> tooLate) {
     boolean isOver(long nowNanos) {

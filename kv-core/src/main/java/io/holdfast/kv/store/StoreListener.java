@@ -6,37 +6,47 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Hears of a store's requests, for meters. Thread-safe; called on the way of every request, so a
- * method must be quick and must not throw.
+ * Observes store requests for metrics. Methods run on the request path, so they must be thread-safe and fast, and must not throw.
  */
 interface StoreListener {
-  /** Hears nothing, and costs nothing. */
+  /**
+ * A listener that does nothing.
+ */
   StoreListener NONE = new StoreListener() {};
 
-  /** The moment at which a request begins, to be handed back with its answer. */
+  /**
+ * Returns a start timestamp to pass to the other methods.
+ */
   default long begin() {
     return 0;
   }
 
-  /** {@code answer} is what a write that began at {@code began} will come to. */
+  /**
+ * Records a write when {@code answer} completes.
+ */
   default void wrote(Command command, long began, CompletableFuture<?> answer) {}
 
-  /** {@code answer} is what a read that began at {@code began} will come to. */
+  /**
+ * Records a read when {@code answer} completes.
+ */
   default void read(RequestKind kind, long began, CompletableFuture<?> answer) {}
 
   /**
-   * A read that began at {@code began} has looked and is over, without a future.
-   *
-   * @param answered false: refused, there is no such bucket
-   */
+ * Records a read that completed synchronously.
+ * @param answered false if the bucket does not exist
+ */
   default void looked(RequestKind kind, long began, boolean answered) {}
 
-  /** The store serves from now on; {@code watches} are its running ones, at any moment. */
+  /**
+ * Called when the store opens, with a live view of its {@code watches}.
+ */
   default void opened(StoreView view, Collection<WatchPump> watches) {}
 
-  /** A watch fell behind what is kept, and lists again. */
+  /**
+ * Called when a watch resynchronizes after compaction.
+ */
   default void resynced() {}
 
-  /** The store is closed. */
+  
   default void closed() {}
 }

@@ -21,12 +21,12 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of a store, all there from the start. Gauges describe one store, so two stores need
- * two registries, or one with different common tags. Thread-safe, as meters are; the gauges are
- * listed before the store serves and removed when it has closed.
+ * Registers all store metrics at startup and removes the gauges on close. Two stores need separate registries or different common tags. Thread-safe.
  */
 final class StoreMeters implements StoreListener {
-  /** Which outcomes a read can have. */
+  /**
+ * The possible outcomes of a read.
+ */
   private static final List<RequestOutcome> OF_READS =
       List.of(RequestOutcome.OK, RequestOutcome.REFUSED, RequestOutcome.UNAVAILABLE);
 
@@ -135,7 +135,9 @@ final class StoreMeters implements StoreListener {
         .record(begin() - began, TimeUnit.NANOSECONDS);
   }
 
-  /** An answer that is there already costs no object. */
+  /**
+ * Times a request, without allocating if it has already succeeded.
+ */
   private void time(RequestKind kind, long began, CompletableFuture<?> answer) {
     if (answer.isDone() && !answer.isCompletedExceptionally()) {
       record(kind, began, answer.join(), null);

@@ -21,13 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves entries from a cursor to a listener: news wakes it, each turn reads one batch and delivers
- * it, and a turn that found something takes another (guarantees G20, G22, G24).
- *
- * <p>Threading: turns run in {@link #mailbox}, one at a time, and what they use is confined to
- * them; only {@link #ended}, {@link #revision} and {@link #due} are shared. {@link #ended} is
- * looked at before every call to the listener, so a call that has not taken its turn when {@link
- * #close} returns is never made.
+ * Delivers entries from a cursor to a listener, one batch per task, until the cursor is caught up (guarantees G20, G22, G24). <p>Tasks run serially in {@link #mailbox}. Only {@link #ended}, {@link #revision} and {@link #due} are shared. {@link #ended} is checked before each listener call, so {@link #close} suppresses all calls that have not passed that check.
  */
 final class WatchPump implements Watch {
   private static final int ENTRIES_PER_TURN = 256;
@@ -46,16 +40,17 @@ final class WatchPump implements Watch {
   private @Nullable Cursor cursor;
   private boolean synced;
 
-  /** Whether entries were delivered since the listener was last told of a whole state. */
+  /**
+ * Whether entries have been delivered since the last caught-up notification.
+ */
   private boolean halfTold;
 
   private volatile boolean ended;
   private volatile long revision;
 
   /**
-   * Turns that are due or under way: while there are none, everything published was delivered.
-   * Raised on the apply thread, before a write is acknowledged.
-   */
+ * The number of queued or running delivery tasks; zero means caught up. Incremented on the apply thread before a write is acknowledged.
+ */
   private final AtomicInteger due = new AtomicInteger();
 
   WatchPump(
@@ -83,9 +78,8 @@ final class WatchPump implements Watch {
   }
 
   /**
-   * How many revisions the listener is behind its bucket, at most: those that it does not want
-   * count, too, while it is behind.
-   */
+ * Returns an upper bound on the lag in revisions, including revisions that do not match.
+ */
   long lag() {
     BucketView seen = due.get() > 0 ? view.bucket(bucket) : null;
     return seen == null ? 0 : Math.max(0, seen.lastRevision() - revision);
@@ -101,12 +95,16 @@ final class WatchPump implements Watch {
     mailbox.execute(this::closeCursor);
   }
 
-  /** Begins, once the read fence is passed. */
+  /**
+ * Starts delivery. Call after the read barrier completes.
+ */
   void start() {
     mailbox.execute(this::open);
   }
 
-  /** Ends the watch and tells why. */
+  /**
+ * Stops the watch and notifies the listener.
+ */
   void end(HoldfastException why) {
     mailbox.execute(() -> endNow(why));
   }
@@ -160,7 +158,7 @@ final class WatchPump implements Watch {
     }
     revision = Math.max(revision, found.position());
     halfTold |= !found.entries().isEmpty();
-    // While more is to come, an entry may be missing whose newer one is part of it.
+    // The view is incomplete while entries are pending: one may supersede an entry that was skipped.
     if (found.pending() == 0) {
       tellWhole(found.position(), initialRevision);
     }

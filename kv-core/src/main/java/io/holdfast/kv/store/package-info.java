@@ -1,6 +1,5 @@
 /**
- * A store over a log: public operations become commands, outcomes become results, reads pass the
- * fence.
+ * The in-memory store and the log-based implementation shared by all local stores.
  */
 @NullMarked
 package io.holdfast.kv.store;

@@ -4,22 +4,28 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Growing pauses between tries, each drawn from half to one and a half of its length, so that those
- * who failed together do not come back together. Not thread-safe.
+ * Exponential backoff with jitter of 50% in either direction, so that clients do not retry in lockstep. Not thread-safe.
  */
 public final class Backoff {
   private final RandomGenerator random;
   private final long longestNanos;
   private long nextNanos;
 
-  /** Pauses that double from {@code first} until they are {@code longest}; both positive. */
+  /**
+ * Creates a backoff whose base delay doubles on each attempt.
+ * @param first the initial base delay, which must be positive
+ * @param longest the maximum base delay
+ * @param random the source of jitter
+ */
   public Backoff(Duration first, Duration longest, RandomGenerator random) {
     this.random = random;
     this.longestNanos = longest.toNanos();
     this.nextNanos = first.toNanos();
   }
 
-  /** How long to wait before the next try. */
+  /**
+ * Returns the delay before the next attempt.
+ */
   public Duration next() {
     long pause = nextNanos / 2 + (long) (random.nextDouble() * nextNanos);
     nextNanos = Math.min(longestNanos, nextNanos * 2);

@@ -2,9 +2,13 @@ package io.holdfast.kv.time;
 
 import java.time.Instant;
 
-/** Two notions of time that are never mixed. Thread-safe. */
+/**
+ * A source of monotonic and wall-clock time. Thread-safe.
+ */
 public interface Clock {
-  /** The clock of this machine. */
+  /**
+ * The system clock.
+ */
   Clock SYSTEM =
       new Clock() {
         @Override
@@ -19,11 +23,12 @@ public interface Clock {
       };
 
   /**
-   * Monotonic nanoseconds from an arbitrary origin: only differences mean anything, and never
-   * across processes. It may stand still while the machine is suspended.
-   */
+ * Returns monotonic nanoseconds from an arbitrary origin. Only differences within one process are meaningful. The clock may stop while the machine is suspended.
+ */
   long nanos();
 
-  /** Time of day, for people; it may jump either way. */
+  /**
+ * Returns the wall-clock time, which can jump in either direction.
+ */
   Instant wallTime();
 }

@@ -5,12 +5,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls what users hand in: whatever it throws, errors included, is logged and stays there, so that
- * the next listener and the next event have their turn; a call that takes long is named, since it
- * holds up those behind it. Immutable, so thread-safe; it calls on the caller's thread.
+ * Invokes user listeners on the calling thread. Exceptions and errors are logged instead of propagated. Slow calls are logged because they delay later events. Thread-safe.
  */
 public final class ListenerCall {
-  /** A longer call is named in the log. */
+  /**
+ * Calls that take longer than this are logged.
+ */
   public static final Duration SLOW = Duration.ofSeconds(1);
 
   private static final Logger log = LoggerFactory.getLogger(ListenerCall.class);
@@ -19,18 +19,20 @@ public final class ListenerCall {
   private final Clock clock;
 
   /**
-   * Calls to listeners of one thing.
-   *
-   * @param whose they are, as the log is to say it: "bucket 'settings'"
-   */
+ * Creates an invoker.
+ * @param whose the event source for log messages, such as "bucket 'settings'"
+ * @param clock measures the duration of calls
+ */
   public ListenerCall(String whose, Clock clock) {
     this.whose = whose;
     this.clock = clock;
   }
 
   /**
-   * Makes {@code call}; {@code event} is what it tells of, and only turned into text for the log.
-   */
+ * Invokes a listener.
+ * @param event describes the event; converted to a string only for logging
+ * @param call the listener invocation
+ */
   public void tell(Object event, Runnable call) {
     long began = clock.nanos();
     try {

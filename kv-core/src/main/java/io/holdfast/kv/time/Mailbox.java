@@ -8,17 +8,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks one at a time, in the order they were given, on another executor's threads, with a
- * happens-before edge from each task to the next. Lock-free: the queue hands tasks over, and the
- * count decides who drains it.
- *
- * <p>What a task throws is logged and the next one runs. Where the executor is closed and takes
- * nothing any more, tasks run on the giving thread: none is lost, and nobody waits for ever.
+ * A lock-free serial executor. Tasks run in FIFO order on another executor, with a happens-before edge between consecutive tasks. <p>Exceptions are logged and do not affect later tasks. After the underlying executor shuts down, tasks run on the submitting thread so that none is lost.
  */
 public final class Mailbox implements Executor {
   /**
-   * Tasks run before the thread is given back, so that one busy mailbox cannot starve the others.
-   */
+ * The number of tasks run before yielding the thread, so that other mailboxes do not starve.
+ */
   private static final int FAIR_RUN = 256;
 
   private static final Logger log = LoggerFactory.getLogger(Mailbox.class);
@@ -28,11 +23,9 @@ public final class Mailbox implements Executor {
   private final AtomicInteger waiting = new AtomicInteger();
 
   /**
-   * A mailbox whose tasks run on {@code threads}.
-   *
-   * @param threads run what they take, and refuse nothing but by a {@link
-   *     RejectedExecutionException}, as a {@link Scheduler} does; for others there is {@link Offer}
-   */
+ * Creates a mailbox.
+ * @param threads an executor that either runs a task or throws {@link RejectedExecutionException}, as a {@link Scheduler} does; adapt others with {@link Offer}
+ */
   public Mailbox(Executor threads) {
     this.threads = threads;
   }
@@ -46,10 +39,9 @@ public final class Mailbox implements Executor {
   }
 
   /**
-   * Like {@link #execute}, but where nothing else runs, the calling thread runs {@code task} and
-   * what is added meanwhile, which spares a hand-over. For callers that hold no lock that a task
-   * may want.
-   */
+ * Runs a task, and any queued behind it, on the calling thread if the mailbox is idle; otherwise queues it. The caller must not hold a lock that a task may need.
+ * @param task the task
+ */
   public void run(Runnable task) {
     tasks.add(task);
     if (waiting.getAndIncrement() == 0) {

@@ -9,27 +9,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Offers tasks to executors so that each is either taken or refused, also while the process can
- * make no thread. Executors alone do not promise that: they throw an {@link OutOfMemoryError} then,
- * and some have queued the task before, and run it later.
- *
- * <p>Thread-safe: a task is in a reference until it begins or is withdrawn, and whoever empties the
- * reference decides which.
+ * Submits a task so that it either runs or is rejected, never both. A plain executor that cannot create a thread throws {@link OutOfMemoryError} but may already have queued the task. Here, execution and rejection race to clear an atomic reference. Thread-safe.
  */
 public final class Offer {
   private static final Logger log = LoggerFactory.getLogger(Offer.class);
 
-  /** Of the whole process, since all of it runs out of threads together. */
+  /**
+ * Static because thread exhaustion affects the whole process.
+ */
   private static final AtomicLong shortages = new AtomicLong();
 
   private Offer() {}
 
   /**
-   * Has {@code threads} run {@code task}.
-   *
-   * @throws RejectedExecutionException when they refuse it, or there is neither a thread nor memory
-   *     for it at the moment; it never runs then
-   */
+ * Submits a task.
+ * @param threads the executor
+ * @param task the task
+ * @throws RejectedExecutionException if the executor rejects it or lacks a thread or memory; the task will never run
+ */
   public static void to(Executor threads, Runnable task) {
     var offered = new AtomicReference<@Nullable Runnable>(task);
     try {
@@ -51,7 +48,7 @@ public final class Offer {
 
   private static void note(OutOfMemoryError shortage) {
     long times = shortages.incrementAndGet();
-    // Each power of two, so that a shortage that lasts does not flood the log.
+    // Log only at powers of two to avoid flooding the log.
     if (Long.bitCount(times) == 1) {
       log.error(
           "This process can make no thread, or has no memory left (time {}): what it does late may"

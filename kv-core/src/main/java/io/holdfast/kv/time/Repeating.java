@@ -5,12 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a task again and again until closed, each time one interval after it has ended. Whatever the
- * task throws is counted and logged, and the next run comes all the same: what repeats must not end
- * for one bad moment.
- *
- * <p>Thread-safe: guarded by its monitor, which is not held while the task runs. Runs never
- * overlap, and once {@link #close} has returned none begins.
+ * Runs a task with a fixed delay until closed. Failures are counted and logged but do not cancel later runs. <p>Thread-safe. No lock is held while the task runs. Runs never overlap, and none starts after {@link #close} returns.
  */
 public final class Repeating implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Repeating.class);
@@ -24,10 +19,12 @@ public final class Repeating implements AutoCloseable {
   private long failures;
 
   /**
-   * A task that does not run before {@link #start}.
-   *
-   * @param what it does, for the log: "look at the disk"
-   */
+ * Creates a periodic task without starting it.
+ * @param what a verb phrase for log messages, such as "check disk space"
+ * @param scheduler runs the task
+ * @param interval the delay between runs
+ * @param task the task
+ */
   public Repeating(String what, Scheduler scheduler, Duration interval, Runnable task) {
     this.what = what;
     this.scheduler = scheduler;
@@ -35,14 +32,18 @@ public final class Repeating implements AutoCloseable {
     this.task = task;
   }
 
-  /** Runs it for the first time one interval from now; to be called once. */
+  /**
+ * Schedules the first run one interval from now. Call only once.
+ */
   public synchronized void start() {
     if (!closed) {
       pending = scheduler.schedule(interval, this::run);
     }
   }
 
-  /** How often the task has thrown something. */
+  /**
+ * Returns the number of runs that have thrown an exception.
+ */
   public synchronized long failures() {
     return failures;
   }
@@ -67,7 +68,7 @@ public final class Repeating implements AutoCloseable {
     synchronized (this) {
       times = ++failures;
     }
-    // Each power of two, so that what fails at every run does not flood the log.
+    // Log only at powers of two to avoid flooding the log.
     if (Long.bitCount(times) == 1) {
       log.error(
           "Could not {} (failure {}); it is tried again in {}",
@@ -78,7 +79,9 @@ public final class Repeating implements AutoCloseable {
     }
   }
 
-  /** Idempotent; a run under way goes on to its end. */
+  /**
+ * Cancels future runs without interrupting the current one. Idempotent.
+ */
   @Override
   public synchronized void close() {
     closed = true;

@@ -4,31 +4,30 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * The only way a recipe may run something later or elsewhere. Thread-safe.
- *
- * <p>{@link #execute} runs a task soon, never on the calling thread, and possibly beside other
- * tasks; use {@link Mailbox} where tasks must not overlap.
- *
- * <p>Both ways to hand over a task are relied on: {@link #execute} throws a {@link
- * java.util.concurrent.RejectedExecutionException} once the scheduler is closed, {@link #schedule}
- * drops the task then, and neither fails otherwise. Where there is no thread for the moment, the
- * task waits for one.
+ * Supplies threads and timers to locks, elections and other recipes. Thread-safe. <p>{@link #execute} never runs a task on the calling thread, and tasks may run concurrently. Use {@link Mailbox} for serial execution. <p>After shutdown, {@link #execute} throws {@link java.util.concurrent.RejectedExecutionException} and {@link #schedule} drops the task. Neither may fail otherwise: if no thread is available, the task waits.
  */
 public interface Scheduler extends Executor {
-  /** The clock that delays are counted on. */
+  /**
+ * Returns the clock used to measure delays.
+ */
   Clock clock();
 
   /**
-   * Runs {@code task} once, {@code delay} from now on the monotonic clock, never earlier.
-   *
-   * @param delay zero or negative: as soon as possible
-   */
+ * Runs a task once after a delay.
+ * @param delay the minimum delay on the monotonic clock; zero or negative means as soon as possible
+ * @param task the task
+ * @return a handle for cancelling the task
+ */
   Cancellation schedule(Duration delay, Runnable task);
 
-  /** A pending task that can be called off. */
+  /**
+ * A handle for cancelling a scheduled task.
+ */
   @FunctionalInterface
   interface Cancellation {
-    /** Calls the task off if it has not begun. Idempotent. */
+    /**
+ * Cancels the task if it has not started. Idempotent.
+ */
     void cancel();
   }
 }

@@ -14,16 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Real time: one timer thread that only hands tasks over, and an executor that runs them. A task
- * that the executor rejects, since it is full for the moment or can make no thread, is offered
- * again until it is taken or the scheduler is closed. Thread-safe: all state is in the executors
- * and the pending tasks.
+ * A real-time scheduler with one timer thread that dispatches tasks to an executor. If the executor is full or cannot create a thread, dispatch is retried until it succeeds or the scheduler closes. Thread-safe.
  */
 public final class ThreadScheduler implements Scheduler, AutoCloseable {
-  /** How long a rejected task waits before it is offered again. */
+  /**
+ * The delay before resubmitting a rejected task.
+ */
   static final Duration AGAIN = Duration.ofMillis(10);
 
-  /** The same where no thread could be made: the JVM writes a warning each time. */
+  /**
+ * The delay after thread creation fails, longer because the JVM logs each failure.
+ */
   private static final Duration AGAIN_WITHOUT_THREAD = Duration.ofMillis(100);
 
   private static final Logger log = LoggerFactory.getLogger(ThreadScheduler.class);
@@ -38,13 +39,15 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     this.timer = new ScheduledThreadPoolExecutor(1, task -> daemon(task, name + "-timer"));
     timer.setRemoveOnCancelPolicy(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    // Now, since there may be no thread to be had when the first task comes.
+    // Start eagerly, because thread creation may fail later.
     timer.prestartCoreThread();
   }
 
   /**
-   * A scheduler with daemon threads of its own, which grow with need and go when idle for a minute.
-   */
+ * Creates a scheduler with its own pool of daemon threads, which grows on demand and releases threads idle for a minute.
+ * @param name the thread name prefix
+ * @return the scheduler
+ */
   public static ThreadScheduler create(String name) {
     var count = new AtomicInteger();
     ExecutorService pool =
@@ -53,7 +56,12 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     return new ThreadScheduler(name, pool, pool::shutdown);
   }
 
-  /** A scheduler that runs tasks on {@code callbacks}, which stays the caller's to close. */
+  /**
+ * Creates a scheduler on an existing executor.
+ * @param name the name prefix of the timer thread
+ * @param callbacks runs the tasks; the caller remains responsible for closing it
+ * @return the scheduler
+ */
   public static ThreadScheduler on(String name, Executor callbacks) {
     return new ThreadScheduler(name, callbacks, () -> {});
   }
@@ -87,7 +95,9 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
         || (callbacks instanceof ExecutorService service && service.isShutdown());
   }
 
-  /** Drops what has not begun; what runs goes on. */
+  /**
+ * Discards scheduled tasks. Running tasks are not interrupted.
+ */
   @Override
   public void close() {
     timer.shutdownNow();
@@ -99,9 +109,8 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
   }
 
   /**
-   * A task until it is handed over. Guarded by its monitor, so that a cancellation finds it between
-   * two offers too.
-   */
+ * A task awaiting dispatch. Synchronized so that it can also be cancelled between retries.
+ */
   private final class Pending implements Cancellation {
     private final Runnable task;
     private @Nullable Future<?> timed;
@@ -116,11 +125,11 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
         return;
       }
       try {
-        // Not toNanos(), which fails for more than 292 years: that is how callers say "never".
+        // toNanos() would overflow on the very long delays that callers use for "never".
         timed =
             timer.schedule(this::offer, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException closed) {
-        // Closed: nothing will run any more, which is what a cancelled task looks like.
+        // After shutdown, treat the task as cancelled.
         timed = null;
       }
     }

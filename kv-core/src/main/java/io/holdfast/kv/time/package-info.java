@@ -1,4 +1,6 @@
-/** Time and threads, handed in: the only source of both for everything that waits. */
+/**
+ * Injectable clocks and schedulers, and the executors built on them.
+ */
 @NullMarked
 package io.holdfast.kv.time;
 

@@ -11,14 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was read from files of keys and certificates. Whoever makes a connection asks for the
- * newest: files that were written since are read again. While they cannot be used, as between the
- * two writes of a renewal, what was there before stays.
- *
- * <p>Thread-safe: what was read is one volatile reference to something immutable, replaced under
- * the monitor.
- *
- * @param <T> what is made of them, immutable
+ * Caches keys and certificates and reloads them when their files change. The previous value is kept while the files are invalid, for example midway through a renewal. Thread-safe.
+ * @param <T> the immutable parsed value
  */
 public final class KeyFiles<T> {
   private static final Logger log = LoggerFactory.getLogger(KeyFiles.class);
@@ -29,26 +23,26 @@ public final class KeyFiles<T> {
   private volatile Content<T> content;
 
   /**
-   * @param written when each file was written last
-   */
+ * A parsed value and the modification times of its files.
+ */
   private record Content<T>(T value, List<FileTime> written) {}
 
   /**
-   * Reads the files. Blocks.
-   *
-   * @param reader reads {@code files}, and throws {@link InvalidArgumentException} when they cannot
-   *     be used
-   * @throws InvalidArgumentException the one of {@code reader}
-   */
+ * Loads the files, blocking on I/O.
+ * @param reader parses {@code files}
+ * @throws InvalidArgumentException if the reader rejects the files
+ */
   public KeyFiles(List<Path> files, Supplier<T> reader) {
     this.files = List.copyOf(files);
     this.reader = reader;
-    // Looked at before they are read: what is written meanwhile is newer.
+    // Take the timestamps first, so that a concurrent change triggers a reload.
     List<FileTime> written = written();
     this.content = new Content<>(reader.get(), written);
   }
 
-  /** What the files say, or said when they could be used last. Blocks when they have changed. */
+  /**
+ * Returns the latest valid value, blocking to reload it if the files have changed.
+ */
   public T newest() {
     Content<T> now = content;
     return now.written().equals(written()) ? now.value() : again();

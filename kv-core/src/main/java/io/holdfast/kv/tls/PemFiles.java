@@ -8,11 +8,15 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What is said about files of certificates and keys that cannot be used. Stateless. */
+/**
+ * Builds error messages for unusable certificate and key files.
+ */
 public final class PemFiles {
   private PemFiles() {}
 
-  /** Refuses {@code file} when it cannot be read; null: none is asked for. */
+  /**
+ * Checks that {@code file} is readable, unless it is null.
+ */
   public static void require(String what, @Nullable Path file) {
     if (file != null && !Files.isReadable(file)) {
       throw new InvalidArgumentException(
@@ -25,7 +29,9 @@ public final class PemFiles {
     }
   }
 
-  /** Nulls among {@code files}: none is asked for. */
+  /**
+ * Creates an exception for files that could not be parsed. Null paths are ignored.
+ */
   public static InvalidArgumentException unusable(Throwable failure, @Nullable Path... files) {
     return new InvalidArgumentException(
         "TLS files "

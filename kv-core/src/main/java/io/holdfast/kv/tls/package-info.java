@@ -1,4 +1,6 @@
-/** What the modules that encrypt have in common. */
+/**
+ * TLS file handling shared by client and peer connections.
+ */
 @NullMarked
 package io.holdfast.kv.tls;
 

@@ -10,46 +10,59 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One bucket as applied so far. Thread-safe and lock-free: entries are immutable, an entry is
- * published before the revision that makes it visible, and no reader sees a part of a transaction.
+ * A thread-safe, lock-free view of one bucket's applied state. Readers never observe a partial transaction. This is advanced API.
  */
 public interface BucketView {
-  /** Name and incarnation. */
+  /**
+ * Returns the bucket's name and incarnation.
+ */
   BucketId id();
 
-  /** The configuration as applied so far. */
+  /**
+ * Returns the current configuration.
+ */
   BucketConfig config();
 
-  /** Configuration and counters, consistent with one revision. */
+  /**
+ * Returns the configuration and counters at a single revision.
+ */
   BucketStatus status();
 
-  /** Up to where each source was copied, by {@link io.holdfast.kv.BucketSource#id}. */
+  /**
+ * Returns the copy positions, keyed by {@link io.holdfast.kv.BucketSource#id}.
+ */
   Map<String, SourcePosition> sourcePositions();
 
-  /** The last revision visible to readers. */
+  /**
+ * Returns the last revision visible to readers.
+ */
   long lastRevision();
 
-  /** The newest entry of {@code key}, marker or not; null when nothing is kept. */
+  /**
+ * Returns the newest value or marker of {@code key}, or null if none is retained.
+ */
   @Nullable Entry latest(String key);
 
-  /** The entry at exactly {@code revision}; null when it is not kept. */
+  /**
+ * Returns the entry at {@code revision}, or null if it is not retained.
+ */
   @Nullable Entry at(long revision);
 
   /**
-   * The retained entry with the smallest revision at or above {@code from} whose key matches; null
-   * when none does.
-   */
+ * Returns the first matching entry at or after revision {@code from}, or null.
+ */
   @Nullable Entry next(long from, String filter);
 
-  /** Everything kept of {@code key}, oldest first. */
+  /**
+ * Returns the retained entries of {@code key}, oldest first.
+ */
   List<Entry> history(String key);
 
   /**
-   * Opens a cursor.
-   *
-   * @param ready called on the apply thread, and only after a {@link Cursor#read} that returned
-   *     less than was asked for, when there is something new to read or the bucket is gone; must
-   *     not block nor call the cursor
-   */
+ * Opens a cursor.
+ * @param options the filters and starting point
+ * @param ready called on the apply thread when entries arrive or the bucket is deleted, but only after a {@link Cursor#read} that returned less than requested; must not block or call the cursor
+ * @return the cursor
+ */
   Cursor open(WatchOptions options, Runnable ready);
 }

@@ -7,9 +7,7 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All entries of a table at one moment, in revision order. Immutable, and captured without copying
- * any of them: the nodes of the revision tree are left to it, and the writer copies each one before
- * it changes it. Holds on to what is removed meanwhile for as long as it is itself held.
+ * An immutable, copy-on-write snapshot of a table's entries in revision order. It keeps removed entries in memory for as long as it is referenced.
  */
 final class CapturedEntries extends AbstractCollection<StoredEntry> {
   private final RevisionNode root;

@@ -5,11 +5,7 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a table, with both ways to one: by key and by revision; replaced as a whole when a
- * snapshot is installed.
- *
- * <p>Threads: the apply thread alone changes and counts; any thread may look for entries, with the
- * promises of {@link KeyTable} and {@link RevisionTree}.
+ * A table's entries, indexed by key and revision. Installing a snapshot replaces this object. <p>Only the apply thread may modify it or read its counters. Lookups are thread-safe as specified by {@link KeyTable} and {@link RevisionTree}.
  */
 final class Contents {
   final KeyTable traces = new KeyTable();
@@ -19,7 +15,9 @@ final class Contents {
   private long keys;
   private long bytes;
 
-  /** The entries of a snapshot, in revision order. */
+  /**
+ * Indexes snapshot entries, which must be in revision order.
+ */
   static Contents of(Collection<StoredEntry> stored) {
     var contents = new Contents();
     for (StoredEntry next : stored) {
@@ -54,7 +52,9 @@ final class Contents {
     bytes += stored.size();
   }
 
-  /** Adds the newest entry of a key, whose {@code surplus} oldest entries go in the same step. */
+  /**
+ * Appends an entry to a key and removes the key's {@code surplus} oldest entries.
+ */
   void append(KeyTrace trace, StoredEntry stored, int surplus) {
     index.put(stored);
     traces.put(trace.plus(stored, surplus));
@@ -67,7 +67,9 @@ final class Contents {
     }
   }
 
-  /** Removes an entry; returns what of its key is left, null: nothing. */
+  /**
+ * Removes an entry and returns the key's remaining history, or null if empty.
+ */
   @Nullable KeyTrace remove(KeyTrace trace, StoredEntry stored) {
     KeyTrace left = trace.count() == 1 ? null : trace.without(stored);
     if (left == null) {
@@ -80,7 +82,9 @@ final class Contents {
     return left;
   }
 
-  /** Puts {@code after} in the place of the newest entry of its key, at the same revision. */
+  /**
+ * Replaces a key's newest entry with one of the same revision.
+ */
   void replaceNewest(KeyTrace trace, StoredEntry after) {
     index.put(after);
     traces.put(trace.withNewest(after));

@@ -5,43 +5,43 @@ import io.holdfast.kv.StoreClosedException;
 import java.util.List;
 
 /**
- * A place in a bucket's revision order, with a filter: constant memory however far it is behind
- * (guarantees G20, G22, G24). Confined to one consumer at a time; {@link #close} and {@link
- * #pending} may be called from any thread.
+ * A filtered position in a bucket's revision order. It uses constant memory regardless of lag (guarantees G20, G22, G24). Only {@link #close} and {@link #pending} are thread-safe. This is advanced API.
  */
 public interface Cursor extends AutoCloseable {
   /**
-   * Reads forward: at most {@code maxEntries} matching entries (stopping once their values, keys
-   * and headers pass {@code maxBytes}; at least one), and moves on past them.
-   */
+ * Reads the next matching entries and advances past them.
+ * @param maxEntries the maximum number of entries
+ * @param maxBytes the size after which reading stops; the first entry is always included
+ * @return the entries, or the reason the cursor cannot continue
+ */
   Batch read(int maxEntries, long maxBytes);
 
-  /** Retained matching entries that are not read yet, at this moment. */
+  /**
+ * Returns the current number of unread matching entries.
+ */
   long pending();
 
   /**
-   * The last revision of the bucket at which this cursor was opened: the initial state ends there.
-   */
+ * Returns the bucket's last revision when the cursor was opened, where the initial state ends.
+ */
   long initialRevision();
 
   /**
-   * Ends it; {@code ready} is not called any more once this returns, but for a call already under
-   * way. Idempotent.
-   */
+ * Closes the cursor. A {@code ready} callback already in progress may still finish. Idempotent.
+ */
   @Override
   void close();
 
-  /** What a read found. */
+  /**
+ * The result of a read.
+ */
   sealed interface Batch {
     /**
-     * Entries, possibly none.
-     *
-     * @param entries in revision order
-     * @param position everything matching up to this revision has now been read (or is superseded
-     *     by what will come)
-     * @param pending matching entries left after this batch, at this moment, also those that are
-     *     being written; where there are none, all that was read up to here is a whole state
-     */
+ * A possibly empty batch.
+ * @param entries the entries in revision order
+ * @param position the revision up to which all matching entries are read or superseded
+ * @param pending the number of remaining matches, including writes in progress; 0 means that the entries read so far form a consistent view
+ */
     record Entries(List<Entry> entries, long position, long pending) implements Batch {}
 
     /**
@@ -50,10 +50,14 @@ public interface Cursor extends AutoCloseable {
      */
     record Compacted(long oldestRevision) implements Batch {}
 
-    /** The bucket was deleted; nothing more will come. */
+    /**
+ * The bucket was deleted.
+ */
     record BucketGone() implements Batch {}
 
-    /** The store has stopped, since a change broke off half done; nothing more can be read. */
+    /**
+ * The store stopped after failing to apply a command.
+ */
     record Stopped(StoreClosedException why) implements Batch {}
   }
 }

@@ -3,20 +3,25 @@ package io.holdfast.kv.watch;
 import io.holdfast.kv.WatchOptions.Start;
 
 /**
- * Where a cursor begins, and from when on lost history concerns it. Immutable.
- *
- * @param position everything up to here counts as read
- * @param initialRevision the bucket's last revision when it was opened
- * @param lossesBefore what was lost before it was opened
- * @param kind how it began
+ * The starting point of a cursor, which determines whether compaction affects it.
+ * @param position the last revision treated as already read
+ * @param initialRevision the bucket's last revision at open
+ * @param lossesBefore the compaction state at open
+ * @param kind the start mode
  */
 record CursorStart(long position, long initialRevision, Losses lossesBefore, Kind kind) {
   enum Kind {
-    /** With the newest entry of each key. */
+    /**
+ * Starts with the newest entry of each key.
+ */
     LISTING,
-    /** With everything retained, without knowing anything. */
+    /**
+ * Starts with all retained entries and no prior state.
+ */
     HISTORY,
-    /** With the knowledge of everything up to its position. */
+    /**
+ * Continues after a revision that the consumer has already seen.
+ */
     RESUMED
   }
 
@@ -32,23 +37,21 @@ record CursorStart(long position, long initialRevision, Losses lossesBefore, Kin
     return new CursorStart(position, last, now.losses(), Kind.RESUMED);
   }
 
-  /** Whether only the newest entry of a key counts at {@code revision}. */
+  /**
+ * Returns whether superseded entries at {@code revision} should be skipped.
+ */
   boolean wantsNewestOnly(long revision) {
     return kind == Kind.LISTING && revision <= initialRevision;
   }
 
   /**
-   * Whether something is gone that a cursor which has read up to {@code at} would have to know.
-   *
-   * @param relied what was lost before it passed over anything: a listing leaves out what has a
-   *     newer entry of its key, and relies on finding that
-   * @param delivered whether it has delivered anything yet: who knows nothing misses nothing of
-   *     what was there before it began
-   */
+ * Returns whether a cursor at position {@code at} has missed a removed entry and must resynchronize.
+ * @param relied the compaction state before the cursor skipped any superseded entry
+ * @param delivered whether the cursor has delivered anything; if not, removals from its initial state are harmless
+ */
   boolean isOvertaken(Losses relied, Losses losses, long at, boolean delivered) {
     return switch (kind) {
-      // A key whose newest entry was not delivered yet has shown nothing to this cursor that could
-      // now be wrong.
+      // Removing an undelivered key from the initial listing cannot invalidate the consumer's view.
       case LISTING ->
           losses.overtaken() > Math.max(at, initialRevision)
               || (at < losses.surfaced() && losses.surfacings() != relied.surfacings());

@@ -8,16 +8,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open cursors of a bucket by the tokens of their filters, so that a written key finds its
- * cursors without asking each. Registering takes a lock, which the apply thread never does: it
- * walks concurrent maps, and sees a cursor that was added before its walk began.
+ * Indexes open cursors by filter token, so that a write finds its watchers without a scan. Registration takes a lock. The apply thread traverses without locking and sees all cursors added before it started.
  */
 final class CursorTrie {
   private static final class Node {
     final ConcurrentHashMap<String, Node> children = new ConcurrentHashMap<>(4);
     final Set<TableCursor> here = new ConcurrentSkipListSet<>();
 
-    /** Those whose filter goes on with a final {@code >}. */
+    /**
+ * Cursors whose filter ends with {@code >} after this node.
+ */
     final Set<TableCursor> below = new ConcurrentSkipListSet<>();
 
     boolean isEmpty() {
@@ -30,7 +30,9 @@ final class CursorTrie {
   private final AtomicInteger cursors = new AtomicInteger();
   private final AtomicLong numbers = new AtomicLong();
 
-  /** The place of a new cursor among the others: they are signalled in this order. */
+  /**
+ * Returns the next cursor sequence number, which determines notification order.
+ */
   long nextNumber() {
     return numbers.incrementAndGet();
   }
@@ -55,7 +57,7 @@ final class CursorTrie {
     }
   }
 
-  /** Whether nobody is registered. */
+  
   boolean isEmpty() {
     return cursors.get() == 0;
   }
@@ -66,9 +68,8 @@ final class CursorTrie {
   }
 
   /**
-   * Signals every cursor that it has come to its end, also those that wait for a revision in the
-   * future.
-   */
+ * Wakes all cursors, including those waiting for a future revision.
+ */
   void signalAll() {
     signalAll(root);
   }

@@ -7,19 +7,19 @@ import org.jspecify.annotations.Nullable;
 /** Finds retained entries in revision order whose key matches. Confined to its thread. */
 @FunctionalInterface
 interface EntryScan {
-  /** More literal keys than this are found by walking, since each costs a look-up per step. */
+  /**
+ * The maximum number of literal keys to look up on each step; beyond this, scanning is cheaper.
+ */
   int MOST_LOOKUPS = 16;
 
   /**
-   * The entry with the smallest revision from {@code from} to {@code to}, both included; null when
-   * there is none.
-   */
+ * Returns the first matching entry in the inclusive revision range, or null.
+ */
   @Nullable StoredEntry next(long from, long to);
 
   /**
-   * The cheapest scan for {@code filter}: single keys are looked up, patterns walk the revision
-   * order.
-   */
+ * Chooses key lookups for literal filters and a revision scan for patterns.
+ */
   static EntryScan of(KeyFilter filter, KeyTable traces, RevisionTree index) {
     List<String> keys = filter.literals();
     if (keys != null && keys.size() <= MOST_LOOKUPS) {

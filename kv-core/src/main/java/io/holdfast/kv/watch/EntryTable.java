@@ -16,17 +16,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retained entries of one bucket, for one writer and any number of readers without locks.
- *
- * <p>Threads: the apply thread alone calls what changes or captures it (the methods after {@link
- * #open}); everything in {@link BucketView} may be called by any thread. A change is written in
- * this order: new entries, then what they displace, then {@link #publish} with a volatile write, so
- * a reader that sees the revision sees the entries. A reader that meets an entry above the
- * published revision waits for it: it is a part of a transaction under way, microseconds from its
- * end. Where that end never comes, since the writer failed, the reader gets an error.
+ * The retained entries of one bucket, with a single writer and lock-free readers. <p>The {@link BucketView} methods are thread-safe. Only the apply thread may modify or capture the table. It adds new entries, removes displaced ones, then makes a volatile write in {@link #publish}. A reader that finds an unpublished entry waits the few microseconds until its transaction is published, or throws if the writer has failed.
  */
 public final class EntryTable implements BucketView {
-  /** Spins before the reader gives its processor to the writer that it waits for. */
+  /**
+ * The number of spins before a waiting reader parks.
+ */
   private static final int SPINS = 200;
 
   private static final long PAUSE_NANOS = 1_000;
@@ -40,10 +35,14 @@ public final class EntryTable implements BucketView {
   private volatile @Nullable Throwable failure;
   private volatile Map<String, SourcePosition> sourcePositions = Map.of();
 
-  /** Written before what is lost goes: who asks after passing its place hears of it. */
+  /**
+ * Updated before an entry is removed, so that a check after scanning detects the removal.
+ */
   private volatile Losses losses = Losses.NONE;
 
-  /** An empty bucket. */
+  /**
+ * Creates an empty table.
+ */
   public EntryTable(BucketId id, BucketConfig config, Instant created) {
     this.id = id;
     this.created = created;
@@ -60,11 +59,12 @@ public final class EntryTable implements BucketView {
     return published.config();
   }
 
-  /** Asks for the first revision until nothing was published meanwhile, so that all parts agree. */
+  /**
+ * Retries until no publication intervenes, so that all fields are consistent.
+ */
   @Override
   @SuppressWarnings(
-      "ReferenceEquality") // Each publication is an object of its own; equal ones may have another
-  // first.
+      "ReferenceEquality") // Equal publications can differ in first revision.
   public BucketStatus status() {
     Published now = published;
     long first = firstRevision(now);
@@ -115,7 +115,7 @@ public final class EntryTable implements BucketView {
   @Override
   public @Nullable Entry next(long from, String filter) {
     Contents now = contents();
-    // Also what is not published yet: it may be all that is left of a key that readers saw.
+    // Include unpublished entries, which may have displaced a key's only visible entry.
     StoredEntry found =
         EntryScan.of(KeyFilter.of(filter), now.traces, now.index)
             .next(Math.max(1, from), Long.MAX_VALUE);
@@ -142,32 +142,44 @@ public final class EntryTable implements BucketView {
     return TableCursor.open(this, options, ready);
   }
 
-  /** The trace of {@code key} as the writer sees it; null when nothing is kept. */
+  /**
+ * Returns the history of {@code key}, including unpublished entries, or null.
+ */
   public @Nullable KeyTrace trace(String key) {
     return contents().traces.get(key);
   }
 
-  /** The newest entry of {@code key} as the writer sees it; null when nothing is kept. */
+  /**
+ * Returns the newest entry of {@code key}, published or not, or null.
+ */
   public @Nullable StoredEntry newest(String key) {
     return contents().traces.newest(key);
   }
 
-  /** The entry at {@code revision} as the writer sees it; null when it is not kept. */
+  /**
+ * Returns the entry at {@code revision}, published or not, or null.
+ */
   public @Nullable StoredEntry stored(long revision) {
     return contents().index.get(revision);
   }
 
-  /** The retained entry with the smallest revision from {@code from} on, as the writer sees it. */
+  /**
+ * Returns the first entry at or after {@code from}, published or not, or null.
+ */
   public @Nullable StoredEntry nextStored(long from) {
     return contents().index.walk().next(from, Long.MAX_VALUE);
   }
 
-  /** Visits the traces of all keys, in no order; nothing may be changed meanwhile. */
+  /**
+ * Visits each key's history in unspecified order. The action must not modify the table.
+ */
   public void forEachTrace(Consumer<KeyTrace> action) {
     contents().traces.forEach(action);
   }
 
-  /** Visits all entries in revision order; nothing may be changed meanwhile. */
+  /**
+ * Visits all entries in revision order. The action must not modify the table.
+ */
   public void forEachEntry(Consumer<StoredEntry> action) {
     var walk = contents().index.walk();
     for (StoredEntry next = walk.next(1, Long.MAX_VALUE);
@@ -177,22 +189,30 @@ public final class EntryTable implements BucketView {
     }
   }
 
-  /** Entries retained. */
+  /**
+ * Returns the number of retained entries.
+ */
   public long entries() {
     return contents().entries();
   }
 
-  /** Keys of which something is retained. */
+  /**
+ * Returns the number of keys with a retained entry.
+ */
   public long keys() {
     return contents().keys();
   }
 
-  /** Bytes of keys, headers and values retained. */
+  /**
+ * Returns the total size of retained keys, headers and values.
+ */
   public long bytes() {
     return contents().bytes();
   }
 
-  /** A watch that stopped below this revision cannot be resumed. */
+  /**
+ * Returns the revision below which a watch cannot resume.
+ */
   public long traceFloor() {
     return losses.traceFloor();
   }
@@ -202,17 +222,18 @@ public final class EntryTable implements BucketView {
     contents().insert(stored);
   }
 
-  /** Adds the newest entry of a key, whose {@code surplus} oldest entries go in the same step. */
+  /**
+ * Appends an entry to a key and removes the key's {@code surplus} oldest entries.
+ */
   public void append(KeyTrace trace, StoredEntry stored, int surplus) {
     contents().append(trace, stored, surplus);
   }
 
   /**
-   * Removes an entry; returns what of its key is left, null: nothing. Where it is the newest of its
-   * key, cursors that have not read it are told that they missed it.
-   *
-   * @param lastRevision of the bucket, published or not
-   */
+ * Removes an entry. If it is the key's newest, cursors that missed it are notified.
+ * @param lastRevision the bucket's last revision, published or not
+ * @return the key's remaining history, or null if empty
+ */
   public @Nullable KeyTrace remove(KeyTrace trace, StoredEntry stored, long lastRevision) {
     if (trace.newest().revision() == stored.revision()) {
       losses =
@@ -224,12 +245,16 @@ public final class EntryTable implements BucketView {
     return contents().remove(trace, stored);
   }
 
-  /** Puts {@code after} in the place of the newest entry of its key, at the same revision. */
+  /**
+ * Replaces a key's newest entry with one of the same revision.
+ */
   public void replaceNewest(KeyTrace trace, StoredEntry after) {
     contents().replaceNewest(trace, after);
   }
 
-  /** Shows up to where the sources were copied; those entries have been published before. */
+  /**
+ * Publishes the copy positions. The copied entries must already be published.
+ */
   public void sourcePositions(Map<String, SourcePosition> positions) {
     sourcePositions = Map.copyOf(positions);
   }
@@ -245,52 +270,55 @@ public final class EntryTable implements BucketView {
   }
 
   /**
-   * Tells the cursors what was published since the last call. The caller has fenced since it
-   * published.
-   */
+ * Notifies cursors of newly published entries. The caller must issue a memory fence first.
+ */
   public void signal() {
     signals.tell(contents().index, published.lastRevision());
   }
 
-  /** Ends the bucket: cursors are told; views stay readable. */
+  /**
+ * Marks the bucket as deleted and notifies cursors. The view remains readable.
+ */
   public void end() {
     gone = true;
     signals.tellAll();
   }
 
   /**
-   * The writer broke off in the middle of a change: who waits for its end gets an error, and
-   * cursors are told.
-   */
+ * Reports a writer failure to waiting readers and cursors.
+ */
   public void fail(Throwable cause) {
     failure = cause;
     signals.tellAll();
   }
 
-  /** The error of a reader that finds the state half changed; each gets one of its own. */
+  /**
+ * Creates the exception thrown to a reader after a writer failure.
+ */
   public static StoreClosedException halfChanged(Throwable cause) {
     return new StoreClosedException(
         "the store has stopped: applying an earlier command failed", cause);
   }
 
-  /** All entries as they are now, in revision order: at once, however many there are. */
+  /**
+ * Captures all entries in revision order, in constant time.
+ */
   public Collection<StoredEntry> capture() {
     return contents().index.capture(contents().entries());
   }
 
   /**
-   * Replaces all contents by those of a snapshot, in revision order. Open cursors are told that
-   * history is lost, since nobody knows what they missed.
-   */
+ * Replaces the contents with snapshot entries in revision order. Open cursors must resynchronize, because the changes they missed are unknown.
+ */
   public void restore(
       Collection<StoredEntry> stored, BucketConfig config, long lastRevision, long traceFloor) {
     losses = Losses.atFloor(traceFloor);
-    // In one step: a cursor that is opened meanwhile is of the old contents, or of the new ones.
+    // Swap atomically, so that a new cursor sees either the old or the new contents.
     publish(Contents.of(stored), config, lastRevision);
     signals.replaced(lastRevision);
   }
 
-  /** Whether the bucket was deleted. */
+  
   boolean isGone() {
     return gone;
   }
@@ -299,7 +327,9 @@ public final class EntryTable implements BucketView {
     return published;
   }
 
-  /** What was lost so far, also by a change that is not published yet. */
+  /**
+ * Returns the compaction state, including unpublished removals.
+ */
   Losses losses() {
     return losses;
   }
@@ -327,10 +357,9 @@ public final class EntryTable implements BucketView {
   }
 
   /**
-   * Returns when {@code revision} is published, or will never be, since its contents were replaced.
-   *
-   * @throws StoreClosedException when it will never be, since the writer failed
-   */
+ * Waits until {@code revision} is published or a snapshot replaces the contents.
+ * @throws StoreClosedException if the writer has failed
+ */
   private void awaitPublished(long revision, Contents era) {
     for (int spins = 0; published.lastRevision() < revision && isCurrent(era); spins++) {
       if (spins < SPINS) {
@@ -349,7 +378,9 @@ public final class EntryTable implements BucketView {
     }
   }
 
-  /** Why nothing more can be read; null while all is well. */
+  /**
+ * Returns an exception if the writer has failed, otherwise null.
+ */
   @Nullable StoreClosedException stopped() {
     Throwable cause = failure;
     return cause == null ? null : halfChanged(cause);

@@ -8,35 +8,38 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a {@link KeyTable}: an open-addressing table with linear probing, at most two thirds
- * full. One thread writes; any thread reads without locks.
- *
- * <p>Threads: a slot is written with release and read with acquire, and what it holds is immutable.
- * A key stays in its slot for as long as it is here, and a slot once taken is never empty again, so
- * a reader that meets an empty slot has passed the only place where its key could be. To make room
- * the writer fills another segment and puts it in this one's place; this one is never written
- * again, and who still reads it sees the moment of the change.
+ * A segment of a {@link KeyTable}: a linear-probing hash table, at most two thirds full, with one writer and lock-free readers. <p>Slots hold immutable values and use release/acquire access. Keys never move and used slots never become empty, so an empty slot always ends a search. Resizing builds a new segment and freezes this one, whose readers see the state at the time of replacement.
  */
 final class KeySegment {
-  /** Slots of the largest segment that finds its keys by the hash that a string remembers. */
+  /**
+ * The largest segment size that uses the cached {@code String.hashCode}.
+ */
   static final int USUAL_SLOTS = 1024;
 
-  /** Bounds the directory, whatever keys somebody chooses. */
+  /**
+ * Bounds the directory size even for adversarial keys.
+ */
   private static final int GREATEST_DEPTH = 20;
 
   private static final int FEWEST_SLOTS = 8;
   private static final int FNV_PRIME = 0x01000193;
   private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(Object[].class);
 
-  /** Holds the place of a key that is gone, until the segment is replaced. */
+  /**
+ * The tombstone of a removed key, kept until the segment is rebuilt.
+ */
   private static final Object GONE = new Object();
 
-  /** How many leading bits of their hash its keys have in common. */
+  /**
+ * The number of leading hash bits shared by all keys in this segment.
+ */
   final int depth;
 
   private final @Nullable Object[] slots;
 
-  /** Keys, and slots that are not empty. The writer's own. */
+  /**
+ * The number of keys; {@code taken} also counts tombstones. Writer only.
+ */
   private int live;
 
   private int taken;
@@ -50,7 +53,9 @@ final class KeySegment {
     return new KeySegment(0, FEWEST_SLOTS);
   }
 
-  /** What is kept of {@code key}; null: nothing. Any thread. */
+  /**
+ * Returns the entries of {@code key}, or null. Thread-safe.
+ */
   @Nullable Object get(String key, int hash) {
     int mask = slots.length - 1;
     for (int at = home(key, hash); ; at = (at + 1) & mask) {
@@ -64,7 +69,9 @@ final class KeySegment {
     }
   }
 
-  /** Replaces what is kept of {@code key}; false when nothing is. Writer only. */
+  /**
+ * Replaces the entries of {@code key}, or returns false if it is absent. Writer only.
+ */
   boolean replace(String key, int hash, Object kept) {
     int at = find(key, hash);
     if (at < 0) {
@@ -74,12 +81,14 @@ final class KeySegment {
     return true;
   }
 
-  /** Whether {@link #add} may be called. */
+  
   boolean hasRoom() {
     return (taken + 1) * 3 <= slots.length * 2;
   }
 
-  /** Adds a key that is not here. Writer only. */
+  /**
+ * Adds an absent key. The segment must have capacity. Writer only.
+ */
   void add(String key, int hash, Object kept) {
     int mask = slots.length - 1;
     int at = home(key, hash);
@@ -91,7 +100,9 @@ final class KeySegment {
     SLOT.setRelease(slots, at, kept);
   }
 
-  /** Removes a key; whether it was here. Writer only. */
+  /**
+ * Removes a key and returns whether it was present. Writer only.
+ */
   boolean remove(String key, int hash) {
     int at = find(key, hash);
     if (at < 0) {
@@ -102,24 +113,32 @@ final class KeySegment {
     return true;
   }
 
-  /** Whether so few keys are left that {@link #resized} would be much smaller. */
+  /**
+ * Returns whether the segment is worth shrinking.
+ */
   boolean isSparse() {
     return slots.length > FEWEST_SLOTS && live * 8 < slots.length;
   }
 
-  /** Whether its keys are to be spread over two segments rather than over a larger one. */
+  /**
+ * Returns whether the segment should be split rather than enlarged.
+ */
   boolean isForSplitting() {
     return slots.length == USUAL_SLOTS && live > USUAL_SLOTS / 2 && depth < GREATEST_DEPTH;
   }
 
-  /** The same keys in as many slots as they need, with room for more. */
+  /**
+ * Returns a copy that is at most half full.
+ */
   KeySegment resized() {
     var kept = new ArrayList<Object>(live);
     forEach(kept::add);
     return of(depth, kept);
   }
 
-  /** The keys whose first bit of the hash beyond {@link #depth} is {@code bit}. */
+  /**
+ * Returns a segment of the keys whose next hash bit after {@link #depth} is {@code bit}.
+ */
   KeySegment half(int bit) {
     var kept = new ArrayList<Object>(live);
     forEach(
@@ -131,7 +150,7 @@ final class KeySegment {
     return of(depth + 1, kept);
   }
 
-  /** How many keys it has. */
+  
   int live() {
     return live;
   }
@@ -144,15 +163,16 @@ final class KeySegment {
     }
   }
 
-  /** The hash of a key: its first bits choose the segment, its last ones usually the slot. */
+  /**
+ * Hashes a key. The high bits select the segment, and the low bits usually select the slot.
+ */
   static int hash(String key) {
     return mixed(key.hashCode());
   }
 
   /**
-   * Where the search for a key begins. Keys that all have the same hash end up in a segment that is
-   * larger than usual, which so knows to look at the whole key in another way.
-   */
+ * Returns the first slot to probe. An oversized segment indicates colliding hash codes, so it uses a different hash function.
+ */
   private int home(String key, int hash) {
     int mask = slots.length - 1;
     return slots.length <= USUAL_SLOTS ? hash & mask : otherHash(key) & mask;
@@ -166,7 +186,9 @@ final class KeySegment {
     return mixed(hash);
   }
 
-  /** Spreads every bit over all (source: the finalizer of MurmurHash3). */
+  /**
+ * Mixes the bits with the MurmurHash3 finalizer.
+ */
   private static int mixed(int hash) {
     int mixed = (hash ^ hash >>> 16) * 0x85ebca6b;
     mixed = (mixed ^ mixed >>> 13) * 0xc2b2ae35;

@@ -7,30 +7,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is kept of each key: extendible hashing over {@link KeySegment}s. One thread writes; any
- * thread reads without locks. About 9 bytes per key beside what is kept, and no step of the writer
- * moves more than a segment, some hundred keys, however large the table is.
- *
- * <p>Threads: the first bits of a key's hash choose a place in the directory, which names the
- * segment. The writer fills a new segment before it puts it into the directory with release, and
- * doubles the directory in a copy; a reader that still follows the old one sees the moment of the
- * change, which is not before its look began.
+ * Maps keys to their entries using extendible hashing over {@link KeySegment}s, with one writer and lock-free readers. Overhead is about 9 bytes per key, and a resize moves only one segment of a few hundred keys. <p>The leading hash bits index a directory of segments. The writer fills a segment before publishing it with release semantics, and doubles the directory by copying. A reader of a replaced segment sees a state no older than the start of its lookup.
  */
 final class KeyTable {
-  /** A segment that splits so unevenly, in eighths, holds keys that have their hash in common. */
+  /**
+ * A split that leaves more than this many eighths on one side indicates hash collisions.
+ */
   private static final int UNEVEN_EIGHTHS = 7;
 
   private static final VarHandle PLACE = MethodHandles.arrayElementVarHandle(KeySegment[].class);
 
   private volatile KeySegment[] directory = {KeySegment.empty()};
 
-  /** What is kept of {@code key}; null: nothing. */
+  
   @Nullable KeyTrace get(String key) {
     Object kept = kept(key);
     return kept == null ? null : new KeyTrace(kept);
   }
 
-  /** The newest entry of {@code key}; null when nothing is kept. */
+  
   @Nullable StoredEntry newest(String key) {
     Object kept = kept(key);
     return kept == null ? null : KeyTrace.newestOf(kept);
@@ -43,7 +38,9 @@ final class KeyTable {
     return segment.get(key, hash);
   }
 
-  /** Keeps {@code trace} from now on, instead of what was kept of its key. Writer only. */
+  /**
+ * Adds or replaces a key's history. Writer only.
+ */
   void put(KeyTrace trace) {
     String key = trace.key();
     int hash = KeySegment.hash(key);
@@ -58,7 +55,9 @@ final class KeyTable {
     segment.add(key, hash, trace.kept());
   }
 
-  /** Keeps nothing of {@code key} any more. Writer only. */
+  /**
+ * Removes a key. Writer only.
+ */
   void remove(String key) {
     int hash = KeySegment.hash(key);
     KeySegment segment = segment(hash);
@@ -118,13 +117,17 @@ final class KeyTable {
     return places[place(places, hash)];
   }
 
-  /** The place of a hash: as many of its first bits as the directory's length has. */
+  /**
+ * Returns the directory index, taken from the leading bits of the hash.
+ */
   private static int place(KeySegment[] places, int hash) {
     int bits = Integer.numberOfTrailingZeros(places.length);
     return (int) ((hash & 0xffff_ffffL) >>> (Integer.SIZE - bits));
   }
 
-  /** How many places in a row name {@code segment}. */
+  /**
+ * Returns the number of consecutive directory slots that point to {@code segment}.
+ */
   private static int width(KeySegment[] places, KeySegment segment) {
     return places.length >>> segment.depth;
   }

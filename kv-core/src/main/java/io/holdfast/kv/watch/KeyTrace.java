@@ -5,24 +5,24 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Everything kept of one key at one moment, at least one entry. Immutable: a change makes a new
- * trace. It is not kept itself: a table keeps a lone entry as such, and several as an array, oldest
- * first, which is the leanest.
+ * The immutable, nonempty history of one key. This is a temporary wrapper: to save memory, tables store just the entry, or an array of entries with the oldest first.
  */
 public final class KeyTrace {
-  /** A {@link StoredEntry} alone, or several as an array. */
+  /**
+ * Either one {@link StoredEntry} or an array of them.
+ */
   private final Object kept;
 
   KeyTrace(Object kept) {
     this.kept = kept;
   }
 
-  /** The key whose entries {@code kept} holds. */
+  
   static String keyOf(Object kept) {
     return kept instanceof StoredEntry only ? only.key() : ((StoredEntry[]) kept)[0].key();
   }
 
-  /** The newest entry that {@code kept} holds. */
+  
   static StoredEntry newestOf(Object kept) {
     if (kept instanceof StoredEntry only) {
       return only;
@@ -31,37 +31,51 @@ public final class KeyTrace {
     return several[several.length - 1];
   }
 
-  /** What a table keeps of it. */
+  /**
+ * Returns the compact representation stored in a table.
+ */
   Object kept() {
     return kept;
   }
 
-  /** The key. */
+  /**
+ * Returns the key.
+ */
   public String key() {
     return keyOf(kept);
   }
 
-  /** The entry with the greatest revision. */
+  /**
+ * Returns the entry with the highest revision.
+ */
   public StoredEntry newest() {
     return newestOf(kept);
   }
 
-  /** The entry with the smallest revision. */
+  /**
+ * Returns the entry with the lowest revision.
+ */
   public StoredEntry oldest() {
     return kept instanceof StoredEntry only ? only : ((StoredEntry[]) kept)[0];
   }
 
-  /** How many entries are kept, at least 1. */
+  /**
+ * Returns the number of entries, at least 1.
+ */
   public int count() {
     return kept instanceof StoredEntry[] several ? several.length : 1;
   }
 
-  /** All entries, oldest first. */
+  /**
+ * Returns all entries, oldest first.
+ */
   public List<StoredEntry> all() {
     return kept instanceof StoredEntry only ? List.of(only) : List.of((StoredEntry[]) kept);
   }
 
-  /** With {@code newer} at the end, and without the {@code surplus} oldest. */
+  /**
+ * Returns a copy with {@code newer} appended and the {@code surplus} oldest entries removed.
+ */
   KeyTrace plus(StoredEntry newer, int surplus) {
     StoredEntry[] before = array();
     int staying = before.length - surplus;
@@ -73,7 +87,9 @@ public final class KeyTrace {
     return new KeyTrace(after);
   }
 
-  /** Without {@code gone}, which is not the only entry. */
+  /**
+ * Returns a copy without {@code gone}, which must not be the only entry.
+ */
   KeyTrace without(StoredEntry gone) {
     StoredEntry[] before = array();
     int at = indexOf(before, gone);
@@ -85,7 +101,9 @@ public final class KeyTrace {
     return new KeyTrace(after);
   }
 
-  /** With {@code after} in the place of the newest entry. */
+  /**
+ * Returns a copy with the newest entry replaced.
+ */
   KeyTrace withNewest(StoredEntry after) {
     if (kept instanceof StoredEntry) {
       return new KeyTrace(after);

@@ -3,28 +3,30 @@ package io.holdfast.kv.watch;
 import io.holdfast.kv.StoredEntry;
 
 /**
- * What a bucket can no longer tell its watchers. Immutable. Only the trace floor is replicated; the
- * rest concerns cursors that are open on this node.
- *
- * @param traceFloor a watch that stopped below it cannot be resumed
- * @param overtaken the greatest revision of an entry that was the newest of its key and is gone
- *     without a later one: an open cursor below it has missed it
- * @param overtakings how often that happened
- * @param surfaced the greatest revision of a newest entry whose removal brought an older one back:
- *     a listing below it may have left the older one out, relying on the newer
- * @param surfacings how often that happened
+ * Records removals that can invalidate watches. Only the trace floor is replicated; the other fields serve local cursors. Immutable.
+ * @param traceFloor the revision below which a watch cannot resume
+ * @param overtaken the highest revision removed while it was its key's newest entry; cursors below it have missed that entry
+ * @param overtakings the number of such removals
+ * @param surfaced the highest revision whose removal exposed an older entry, which a listing may already have skipped
+ * @param surfacings the number of removals that exposed an older entry
  */
 public record Losses(
     long traceFloor, long overtaken, long overtakings, long surfaced, long surfacings) {
-  /** Nothing was lost yet. */
+  /**
+ * The state before any removal.
+ */
   public static final Losses NONE = atFloor(0);
 
-  /** The losses of a bucket that no cursor is open on. */
+  /**
+ * Creates the state of a bucket without open cursors.
+ */
   public static Losses atFloor(long traceFloor) {
     return new Losses(traceFloor, 0, 0, 0, 0);
   }
 
-  /** With the last trace of a key gone. */
+  /**
+ * Records the removal of a key's only entry.
+ */
   Losses plusTrace(StoredEntry lost, long lastRevision) {
     long revision = lost.revision();
     return new Losses(
@@ -35,7 +37,9 @@ public record Losses(
         surfacings);
   }
 
-  /** With the newest entry of a key gone before an older one. */
+  /**
+ * Records the removal of a key's newest entry while older ones remain.
+ */
   Losses plusSurfacing(StoredEntry lost) {
     return new Losses(
         traceFloor,

@@ -1,10 +1,7 @@
 package io.holdfast.kv.watch;
 
 /**
- * How many entries a cursor has left. Far behind, they are not all counted after each batch: what
- * was read is subtracted, what was written since is added, and when half of the last exact count is
- * used up it is counted again, since entries also vanish unread. Never less than what is really
- * left. Confined to the cursor's consumer.
+ * Maintains an upper bound on a cursor's unread entries. For a large backlog, it adjusts the count incrementally and recounts once half is consumed, because entries can also be removed unread. Confined to the cursor's consumer.
  */
 final class PendingCount {
   /** Counts deliverable entries in a range of revisions. */
@@ -13,7 +10,9 @@ final class PendingCount {
     long count(long from, long to);
   }
 
-  /** A range of revisions that is counted each time. */
+  /**
+ * Backlogs of up to this many revisions are always counted exactly.
+ */
   private static final long EXACT_RANGE = 1024;
 
   private final Counter counter;
@@ -26,9 +25,8 @@ final class PendingCount {
   }
 
   /**
-   * What is left up to {@code last} after {@code read} more entries were read, up to {@code
-   * position}.
-   */
+ * Returns the backlog up to {@code last} after reading {@code read} entries and reaching {@code position}.
+ */
   long after(long position, long last, int read) {
     left -= read;
     if (last - position > EXACT_RANGE && position < countedTo && left > recountAt) {

@@ -3,10 +3,8 @@ package io.holdfast.kv.watch;
 import io.holdfast.kv.BucketConfig;
 
 /**
- * What is true of a bucket at one revision. Immutable; publishing it makes everything up to {@code
- * lastRevision} visible, at once.
- *
- * @param contents where the entries are found; others take their place as a whole with a snapshot
+ * The immutable status of a bucket. Publishing it atomically makes all entries up to {@code lastRevision} visible.
+ * @param contents the entry indexes, replaced when a snapshot is installed
  */
 record Published(
     Contents contents,

@@ -4,9 +4,9 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.Republish;
 
 /**
- * A stored entry of a bucket that republishes. Immutable.
- *
- * @param rule of the bucket when the entry was written
- * @param previousRevision of the entry that was the newest of its key before; 0: there was none
+ * An entry to republish. Immutable.
+ * @param rule the bucket's rule at the time of the write
+ * @param entry the entry
+ * @param previousRevision the key's previous revision, or 0 if none
  */
 public record Republication(Republish rule, Entry entry, long previousRevision) {}

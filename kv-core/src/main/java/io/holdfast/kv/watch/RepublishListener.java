@@ -1,11 +1,12 @@
 package io.holdfast.kv.watch;
 
-/** Hears of every entry that a bucket republishes. */
+/**
+ * Receives the entries that buckets republish.
+ */
 @FunctionalInterface
 public interface RepublishListener {
   /**
-   * Called on the apply thread, in the order of writing, once the entry can be read: it must not
-   * block. What was written while nobody listened, or came by a snapshot, is not told.
-   */
+ * Receives an entry once it is readable. Called in write order on the apply thread, so it must not block. Entries written before registration or loaded from a snapshot are not delivered.
+ */
   void republished(Republication republication);
 }

@@ -7,9 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects what the commands of one log entry republish and tells it once all of it is visible.
- * Confined to the apply thread, but for {@link #add} and {@link #remove}, which any thread may
- * call: listeners are in a copy-on-write list.
+ * Buffers the republished entries of a log entry until they are all visible. Confined to the apply thread, except for {@link #add} and {@link #remove}.
  */
 public final class Republishing {
   private static final Logger log = LoggerFactory.getLogger(Republishing.class);
@@ -17,27 +15,37 @@ public final class Republishing {
   private final List<RepublishListener> listeners = new CopyOnWriteArrayList<>();
   private final List<Republication> due = new ArrayList<>();
 
-  /** With nobody who listens. */
+  /**
+ * Creates an instance without listeners.
+ */
   public Republishing() {}
 
-  /** Tells {@code listener} of what is written from now on. */
+  /**
+ * Registers a listener for future writes.
+ */
   public void add(RepublishListener listener) {
     listeners.add(listener);
   }
 
-  /** Tells {@code listener} no more, but for a call already under way. */
+  /**
+ * Unregisters a listener. A call in progress may still finish.
+ */
   public void remove(RepublishListener listener) {
     listeners.remove(listener);
   }
 
-  /** Notes an entry, to be told with the next {@link #tell}. */
+  /**
+ * Buffers an entry until the next {@link #tell}.
+ */
   public void note(Republication republication) {
     if (!listeners.isEmpty()) {
       due.add(republication);
     }
   }
 
-  /** Tells what was noted. A listener that fails is logged and stops nobody. */
+  /**
+ * Delivers the buffered entries. Listener exceptions are logged.
+ */
   public void tell() {
     if (due.isEmpty()) {
       return;

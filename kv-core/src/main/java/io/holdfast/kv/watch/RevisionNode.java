@@ -6,11 +6,7 @@ import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a {@link RevisionTree}: 64 slots, of entries in a leaf and of nodes above.
- *
- * <p>Threads: the writer changes a node only while it is of the tree's present generation; older
- * ones belong to captures and are final but for {@link #isRetired}. A slot is written with release
- * and read with acquire.
+ * A {@link RevisionTree} node with 64 slots, holding entries in a leaf and children otherwise. <p>Only nodes of the current generation are modified. Older nodes belong to snapshots and are immutable except for {@link #isRetired}. Slots use release/acquire access.
  */
 final class RevisionNode {
   static final int BITS = 6;
@@ -18,16 +14,24 @@ final class RevisionNode {
   private static final int MASK = WIDTH - 1;
   private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(Object[].class);
 
-  /** First revision it stands for. */
+  /**
+ * The first revision that this node covers.
+ */
   final long base;
 
-  /** The tree's generation when it was made. */
+  /**
+ * The tree generation in which this node was created.
+ */
   final int generation;
 
-  /** Bits of the revision below this node's own; 0: slots hold entries, else nodes. */
+  /**
+ * The number of revision bits resolved below this node; 0 for a leaf.
+ */
   private final byte shift;
 
-  /** Slots in use; known to the writer alone. */
+  /**
+ * The number of occupied slots. Writer only.
+ */
   private byte used;
 
   private volatile boolean retired;
@@ -45,7 +49,9 @@ final class RevisionNode {
     this.slots = slots;
   }
 
-  /** The node that stands for {@code revision} at the given height. */
+  /**
+ * Creates the node that covers {@code revision} at the given height.
+ */
   static RevisionNode at(long revision, int shift, int generation) {
     return new RevisionNode(revision >>> shift >>> BITS << BITS << shift, shift, generation);
   }
@@ -89,9 +95,8 @@ final class RevisionNode {
   }
 
   /**
-   * A copy for the writer to change. Who still reads this one learns by {@link #isRetired} that
-   * what is written from now on is not here.
-   */
+ * Returns a writable copy and marks this node as retired.
+ */
   RevisionNode successor(int newGeneration) {
     var copy = new RevisionNode(base, shift, used, newGeneration, slots.clone());
     retired = true;
@@ -99,14 +104,15 @@ final class RevisionNode {
   }
 
   /**
-   * Whether another node has taken its place. A reader that asks after it has looked, and hears no,
-   * has seen everything that was published before it looked.
-   */
+ * Returns whether this node has been replaced. If this is false after a read, the read saw everything published before it began.
+ */
   boolean isRetired() {
     return retired;
   }
 
-  /** The first entry of this leaf with a revision of at least {@code from}. */
+  /**
+ * Returns this leaf's first entry at or after {@code from}, or null.
+ */
   @Nullable StoredEntry firstEntry(long from) {
     for (int slot = from <= base ? 0 : slotOf(from); slot < WIDTH; slot++) {
       Object found = at(slot);
@@ -117,7 +123,9 @@ final class RevisionNode {
     return null;
   }
 
-  /** The first leaf under this node that may hold a revision of at least {@code from}. */
+  /**
+ * Returns the first leaf that may contain a revision at or after {@code from}, or null.
+ */
   @Nullable RevisionNode leafFrom(long from) {
     if (from > base && !covers(from)) {
       return null;

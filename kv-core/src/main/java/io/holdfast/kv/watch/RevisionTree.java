@@ -4,31 +4,26 @@ import io.holdfast.kv.StoredEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retained entries by revision: a radix tree of 64 slots per node, which grows at the root as
- * revisions grow and frees a node when its last slot empties. One thread writes; any thread reads
- * without locks, and may miss what is written or removed while it looks.
- *
- * <p>{@link #capture} takes the tree as it is by taking its root: from then on the writer copies a
- * node before it changes it, once per node and capture.
- *
- * <p>Cost: one step per 6 bits of the revision; about 5 slots of 4 bytes per entry when keys are
- * overwritten at random.
+ * A 64-way radix tree of entries by revision. It grows at the root and frees empty nodes. There is one writer; readers are lock-free and may miss concurrent changes. <p>{@link #capture} takes a copy-on-write snapshot, after which each node is copied on its first change. <p>A lookup takes one step per 6 revision bits. With random overwrites, each entry uses about five 4-byte slots.
  */
 final class RevisionTree {
   private static final int WIDTH = RevisionNode.WIDTH;
 
-  /** Nodes of older generations belong to captures. Writer's own. */
+  /**
+ * Nodes of older generations belong to snapshots. Writer only.
+ */
   private int generation;
 
   private volatile RevisionNode root = new RevisionNode(0, 0, generation);
 
   /**
-   * The leaf written last; never freed while it is, since the next revision goes there. Writer's
-   * own.
-   */
+ * The last leaf, kept even when empty because it receives the next revision. Writer only.
+ */
   private RevisionNode tail = root;
 
-  /** Adds {@code stored}, or puts it in the place of the entry with its revision. Writer only. */
+  /**
+ * Adds an entry or replaces the one with the same revision. Writer only.
+ */
   void put(StoredEntry stored) {
     long revision = stored.revision();
     RevisionNode leaf =
@@ -43,7 +38,7 @@ final class RevisionTree {
     }
   }
 
-  /** The entry with {@code revision}; null when it is not kept. */
+  
   @Nullable StoredEntry get(long revision) {
     RevisionNode node = root;
     if (!node.covers(revision)) {
@@ -59,28 +54,36 @@ final class RevisionTree {
     return (StoredEntry) node.at(node.slotOf(revision));
   }
 
-  /** A walk forward; confined to its thread. */
+  /**
+ * Returns a forward iterator for use by one thread.
+ */
   Walk walk() {
     return new Walk();
   }
 
-  /** The {@code size} entries that it holds now, at the price of a few words. Writer only. */
+  /**
+ * Captures the current {@code size} entries in constant time. Writer only.
+ */
   CapturedEntries capture(long size) {
     generation++;
     return new CapturedEntries(root, size);
   }
 
-  /** Finds entries in revision order, at the price of a look into a leaf where they are dense. */
+  /**
+ * Iterates in revision order, caching the current leaf.
+ */
   final class Walk {
     private @Nullable RevisionNode leaf;
 
-    /** The entry with the smallest revision in the range; null when there is none. */
+    /**
+ * Returns the first entry in the inclusive range, or null.
+ */
     @Nullable StoredEntry next(long from, long to) {
       long low = from;
       RevisionNode at = leaf;
       if (at != null && at.covers(low)) {
         StoredEntry found = at.firstEntry(low);
-        // Asked after the look: a retired leaf may lack what was published since.
+        // Check after reading: a retired leaf may lack newly published entries.
         if (!at.isRetired()) {
           if (found != null) {
             return found.revision() <= to ? found : null;
@@ -136,7 +139,9 @@ final class RevisionTree {
     return now;
   }
 
-  /** The child on the way to {@code revision}, made where it is missing. */
+  /**
+ * Returns the writable child that covers {@code revision}, creating it if necessary.
+ */
   private RevisionNode ownChild(RevisionNode parent, long revision) {
     int slot = parent.slotOf(revision);
     Object found = parent.at(slot);
@@ -161,7 +166,9 @@ final class RevisionTree {
     return copy;
   }
 
-  /** Clears the revision's slot and frees what is empty on the way up; {@code node} is owned. */
+  /**
+ * Clears a slot and frees empty ancestors. {@code node} must be writable.
+ */
   private void remove(RevisionNode node, long revision) {
     int slot = node.slotOf(revision);
     if (node.at(slot) == null) {

@@ -6,12 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Who waits for changes of a table, and up to where they have been told.
- *
- * <p>Threads: cursors come and go on any thread, {@link #upTo} may be asked by any; the apply
- * thread alone calls the rest. A cursor that registers fences, then looks whether what it waits for
- * has come already; the writer fences between publishing and telling. So one of them sees the
- * other.
+ * Notifies a table's cursors of changes. Registration and {@link #upTo} are thread-safe; the rest is confined to the apply thread. <p>A cursor issues a memory fence between registering and reading, and the writer between publishing and notifying, so no wakeup is lost.
  */
 final class Signals {
   private final CursorTrie cursors = new CursorTrie();
@@ -22,12 +17,16 @@ final class Signals {
     return cursors;
   }
 
-  /** Every cursor that matches an entry up to here has been told. */
+  /**
+ * Returns the revision up to which all matching cursors have been notified.
+ */
   long upTo() {
     return upTo;
   }
 
-  /** {@code stored} is gone for good; whoever was not told of it yet is told still. */
+  /**
+ * Records an entry removed before its notification, so that cursors are still woken.
+ */
   void noteLost(StoredEntry stored) {
     if (stored.revision() > upTo && !cursors.isEmpty()) {
       lost.add(stored);
@@ -35,11 +34,11 @@ final class Signals {
   }
 
   /**
-   * Tells the cursors of everything up to {@code last}. The caller has fenced since it published.
-   */
+ * Notifies cursors of entries up to {@code last}. The caller must issue a memory fence first.
+ */
   void tell(RevisionTree index, long last) {
     if (!cursors.isEmpty()) {
-      // First, since a cursor goes straight to what it was told of first: there it finds the loss.
+      // Signal removals first: a cursor jumps to its first signal and must not skip past a removal.
       for (StoredEntry gone : lost) {
         cursors.signal(gone.key(), gone.revision());
       }
@@ -54,14 +53,18 @@ final class Signals {
     upTo = last;
   }
 
-  /** Other contents took the place of the old ones, up to {@code last}. */
+  /**
+ * Resets notification state after a snapshot that ends at {@code last} was installed.
+ */
   void replaced(long last) {
     lost.clear();
     upTo = last;
     tellAll();
   }
 
-  /** Tells every cursor to look again. */
+  /**
+ * Wakes all cursors.
+ */
   void tellAll() {
     VarHandle.fullFence();
     cursors.signalAll();

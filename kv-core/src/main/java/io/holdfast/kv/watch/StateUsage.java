@@ -6,39 +6,44 @@ import io.holdfast.kv.Names;
 import io.holdfast.kv.Republish;
 
 /**
- * How much the state of a store takes, as its quota counts it. Immutable.
- *
- * <p>An entry counts for its key, headers and value and {@link #ENTRY_BYTES} more, a bucket for the
- * text of its configuration and {@link #BUCKET_BYTES} more. What is remembered of requests counts
- * as long as it is kept, for the duplicate window of its bucket or 2 minutes, whichever is longer
- * for our own clients.
- *
- * @param bytes taken, at least 0
- * @param quota what may be taken; {@link #NO_QUOTA}: as much as there is memory
+ * The quota usage of a store. Immutable. <p>An entry counts as its key, headers and value plus {@link #ENTRY_BYTES}. A bucket counts as its configuration text plus {@link #BUCKET_BYTES}. Deduplication records count while retained: for the duplicate window, and at least 2 minutes for Holdfast clients.
+ * @param bytes the current usage
+ * @param quota the limit, or {@link #NO_QUOTA}
  */
 public record StateUsage(long bytes, long quota) {
-  /** Stands for no quota. */
+  /**
+ * The value for an unlimited quota.
+ */
   public static final long NO_QUOTA = -1;
 
   /**
-   * What an entry takes in memory beside its bytes: 130 to 147 were measured with a million keys
-   * ({@code docs/decisions/007-state-layout.md}).
-   */
+ * The memory overhead per entry, measured at 130 to 147 bytes with a million keys (ADR 007).
+ */
   public static final int ENTRY_BYTES = 150;
 
-  /** What an empty bucket takes in memory, measured like the entries. */
+  /**
+ * The measured memory overhead of an empty bucket.
+ */
   public static final int BUCKET_BYTES = 2_400;
 
-  /** What a remembered message id takes in memory beside its text: objects of 150 bytes. */
+  /**
+ * The memory overhead of a retained message ID, excluding its text.
+ */
   public static final int ID_BYTES = 150;
 
-  /** What is kept of one of our own clients beside its name and its answers. */
+  /**
+ * The memory overhead per Holdfast client, excluding its name and outcomes.
+ */
   public static final int CLIENT_BYTES = 350;
 
-  /** What a remembered answer to one of our own clients takes. */
+  /**
+ * The memory used by a stored request outcome.
+ */
   public static final int ANSWER_BYTES = 100;
 
-  /** What a bucket counts for while it is empty. */
+  /**
+ * Returns the usage of an empty bucket with this configuration.
+ */
   public static long ofConfig(BucketConfig config) {
     long text = Names.utf8Length(config.name());
     text += Names.utf8Length(config.description());
@@ -56,7 +61,9 @@ public record StateUsage(long bytes, long quota) {
     return BUCKET_BYTES + text;
   }
 
-  /** What so many entries count for, whose keys, headers and values take {@code bytes}. */
+  /**
+ * Returns the usage of {@code entries} entries whose keys, headers and values total {@code bytes}.
+ */
   public static long ofEntries(long entries, long bytes) {
     return entries * ENTRY_BYTES + bytes;
   }

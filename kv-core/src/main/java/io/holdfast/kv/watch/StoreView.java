@@ -4,33 +4,41 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The buckets as applied so far. Thread-safe and lock-free; each call sees the state at some moment
- * during it.
+ * A thread-safe, lock-free view of all buckets. Each call observes the state at some instant during the call. This is advanced API.
  */
 public interface StoreView {
   /**
-   * The bucket, or null when there is none. The view stays readable after the bucket is deleted.
-   */
+ * Returns the named bucket, or null if absent. The view stays readable after the bucket is deleted.
+ */
   @Nullable BucketView bucket(String name);
 
-  /** The names of all buckets, sorted. */
+  /**
+ * Returns all bucket names in sorted order.
+ */
   List<String> bucketNames();
 
-  /** What the state takes, added up over the buckets, and its quota. */
+  /**
+ * Returns the total usage and the quota.
+ */
   StateUsage usage();
 
-  /** Tells {@code listener} of every entry that is republished from now on. */
+  /**
+ * Registers a listener for entries republished from now on.
+ */
   void addListener(RepublishListener listener);
 
   /**
-   * Runs {@code changed} on the apply thread, where it must not block, whenever a bucket came, went
-   * or got another configuration.
-   */
+ * Registers a callback for bucket creation, deletion and reconfiguration. It runs on the apply thread and must not block.
+ */
   void addBucketsListener(Runnable changed);
 
-  /** Runs it no more, but for a call already under way. */
+  /**
+ * Unregisters a bucket callback. A call in progress may still finish.
+ */
   void removeBucketsListener(Runnable changed);
 
-  /** Tells it no more, but for a call already under way. */
+  /**
+ * Unregisters a republish listener. A call in progress may still finish.
+ */
   void removeListener(RepublishListener listener);
 }

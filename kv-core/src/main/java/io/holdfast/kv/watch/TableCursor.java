@@ -14,14 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A cursor over an {@link EntryTable}.
- *
- * <p>Threads: one consumer reads, the apply thread signals, any thread closes or counts. They meet
- * in {@link #signal}, whose value is {@link #READING} from before a read looks at the last revision
- * until the cursor is caught up, {@link #ARMED} while it waits for the next matching entry, {@link
- * #CLOSED}, or else the first matching revision written since it was {@link #READING}. A matching
- * entry is thus either seen by the read or noted by the signal, and a caught-up cursor goes
- * straight to the noted revision without looking at what was written before it.
+ * A cursor over an {@link EntryTable}. One consumer reads, the apply thread signals, and any thread may close or count. <p>They coordinate through {@link #signal}, which is {@link #READING} from the start of a read until caught up, {@link #ARMED} while waiting, {@link #CLOSED}, or the first matching revision written since the read began. Every match is thus either read or signalled, and a caught-up cursor can jump directly to the signalled revision.
  */
 final class TableCursor implements Cursor, Comparable<TableCursor> {
   private static final Logger log = LoggerFactory.getLogger(TableCursor.class);
@@ -43,21 +36,21 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
 
   private volatile long position;
 
-  /** What was lost before it passed over anything. */
+  /**
+ * The compaction state before this cursor skipped any entry.
+ */
   private Losses relied = Losses.NONE;
 
   /**
-   * Whether the last read saw everything up to its last revision, so that a signal tells where to
-   * go on.
-   */
+ * Whether the last read reached the end, so that the next can jump to the signalled revision.
+ */
   private boolean caughtUp;
 
   private boolean delivered;
 
   /**
-   * Registers a cursor first and fixes its start then, so that what is written in between is read
-   * or signalled.
-   */
+ * Registers the cursor before choosing its start, so that concurrent writes are not missed.
+ */
   static Cursor open(EntryTable table, WatchOptions options, Runnable ready) {
     return new TableCursor(table, options, ready);
   }
@@ -69,8 +62,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     this.options = options;
     this.ready = ready;
     this.filter = KeyFilter.of(options.filters());
-    // Until the start is known every revision may concern this cursor, and READING only notes the
-    // first.
+    // Accept signals for all revisions until the start is known; only the first is recorded.
     this.position = 0;
     table.signals().cursors().add(this, filter);
     VarHandle.fullFence();
@@ -82,7 +74,9 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     this.pendingCount = new PendingCount(this::count);
   }
 
-  /** In the order of their opening, so that a simulated run signals alike each time. */
+  /**
+ * Orders cursors by creation, which keeps simulations deterministic.
+ */
   @Override
   public int compareTo(TableCursor other) {
     return Long.compare(number, other.number);
@@ -105,7 +99,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
       long last = now.lastRevision();
       Batch end = readOn(reading, now);
       if (end != null) {
-        // The next read tells of it; until then this is no whole state.
+        // The next read reports the termination. Until then, mark the view as incomplete.
         return reading.entries.isEmpty() ? end : reading.batch(1);
       }
       if (!caughtUp) {
@@ -139,10 +133,12 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     }
   }
 
-  /** Tells of a matching entry at {@code revision}. Apply thread only. */
+  /**
+ * Signals a matching entry at {@code revision}. Apply thread only.
+ */
   void signal(long revision) {
     while (true) {
-      // In this order: a cursor that is armed has its position set.
+      // Read the signal before the position, which is always set before the cursor is armed.
       long now = signal.get();
       if ((now != READING && now != ARMED) || revision <= position) {
         return;
@@ -185,9 +181,8 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
   }
 
   /**
-   * Reads what {@code now} shows, as far as the batch has room; or else takes nothing and returns
-   * why it cannot go on.
-   */
+ * Fills the batch from {@code now} and returns null, or adds nothing and returns a terminal result.
+ */
   private @Nullable Batch readOn(Reading reading, Published now) {
     long before = position;
     int taken = reading.entries.size();
@@ -199,7 +194,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
       return end;
     }
     caughtUp = readOn(reading, now.lastRevision());
-    // What is lost by now, published or not, may have gone before this came to its place.
+    // Recheck: a concurrent, possibly unpublished removal may have hidden an entry from the scan.
     Losses since = table.losses();
     end = since.equals(now.losses()) ? null : end(now, since, before);
     if (end != null) {
@@ -210,7 +205,9 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     return end;
   }
 
-  /** Reads up to {@code last}; returns false when the batch was full before. */
+  /**
+ * Reads up to {@code last}. Returns false if the batch filled up first.
+ */
   private boolean readOn(Reading reading, long last) {
     long from = position + 1;
     for (StoredEntry next = scan.next(from, last); next != null; next = scan.next(from, last)) {
@@ -238,14 +235,13 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
   }
 
   /**
-   * What is written behind {@code last} already, and may have displaced an entry before the read
-   * came to it: then what was read is a whole state only together with what follows.
-   */
+ * Counts matches written after {@code last}. They may have displaced unread entries, so the view is incomplete without them.
+ */
   private long underWay(long last) {
     if (table.scan(filter).next(last + 1, Long.MAX_VALUE) == null) {
       return 0;
     }
-    // A marker that is not shown has displaced an entry all the same.
+    // Even a filtered-out marker can displace an entry.
     return Math.max(1, count(last + 1, Long.MAX_VALUE));
   }
 
@@ -262,7 +258,9 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     return count;
   }
 
-  /** One batch under way. */
+  /**
+ * A batch being assembled.
+ */
   private final class Reading {
     final List<Entry> entries = new ArrayList<>();
     private final int maxEntries;
@@ -274,7 +272,9 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
       this.maxBytes = maxBytes;
     }
 
-    /** Whether all entries asked for were found: the consumer knows that it has to read again. */
+    /**
+ * Returns whether the requested count was reached, which tells the consumer to read again.
+ */
     boolean isComplete() {
       return entries.size() >= maxEntries;
     }

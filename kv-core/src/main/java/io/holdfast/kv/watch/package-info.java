@@ -1,6 +1,5 @@
 /**
- * What readers see of the state beside the applying thread: lock-free views, and cursors that
- * follow a bucket's revision order without a queue per watcher.
+ * Lock-free read views, and cursors that follow a bucket's revisions without a queue per watcher.
  */
 @NullMarked
 package io.holdfast.kv.watch;

@@ -14,42 +14,44 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the nodes of the cluster are to be found, and who is none of them any more, as far as this
- * node knows. Thread-safe: the newest list is one volatile reference to something immutable.
- *
- * <p>A node may have moved while this one was away, or the list may not tell yet where it was moved
- * to: so both its address there and the one this node was started with are tried in turn. Whoever
- * answers says who it is.
+ * Tracks peer addresses and removed members. Thread-safe. <p>Either the member list or the startup configuration can be stale after a node moves, so connections alternate between both addresses. The handshake verifies the peer's identity.
  */
 public final class AddressBook implements LinkSecurity.Names {
   private final Map<String, InetSocketAddress> configured;
   private final Map<Integer, Integer> attempts = new ConcurrentHashMap<>();
 
-  /** Who was removed, by number: it keeps its vote for a while, and must be found until then. */
+  /**
+ * Previous members by number. A removed node must stay reachable until it loses its vote.
+ */
   private final Map<Integer, ClusterNode> former = new ConcurrentHashMap<>();
 
   private volatile Roster roster;
 
-  /** Empty until the log has told. */
+  /**
+ * Empty until a Raft configuration has been read.
+ */
   private volatile Set<Member> voters = Set.of();
 
   /**
-   * A book of what is known at the start.
-   *
-   * @param configured what this node was told at its start, by name
-   * @param known the newest list that this node has met
-   */
+ * Creates an address book.
+ * @param configured the addresses given at startup, by name
+ * @param known the latest known member list
+ */
   public AddressBook(Map<String, InetSocketAddress> configured, Roster known) {
     this.configured = Map.copyOf(configured);
     this.roster = known;
   }
 
-  /** The newest list that this node has met. */
+  /**
+ * Returns the latest known member list.
+ */
   public Roster roster() {
     return roster;
   }
 
-  /** Takes a list over, unless a newer one is known; whether it did. */
+  /**
+ * Adopts a member list if it is newer, and returns whether it was.
+ */
   public synchronized boolean learn(Roster found) {
     if (found.version() <= roster.version()) {
       return false;
@@ -61,17 +63,23 @@ public final class AddressBook implements LinkSecurity.Names {
     return true;
   }
 
-  /** Everybody in the list. */
+  /**
+ * Returns all current members.
+ */
   public Set<Member> members() {
     return roster.members();
   }
 
-  /** Their numbers, which they keep. */
+  /**
+ * Returns the permanent numbers of all current members.
+ */
   public Set<Integer> numbers() {
     return members().stream().map(Member::number).collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Where to look for {@code peer} this time; null when that is not known. */
+  /**
+ * Returns the next address to try for {@code peer}, or null if unknown.
+ */
   public @Nullable InetSocketAddress find(Endpoint peer) {
     int number = Member.at(peer).number();
     List<InetSocketAddress> places = places(number);
@@ -99,21 +107,23 @@ public final class AddressBook implements LinkSecurity.Names {
     return places;
   }
 
-  /** Takes over who has a vote, as the newest entry about it in this node's log says. */
+  /**
+ * Records the voters of the latest Raft configuration entry.
+ */
   public void voting(Set<Member> now) {
     voters = now;
   }
 
-  /** Who has a vote by that entry, those that are to lose theirs included. */
+  /**
+ * Returns the voters, including the old ones during joint consensus.
+ */
   Set<Member> voters() {
     return voters;
   }
 
   /**
-   * Why {@code peer} may not speak to this node; null when nothing is known against it. Who was
-   * removed is heard for as long as it has a vote: without it there may be no majority, not even to
-   * take the vote away.
-   */
+ * Returns the reason to reject {@code peer}, or null. A removed node is accepted while it is still a voter, because committing its removal may need its vote.
+ */
   public @Nullable String refusal(Endpoint peer) {
     Member who = Member.at(peer);
     return voters.contains(who) ? null : roster.refusal(who);

@@ -10,23 +10,20 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * What a node knows of the beginning of its cluster, and tells others of it. Immutable. As text: a
- * word for the kind, and its fields.
+ * A node's cluster bootstrap state, exchanged in the peer handshake. Encoded as a keyword followed by fields. Immutable.
  */
 public sealed interface Birth {
   /**
-   * The cluster is to begin, and this node has not heard of all others yet.
-   *
-   * @param place the same for all that are to begin together
-   * @param claim drawn at random by this node's directory
-   */
+ * Waiting to hear from all initial members.
+ * @param place an ID shared by the nodes that bootstrap together
+ * @param claim this node's random directory ID
+ */
   record Awaited(String place, long claim) implements Birth {}
 
   /**
-   * This node takes part with these directories, and never with others.
-   *
-   * @param claims of all founders, by their numbers
-   */
+ * Permanently committed to a set of directories.
+ * @param claims the directory IDs of the initial members, by node number
+ */
   record Agreed(SortedMap<Integer, Long> claims) implements Birth {
     /** Copies the map. */
     public Agreed {
@@ -37,7 +34,9 @@ public sealed interface Birth {
       return Long.valueOf(claim).equals(claims.get(number));
     }
 
-    /** The cluster's id, in which every directory has its part. */
+    /**
+ * Derives the cluster ID from all directory IDs.
+ */
     Begun begun() {
       String all = "holdfast cluster of " + claimsText(claims);
       return new Begun(UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString());
@@ -45,10 +44,9 @@ public sealed interface Birth {
   }
 
   /**
-   * All founders have agreed: the cluster may vote and write.
-   *
-   * @param id unlike that of every other cluster
-   */
+ * Bootstrap is complete, so elections and writes may proceed.
+ * @param id the unique cluster ID
+ */
   record Begun(String id) implements Birth {}
 
   private static String claimsText(Map<Integer, Long> claims) {
@@ -68,7 +66,9 @@ public sealed interface Birth {
     return claims;
   }
 
-  /** The form on disk and on the wire. */
+  /**
+ * Returns the encoding used on disk and on the wire.
+ */
   default String text() {
     if (this instanceof Awaited awaited) {
       return "awaited " + awaited.place() + " " + Long.toHexString(awaited.claim());
@@ -78,16 +78,17 @@ public sealed interface Birth {
         : "begun " + ((Begun) this).id();
   }
 
-  /** The cluster's id in a text that a node keeps; empty while it has not begun. */
+  /**
+ * Returns the cluster ID in an encoded state, or an empty string before bootstrap completes.
+ */
   static String idIn(String text) {
     return !text.isEmpty() && parse(text) instanceof Begun begun ? begun.id() : "";
   }
 
   /**
-   * Reads {@link #text}.
-   *
-   * @throws DamagedException when it is none that this release knows
-   */
+ * Parses {@link #text}.
+ * @throws DamagedException if it is malformed or unsupported
+ */
   static Birth parse(String text) {
     String[] parts = text.split(" ", -1);
     try {

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cluster that this node is one of. Thread-safe: what it holds is immutable or says so. */
+/**
+ * Implements cluster administration on one node. Thread-safe.
+ */
 public final class Cluster implements ClusterControl {
   private static final Logger logger = LoggerFactory.getLogger(Cluster.class);
 
@@ -33,12 +35,11 @@ public final class Cluster implements ClusterControl {
   private final LeadForRoom leadForRoom;
 
   /**
-   * The cluster as seen by the node of {@code log}.
-   *
-   * @param directories what the directories of its nodes have in common
-   * @param id its own, which is drawn when it begins
-   * @param ownAddress where this node was told to listen; null: where the list says
-   */
+ * Creates the cluster controls.
+ * @param directories the ID shared by the members' directories
+ * @param id supplies the cluster ID chosen at bootstrap
+ * @param ownAddress the configured peer address, or null to use the member list
+ */
   public Cluster(
       String directories,
       Supplier<String> id,
@@ -57,9 +58,11 @@ public final class Cluster implements ClusterControl {
     this.leadForRoom = new LeadForRoom(book, log, asking, desk);
   }
 
-  /** Does what is due; to be called a few times a second, by one thread at a time. */
+  /**
+ * Runs membership maintenance. Call a few times a second, from one thread at a time.
+ */
   public void look() {
-    // So that every node can be asked how it is, from any.
+    // Stay connected to all peers, so that any node can report cluster status.
     for (Member member : book.members()) {
       if (!member.equals(log.self())) {
         log.voters().reaches(member);
@@ -70,17 +73,23 @@ public final class Cluster implements ClusterControl {
     leadForRoom.look();
   }
 
-  /** To be called after the last {@link #look}: whoever waits for a later one is told so. */
+  /**
+ * Fails pending removals. Call after the last {@link #look}.
+ */
   public void close() {
     departures.close();
   }
 
-  /** Has the other nodes know that this one serves clients at {@code address}. */
+  /**
+ * Publishes this node's client address to its peers.
+ */
   public void announce(String address) {
     desk.announce(address);
   }
 
-  /** Answers what other nodes ask. */
+  /**
+ * Returns the handler for membership requests from peers.
+ */
   public ClusterDesk desk() {
     return desk;
   }
@@ -132,7 +141,9 @@ public final class Cluster implements ClusterControl {
                     }));
   }
 
-  /** The others stop answering a node that is removed: so it cannot see its own vote go. */
+  /**
+ * Waits for the node to lose its vote, unless it is this node, which its peers stop responding to.
+ */
   private CompletableFuture<Void> departure(Removal removal) {
     logger.info("Node {} is to leave the cluster", removal.name());
     return removal.number() == log.self().number()

@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers what other nodes ask beside consensus and writes. Thread-safe: all that changes is one
- * volatile reference.
+ * Handles membership and health requests from peers. Thread-safe.
  */
 public final class ClusterDesk {
   private static final Logger logger = LoggerFactory.getLogger(ClusterDesk.class);
@@ -27,12 +26,7 @@ public final class ClusterDesk {
   private final String release;
   private volatile String clients = "";
 
-  /**
-   * Answers for the node of {@code log}.
-   *
-   * @param voters see {@link Reconciler#voters}
-   * @param coming see {@link Reconciler#coming}
-   */
+  
   ClusterDesk(
       ClusterLog log,
       RosterEdits edits,
@@ -46,7 +40,9 @@ public final class ClusterDesk {
     this.release = version == null ? "development" : version;
   }
 
-  /** Answers {@code question}, see {@link PeerQuestion#is}; at once or later, on any thread. */
+  /**
+ * Handles an encoded {@link PeerQuestion}. The response may be delivered on any thread.
+ */
   public void answer(byte[] question, Consumer<byte[]> to) {
     CompletableFuture<Answer> answer;
     try {
@@ -63,7 +59,9 @@ public final class ClusterDesk {
             .thenAccept(each -> to.accept(PeerQuestion.encode(each)));
   }
 
-  /** Tells whoever asks from now on where this node serves clients. */
+  /**
+ * Sets the client address reported in health responses.
+ */
   void announce(String address) {
     clients = address;
   }
@@ -81,7 +79,9 @@ public final class ClusterDesk {
     return CompletableFuture.completedFuture(health());
   }
 
-  /** Whoever has moved may be beyond the leader's reach, which looks where it was. */
+  /**
+ * Updates the address of a peer that the leader may no longer be able to reach.
+ */
   private CompletableFuture<Answer> hasMoved(PeerQuestion.HaveMoved moved) {
     var to = InetSocketAddress.createUnresolved(moved.host(), moved.port());
     return edits
@@ -135,7 +135,9 @@ public final class ClusterDesk {
         : refused(false, "the lead was not handed to " + to + ": " + why);
   }
 
-  /** A place is given to one directory, and to the same one again (guarantee G13). */
+  /**
+ * Binds a member to the first directory that joins as it. Idempotent (guarantee G13).
+ */
   private CompletableFuture<Answer> mayJoin(Member member, long claim) {
     return edits
         .edit(

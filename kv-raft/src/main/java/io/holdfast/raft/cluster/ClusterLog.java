@@ -9,21 +9,33 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What the membership of a cluster needs of the node's log. Thread-safe. */
+/**
+ * The log operations needed for membership management. Thread-safe.
+ */
 public interface ClusterLog {
-  /** This node. */
+  /**
+ * Returns this node's identity.
+ */
   Member self();
 
-  /** Who leads in {@link #term}, as far as this node knows; null: nobody. */
+  /**
+ * Returns the leader of {@link #term}, or null if unknown.
+ */
   @Nullable Member leader();
 
-  /** The greatest term in which this node has met a leader. */
+  /**
+ * Returns the highest term in which a leader was known.
+ */
   long term();
 
-  /** Index of the last entry that this node has applied. */
+  /**
+ * Returns the last applied log index.
+ */
   long appliedIndex();
 
-  /** Whether the disk of this node has room for the log to grow. */
+  /**
+ * Returns whether the log has disk space to grow.
+ */
   boolean hasRoom();
 
   /** See {@link io.holdfast.kv.log.CommandLog#submit}. */
@@ -38,7 +50,9 @@ public interface ClusterLog {
   /** See {@link Voters}. */
   Voters voters();
 
-  /** Whether this node leads, and has applied everything of earlier terms. */
+  /**
+ * Returns whether this node is leader and has applied all entries of earlier terms.
+ */
   default boolean leads() {
     return self().equals(leader());
   }

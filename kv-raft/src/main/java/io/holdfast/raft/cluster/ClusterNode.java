@@ -6,25 +6,27 @@ import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
 
 /**
- * A node as people know it and as consensus does. Immutable.
- *
+ * An entry in the member list. Immutable.
  * @param name 1 to 64 letters, digits, '-' and '_'
- * @param member its number and incarnation
- * @param host where it listens for the others: a name, or an address
- * @param port from 1 to 65535
- * @param claim drawn at random by the directory that has taken this place; 0: none has, or it is a
- *     founder's, which needs none
+ * @param member the Raft identity
+ * @param host the peer host name or IP address
+ * @param port the peer port, from 1 to 65535
+ * @param claim the ID of the directory that joined as this node, or 0 if none has or it is an initial member
  */
 public record ClusterNode(String name, Member member, String host, int port, long claim) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,63}");
 
-  /** Checks the forms. */
+  /**
+ * Validates the name and address.
+ */
   public ClusterNode {
     checkName(name);
     checkAddress(name, host, port);
   }
 
-  /** Refuses what cannot be a node's name. */
+  /**
+ * Validates a node name.
+ */
   public static void checkName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new InvalidArgumentException(
@@ -45,17 +47,21 @@ public record ClusterNode(String name, Member member, String host, int port, lon
     }
   }
 
-  /** A node at {@code address}, which need not be resolved. */
+  
   static ClusterNode at(String name, Member member, InetSocketAddress address) {
     return new ClusterNode(name, member, address.getHostString(), address.getPort(), 0);
   }
 
-  /** Its address, to be looked up at each use, since it may move. */
+  /**
+ * Returns the unresolved address, so that DNS is queried on each connection.
+ */
   public InetSocketAddress unresolved() {
     return InetSocketAddress.createUnresolved(host, port);
   }
 
-  /** {@code HOST:PORT}. */
+  /**
+ * Returns the peer address as {@code HOST:PORT}.
+ */
   public String address() {
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
   }

@@ -10,17 +10,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Tells when nodes that were removed have lost their vote: before that, nobody should stop them.
- * Thread-safe, but {@link #look}, which one thread at a time may call.
+ * Waits until removed nodes have lost their votes and can be stopped safely. Thread-safe, but calls to {@link #look} must not overlap.
  */
 final class Departures {
-  /** At five a second, half a minute. */
+  /**
+ * 30 seconds at five polls per second.
+ */
   private static final int MOST_LOOKS = 150;
 
   private static final class Departure {
     final int number;
     final CompletableFuture<Void> over = new CompletableFuture<>();
-    int looks; // confined to look()
+    int looks; // confined to poll()
 
     Departure(int number) {
       this.number = number;
@@ -40,7 +41,9 @@ final class Departures {
     this.desk = desk;
   }
 
-  /** Completes once nobody of this number has a vote; fails when that takes half a minute. */
+  /**
+ * Completes when the node is no longer a voter, or fails after 30 seconds.
+ */
   CompletableFuture<Void> of(int number) {
     var departure = new Departure(number);
     awaited.add(departure);
@@ -50,7 +53,9 @@ final class Departures {
     return departure.over;
   }
 
-  /** To be called when nobody will {@link #look} any more: whoever waits is told so. */
+  /**
+ * Fails all pending waits.
+ */
   void close() {
     closed = true;
     giveUp();
@@ -75,7 +80,9 @@ final class Departures {
     departure.over.complete(null);
   }
 
-  /** To be called a few times a second. */
+  /**
+ * Checks the leader's voter set. Call a few times a second.
+ */
   void look() {
     for (Departure each : awaited) {
       if (++each.looks > MOST_LOOKS) {

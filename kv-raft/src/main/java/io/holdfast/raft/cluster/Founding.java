@@ -18,16 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the nodes that begin a cluster agree on their directories, before any of them votes: so no
- * two clusters have one id, even on the same addresses, and a founder that has lost its directory
- * cannot come back with an empty one (guarantee G13).
- *
- * <p>In two steps. Once a node has heard the claims of all, it binds itself to them, for good. Once
- * it has heard that all are bound to the same, the cluster has begun. Only nodes of which both have
- * seen it begin let consensus pass between them. So when a first vote is cast, every founder is
- * bound on its disk, and whichever directory is lost later, each of the others knows.
- *
- * <p>Guarded by its monitor, under which what a node is bound to is written to its disk.
+ * Bootstraps a cluster by having its initial members agree on their directory IDs before any vote. This makes the cluster ID unique, even on reused addresses, and prevents a member from returning with an empty directory (guarantee G13). <p>First, a node that has received all IDs commits to them durably. Second, once all nodes have committed to the same IDs, bootstrap is complete. Raft messages pass only between nodes that have completed it, so every peer can later detect a lost directory. <p>Thread-safe. State is persisted under the monitor.
  */
 public final class Founding implements Belonging {
   private static final Logger logger = LoggerFactory.getLogger(Founding.class);
@@ -43,15 +34,12 @@ public final class Founding implements Belonging {
   private boolean replaced;
 
   /**
-   * Goes on from what the node knows.
-   *
-   * @param self the number of this node
-   * @param founders the numbers of all nodes that the cluster begins with; of no meaning once they
-   *     have agreed
-   * @param keep makes a text durable, from which {@link Birth#parse} goes on after a restart
-   * @param onReplaced is told, once, when the cluster has begun without this node's directory: then
-   *     the node has to stop. It must not wait, nor stop the node on the calling thread
-   */
+ * Resumes bootstrap from a stored state.
+ * @param self this node's number
+ * @param founders the initial members' numbers; ignored after agreement
+ * @param keep persists the encoded state
+ * @param onReplaced called once if the cluster bootstrapped with a different directory for this node; must stop the node asynchronously
+ */
   public Founding(
       int self,
       Set<Integer> founders,

@@ -9,18 +9,18 @@ import java.util.Base64;
 import java.util.zip.CRC32C;
 
 /**
- * What a new node has to know of the cluster that it is to join. Immutable. Not a secret: whoever
- * has it still needs the cluster's leave, which is given to one directory.
- *
- * @param cluster what the directories of the cluster's nodes have in common
- * @param birth the cluster's id, unlike that of every other
- * @param number of the new node in the list
- * @param roster the list that has it
+ * The information that a new node needs to join a cluster. It is not a secret: the cluster must still admit the node, and admits only one directory. This is advanced API; applications pass the token as a string.
+ * @param cluster the ID shared by the members' directories
+ * @param birth the unique cluster ID
+ * @param number the new node's number
+ * @param roster a member list that includes the new node
  */
 public record JoinToken(String cluster, String birth, int number, Roster roster) {
   private static final String MARK = "hfjoin2.";
 
-  /** Checks that the cluster has begun, and that the node is in the list. */
+  /**
+ * Checks that the cluster has bootstrapped and that the node is in the list.
+ */
   public JoinToken {
     if (birth.isEmpty()) {
       throw new InvalidArgumentException(
@@ -31,12 +31,16 @@ public record JoinToken(String cluster, String birth, int number, Roster roster)
     }
   }
 
-  /** The new node. */
+  /**
+ * Returns the node that this token is for.
+ */
   public ClusterNode self() {
     return roster.node(number).orElseThrow();
   }
 
-  /** As people hand it on: one word of letters, digits, '.', '-' and '_'. */
+  /**
+ * Returns the token as a string of letters, digits, '.', '-' and '_'.
+ */
   public String text() {
     byte[] content =
         "%s\n%s\n%d\n%d\n%s"
@@ -48,10 +52,11 @@ public record JoinToken(String cluster, String birth, int number, Roster roster)
   }
 
   /**
-   * Reads one.
-   *
-   * @throws InvalidArgumentException when it is none, or was mutilated
-   */
+ * Parses a token.
+ * @param text the result of {@link #text}
+ * @return the token
+ * @throws InvalidArgumentException if the text is malformed or truncated
+ */
   public static JoinToken parse(String text) {
     String trimmed = text.strip();
     if (!trimmed.startsWith(MARK)) {

@@ -14,9 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gets a new node the cluster's leave to take its place, before it takes part in anything: a token
- * serves for one directory, so that a node that has lost its own cannot come back under its old
- * identity, with votes and entries forgotten (guarantee G13). Stateless.
+ * Obtains the cluster's permission before a new node participates in Raft. A token admits one directory, so a node that has lost its votes and log cannot reuse its identity (guarantee G13).
  */
 public final class Joining {
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
@@ -25,12 +23,11 @@ public final class Joining {
   private Joining() {}
 
   /**
-   * Asks the nodes of the token in turn until one tells the cluster's answer.
-   *
-   * @param claim the directory's own stamp
-   * @throws DirectoryRefusedException when the cluster does not want it
-   * @throws UnavailableException when nobody could tell within {@code wait}
-   */
+ * Polls the nodes listed in the token until one gives a final response.
+ * @param claim this node's directory ID
+ * @throws DirectoryRefusedException if the cluster rejects the node
+ * @throws UnavailableException if {@code wait} elapses first
+ */
   public static void await(PeerLink link, JoinToken token, long claim, Duration wait) {
     long end = System.nanoTime() + wait.toNanos();
     String last = "no other node was reached";
@@ -51,7 +48,7 @@ public final class Joining {
             }
           }
         }
-        TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos()); // connections are being made meanwhile
+        TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos()); // allow time to connect
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

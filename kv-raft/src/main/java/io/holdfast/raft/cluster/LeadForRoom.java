@@ -12,19 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a leader whose disk is full give the lead to a voter that has room, since a full leader
- * refuses writes for the whole cluster (guarantee G15). Where nobody has room it keeps the lead.
- * Whoever is to leave the cluster never gets it: people may stop that node at any moment.
- *
- * <p>Threads: {@link #look} by one at a time; who is asked answers by {@link #busy}.
+ * Transfers leadership from a node with a full disk, which would reject writes for the whole cluster, to a voter with free space if there is one (guarantee G15). Nodes being removed are excluded because they may be stopped at any time. Calls to {@link #look} must not overlap.
  */
 final class LeadForRoom {
   private static final Logger logger = LoggerFactory.getLogger(LeadForRoom.class);
 
   /**
-   * At five looks a second. At first a snapshot may make room; later, a lead that changes hands
-   * holds writes up.
-   */
+ * In polls, at five per second. The initial delay lets a snapshot free space; retries are spaced out because transfers stall writes.
+ */
   private static final int FIRST_LOOK = 5;
 
   private static final int LOOKS_BETWEEN = 25;
@@ -34,7 +29,7 @@ final class LeadForRoom {
   private final Asking asking;
   private final ClusterDesk desk;
   private final AtomicBoolean busy = new AtomicBoolean();
-  private int looks; // confined to look()
+  private int looks; // confined to poll()
 
   LeadForRoom(AddressBook book, ClusterLog log, Asking asking, ClusterDesk desk) {
     this.book = book;
@@ -43,7 +38,9 @@ final class LeadForRoom {
     this.desk = desk;
   }
 
-  /** To be called a few times a second. */
+  /**
+ * Starts a transfer if one is due. Call a few times a second.
+ */
   void look() {
     if (!log.leads() || log.hasRoom()) {
       looks = 0;
@@ -68,7 +65,7 @@ final class LeadForRoom {
   private CompletableFuture<Answer> giveToOneWithRoom(Map<Member, Answer.Health> others) {
     return others.entrySet().stream()
         .filter(each -> each.getValue().room())
-        // Who has the most can lead the soonest.
+        // The most up-to-date node can take over soonest.
         .max(Comparator.comparingLong(each -> each.getValue().applied()))
         .map(
             each -> {

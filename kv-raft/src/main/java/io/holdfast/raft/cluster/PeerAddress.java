@@ -3,18 +3,19 @@ package io.holdfast.raft.cluster;
 import io.holdfast.kv.InvalidArgumentException;
 import java.net.InetSocketAddress;
 
-/** Where a node listens for the others, as people write it. Stateless. */
+/**
+ * Parses peer addresses.
+ */
 public final class PeerAddress {
   private static final int LARGEST_PORT = 65_535;
 
   private PeerAddress() {}
 
   /**
-   * Reads {@code HOST:PORT}, an IPv6 address in brackets; the host is not looked up.
-   *
-   * @param who for people: whose address it is
-   * @throws InvalidArgumentException when it is something else
-   */
+ * Parses {@code HOST:PORT}, with IPv6 addresses in brackets, without resolving the host.
+ * @param who describes the address in error messages
+ * @throws InvalidArgumentException if the text is malformed
+ */
   public static InetSocketAddress parse(String who, String text) {
     int colon = text.lastIndexOf(':');
     int port = colon < 1 ? 0 : port(text.substring(colon + 1));
@@ -27,7 +28,9 @@ public final class PeerAddress {
         text.substring(0, colon).replaceAll("^\\[|\\]$", ""), port);
   }
 
-  /** Zero: it is none. */
+  /**
+ * Returns the port, or 0 if invalid.
+ */
   private static int port(String text) {
     try {
       int port = Integer.parseInt(text);

@@ -10,39 +10,49 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What nodes ask each other beside consensus and beside writes. As bytes: {@link #MARK}, by which
- * it is told from a forwarded batch, the kind, the kind's own fields.
+ * A membership or health request between peers, encoded as {@link #MARK}, a type byte and fields.
  */
 public sealed interface PeerQuestion {
-  /** How it begins; no version of a forwarded batch begins so. */
+  /**
+ * The first byte, which distinguishes this from a forwarded batch.
+ */
   int MARK = 0xC1;
 
-  /** How are you? */
+  /**
+ * Requests a health report.
+ */
   record HowAreYou() implements PeerQuestion {}
 
-  /** Have {@code to} lead in your place. */
+  /**
+ * Requests a leadership transfer to {@code to}.
+ */
   record LetLead(Member to) implements PeerQuestion {}
 
-  /** May the directory {@code claim} be {@code member} from now on? */
+  /**
+ * Requests that the directory with ID {@code claim} be admitted as {@code member}.
+ */
   record MayJoin(Member member, long claim) implements PeerQuestion {}
 
-  /** {@code member}, who asks, is to be found at another address: tell the cluster. */
+  /**
+ * Reports the sender's new peer address.
+ */
   record HaveMoved(Member member, String host, int port) implements PeerQuestion {}
 
-  /** What is answered. */
+  /**
+ * A response to a request.
+ */
   sealed interface Answer {
     /**
-     * How a node is.
-     *
-     * @param term the greatest it knows of
-     * @param leads whether it leads in it
-     * @param voters who has a vote; empty when it does not lead
-     * @param coming who is to get one by a change that is under way
-     * @param applied index of the last entry it has applied
-     * @param room whether its disk has room for the log to grow
-     * @param release version of its software
-     * @param clients where it serves clients; empty when it serves none
-     */
+ * A node's health report.
+ * @param term the highest known term
+ * @param leads whether the node is leader
+ * @param voters the voters, or empty if it is not leader
+ * @param coming the target voters of a configuration change in progress
+ * @param applied the last applied index
+ * @param room whether the log has disk space to grow
+ * @param release the software version
+ * @param clients the client address, or empty if none
+ */
     record Health(
         long term,
         boolean leads,
@@ -60,23 +70,28 @@ public sealed interface PeerQuestion {
       }
     }
 
-    /** Done. */
+    /**
+ * The request succeeded.
+ */
     record Done() implements Answer {}
 
     /**
-     * Not done.
-     *
-     * @param forGood whether asking again can never help
-     */
+ * The request was rejected.
+ * @param forGood whether retrying is pointless
+ */
     record Refused(boolean forGood, String why) implements Answer {}
   }
 
-  /** Whether {@code bytes} are a question of this kind. */
+  /**
+ * Returns whether {@code bytes} encode a request of this type.
+ */
   static boolean is(byte[] bytes) {
     return bytes.length > 0 && (bytes[0] & 0xff) == MARK;
   }
 
-  /** The binary form. */
+  /**
+ * Encodes this request.
+ */
   default byte[] encode() {
     var out = new BinaryWriter(32);
     out.u8(MARK);
@@ -99,10 +114,9 @@ public sealed interface PeerQuestion {
   }
 
   /**
-   * Reads a question.
-   *
-   * @throws DamagedException when it is none that this release knows
-   */
+ * Decodes a request.
+ * @throws DamagedException if it is malformed or unsupported
+ */
   static PeerQuestion read(byte[] bytes) {
     var in = new BinaryReader("question of a node", ByteBuffer.wrap(bytes));
     in.u8();
@@ -119,7 +133,9 @@ public sealed interface PeerQuestion {
     return question;
   }
 
-  /** The binary form of an answer. */
+  /**
+ * Encodes a response.
+ */
   static byte[] encode(Answer answer) {
     var out = new BinaryWriter(64);
     out.u8(MARK);
@@ -144,10 +160,9 @@ public sealed interface PeerQuestion {
   }
 
   /**
-   * Reads an answer.
-   *
-   * @throws DamagedException when it is none that this release knows
-   */
+ * Decodes a response.
+ * @throws DamagedException if it is malformed or unsupported
+ */
   static Answer answer(byte[] bytes) {
     var in = new BinaryReader("answer of a node", ByteBuffer.wrap(bytes));
     int mark = in.u8();

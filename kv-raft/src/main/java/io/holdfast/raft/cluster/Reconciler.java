@@ -16,10 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings about what the list says, one step at a time: the leader changes the voters, and each node
- * sees to its own address. What is left over by one that fails, the next leader finds.
- *
- * <p>Threads: {@link #look} by one at a time; a step that ends tells by {@link #busy}.
+ * Reconciles the Raft configuration with the member list, one step at a time. The leader changes voters, and each node updates its own address. A new leader resumes unfinished work. Calls to {@link #look} must not overlap.
  */
 final class Reconciler {
   private static final Logger logger = LoggerFactory.getLogger(Reconciler.class);
@@ -32,17 +29,20 @@ final class Reconciler {
   private final AtomicBoolean busy = new AtomicBoolean();
   private volatile String lastTrouble = "";
 
-  /** Who had a vote before the last change, for as long as it may be under way. */
+  /**
+ * The previous voters, while a change may be in progress.
+ */
   private volatile Set<Member> before = Set.of();
 
-  /** Who is to get a vote by the change that is under way. */
+  /**
+ * The target voters of the change in progress.
+ */
   private volatile Set<Member> coming = Set.of();
 
   /**
-   * Looks after what {@code book} says.
-   *
-   * @param ownAddress where this node was told to listen; null: where the list says
-   */
+ * Creates a reconciler.
+ * @param ownAddress the configured peer address, or null to use the member list
+ */
   Reconciler(
       AddressBook book,
       ClusterLog log,
@@ -57,10 +57,8 @@ final class Reconciler {
   }
 
   /**
-   * Who has a vote; empty when this node does not lead. While a change is under way the engine
-   * shows those after it, and those before it still have theirs: also where another leader began
-   * the change, which this one ends.
-   */
+ * Returns all voters, or an empty set if not leader. During joint consensus JRaft reports only the new voters, so this adds the old ones, even if a previous leader started the change.
+ */
   Set<Member> voters() {
     Set<Member> now = log.voters().now();
     if (now.isEmpty()) {
@@ -72,12 +70,14 @@ final class Reconciler {
     return all;
   }
 
-  /** Who is to get a vote by a change that is under way. */
+  
   Set<Member> coming() {
     return coming;
   }
 
-  /** Begins the next step, unless one is under way. Never waits. */
+  /**
+ * Starts the next step unless one is running. Never blocks.
+ */
   void look() {
     if (!busy.compareAndSet(false, true)) {
       return;
@@ -92,7 +92,9 @@ final class Reconciler {
     }
   }
 
-  /** Whether a step has begun that will reset {@link #busy}. */
+  /**
+ * Returns whether a step was started that will reset {@link #busy}.
+ */
   private boolean begin() {
     Roster roster = book.roster();
     if (log.leads()) {
@@ -111,7 +113,7 @@ final class Reconciler {
     if (now.isEmpty()) {
       return false;
     }
-    before = Set.of(); // none is under way here
+    before = Set.of(); // no local change is in progress
     Set<Member> next =
         Target.next(now, roster.members(), each -> each.equals(log.self()) || voters.reaches(each));
     if (next.equals(now)) {
@@ -123,7 +125,7 @@ final class Reconciler {
     }
     coming = next;
     if (book.roster().version() != roster.version()) {
-      // Whoever removed a node meanwhile may have been told already that it has no vote.
+      // A concurrent removal may already have been reported as complete.
       coming = Set.of();
       return false;
     }
@@ -144,7 +146,9 @@ final class Reconciler {
     return true;
   }
 
-  /** A leader that is to go has somebody else see to it. */
+  /**
+ * Transfers leadership so that the next leader can remove this node.
+ */
   private void letAnotherLead(Voters voters, Set<Member> next) {
     next.stream()
         .filter(voters::reaches)
@@ -177,7 +181,9 @@ final class Reconciler {
     return until(told, "tell the others of this node's address");
   }
 
-  /** The leader looks for this node where it was, so that it may not even know who leads. */
+  /**
+ * Notifies any reachable peer. The leader may be unknown, since it still uses the old address.
+ */
   private CompletableFuture<?> tellSomebody(Roster roster, PeerQuestion news) {
     return roster.members().stream()
         .filter(each -> !each.equals(log.self()) && log.voters().reaches(each))
@@ -208,7 +214,9 @@ final class Reconciler {
     return true;
   }
 
-  /** Each once, since it is tried again and again. */
+  /**
+ * Logs a failure unless it repeats the previous one.
+ */
   private void trouble(String what, String why) {
     String both = what + ": " + why;
     if (!both.equals(lastTrouble)) {

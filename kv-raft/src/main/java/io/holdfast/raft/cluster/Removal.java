@@ -8,12 +8,11 @@ import io.holdfast.kv.cluster.ClusterStatus.Role;
 import java.util.List;
 
 /**
- * Whether a node can be removed, from how the cluster is. Immutable.
- *
- * @param status taken of the list that is to be changed
+ * Checks whether a node can be removed safely.
+ * @param status the cluster status for the member list being changed
  */
 record Removal(ClusterStatus status, String name) {
-  /** Which node it is. */
+  
   int number() {
     return status.nodes().stream()
         .filter(node -> node.name().equals(name))
@@ -23,11 +22,10 @@ record Removal(ClusterStatus status, String name) {
   }
 
   /**
-   * The list without the node.
-   *
-   * @throws InvalidArgumentException when the node cannot be missed
-   * @throws UnavailableException when it can be removed, but not now
-   */
+ * Returns the member list without the node.
+ * @throws InvalidArgumentException if too few voters would remain
+ * @throws UnavailableException if removal is temporarily unsafe
+ */
   Roster from(Roster now) {
     Roster left = now.without(name);
     if (status.version() != now.version()) {
@@ -51,7 +49,9 @@ record Removal(ClusterStatus status, String name) {
             .formatted(name, why));
   }
 
-  /** Whoever has no vote yet can always go; of the last two voters each can stop the other. */
+  /**
+ * Requires at least two voters to remain when removing a voter, and a reachable majority.
+ */
   private void requireRest() {
     List<NodeStatus> staying =
         status.nodes().stream()

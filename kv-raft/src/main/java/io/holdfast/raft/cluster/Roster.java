@@ -16,20 +16,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The list of the nodes that are to belong to the cluster. Immutable; the replicated state keeps
- * its {@link #text}.
- *
- * @param version see {@link MemberList#version}; 0: it has not been written yet
- * @param nextNumber of the next node that is added; numbers are never given twice
- * @param nodes in the order of their numbers
+ * The desired member list of a cluster, replicated as {@link #text}. Immutable.
+ * @param version see {@link MemberList#version}; 0 if not yet written
+ * @param nextNumber the number for the next added node; numbers are never reused
+ * @param nodes the members, ordered by number
  */
 public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
-  /** Of a cluster that has not written its list yet. */
+  /**
+ * The value before any member list has been written.
+ */
   public static final Roster NONE = new Roster(0, 1, List.of());
 
   private static final String FORM = "1";
 
-  /** Sorts and copies the list; no two nodes have one name, number or address. */
+  /**
+ * Sorts the nodes and checks that names, numbers and addresses are unique.
+ */
   public Roster {
     nodes = nodes.stream().sorted(Comparator.comparingInt(each -> each.member().number())).toList();
     for (int i = 0; i < nodes.size(); i++) {
@@ -56,7 +58,9 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
     }
   }
 
-  /** The nodes that a cluster begins with: their numbers are their places by name. */
+  /**
+ * Creates the initial member list, numbering the nodes in name order.
+ */
   public static Roster founding(SortedMap<String, InetSocketAddress> addresses) {
     var nodes = new ArrayList<ClusterNode>();
     addresses.forEach(
@@ -66,10 +70,9 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
   }
 
   /**
-   * Reads what the state keeps.
-   *
-   * @throws DamagedException when it is no list, or of a newer form
-   */
+ * Parses the replicated member list.
+ * @throws DamagedException if it is malformed or has a newer format
+ */
   public static Roster of(MemberList list) {
     if (list.version() == 0) {
       return NONE;
@@ -110,9 +113,8 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
   }
 
   /**
-   * A line {@code 1 NEXT-NUMBER}, in which 1 is the form's version, and a line {@code NAME NUMBER
-   * INCARNATION HOST PORT CLAIM} for each node.
-   */
+ * Encodes the list as the line {@code 1 NEXT-NUMBER}, where 1 is the format version, followed by one line {@code NAME NUMBER INCARNATION HOST PORT CLAIM} per node.
+ */
   public String text() {
     return nodes.stream()
         .map(
@@ -128,31 +130,38 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
         .collect(Collectors.joining("", FORM + " " + nextNumber, ""));
   }
 
-  /** The names, for people. */
+  /**
+ * Returns the comma-separated node names.
+ */
   public String names() {
     return nodes.stream().map(ClusterNode::name).collect(Collectors.joining(", "));
   }
 
-  /** Who has, or is to have, a vote. */
+  /**
+ * Returns the desired voters.
+ */
   public Set<Member> members() {
     return nodes.stream().map(ClusterNode::member).collect(Collectors.toUnmodifiableSet());
   }
 
-  /** The node of a number, whatever its incarnation. */
+  /**
+ * Finds a node by number, ignoring its incarnation.
+ */
   public Optional<ClusterNode> node(int number) {
     return nodes.stream().filter(node -> node.member().number() == number).findFirst();
   }
 
-  /** The node of a name. */
+  /**
+ * Finds a node by name.
+ */
   public Optional<ClusterNode> named(String name) {
     return nodes.stream().filter(node -> node.name().equals(name)).findFirst();
   }
 
   /**
-   * The same, where it must be there.
-   *
-   * @throws InvalidArgumentException when it is not, naming those that are
-   */
+ * Returns the named node.
+ * @throws InvalidArgumentException if there is none
+ */
   public ClusterNode require(String name) {
     return named(name)
         .orElseThrow(
@@ -161,7 +170,9 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
                     "the cluster has no node '%s', its nodes are %s".formatted(name, names())));
   }
 
-  /** With one more node, which gets the next number. */
+  /**
+ * Returns a copy with a new node, which gets the next number.
+ */
   Roster with(String name, InetSocketAddress address) {
     if (named(name).isPresent()) {
       throw new InvalidArgumentException(
@@ -173,24 +184,28 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
     return new Roster(version, nextNumber + 1, more);
   }
 
-  /** Without a node. */
+  
   Roster without(String name) {
     ClusterNode gone = require(name);
     return new Roster(
         version, nextNumber, nodes.stream().filter(node -> !node.equals(gone)).toList());
   }
 
-  /** With a node at another address. */
+  
   Roster moved(String name, InetSocketAddress to) {
     return changed(require(name), node -> node.moved(to));
   }
 
-  /** With a node's place given to somebody new. */
+  /**
+ * Returns a copy in which the node has a new incarnation and no directory.
+ */
   Roster renewed(String name) {
     return changed(require(name), ClusterNode::renewed);
   }
 
-  /** With a node's place taken by a directory. */
+  /**
+ * Returns a copy in which the node is bound to a directory ID.
+ */
   Roster claimed(ClusterNode node, long by) {
     return changed(node, each -> each.claimed(by));
   }
@@ -202,11 +217,13 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
         nodes.stream().map(node -> node.equals(which) ? change.apply(node) : node).toList());
   }
 
-  /** Why nobody may speak as {@code peer} any more; null when nothing is known against it. */
+  /**
+ * Returns the reason to reject a removed or replaced peer, otherwise null.
+ */
   @Nullable String refusal(Member peer) {
     Optional<ClusterNode> known = node(peer.number());
     if (known.isEmpty()) {
-      // A greater number may be in a newer list than this node has.
+      // A higher number may belong to a newer list that this node has not seen.
       return peer.number() < nextNumber
           ? "node %d was removed from the cluster: to come back it has to be added anew, with an empty directory"
               .formatted(peer.number())

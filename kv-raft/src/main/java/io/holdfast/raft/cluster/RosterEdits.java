@@ -7,8 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes the replicated list from what it is at this moment: written only if it still is of the
- * version that was read, and otherwise read again. Thread-safe.
+ * Updates the replicated member list with a compare-and-set loop. Thread-safe.
  */
 final class RosterEdits {
   private static final int ATTEMPTS = 5;
@@ -21,12 +20,16 @@ final class RosterEdits {
     this.log = log;
   }
 
-  /** Completes with the list as it is then; what {@code change} throws is what it fails with. */
+  /**
+ * Applies {@code change} and completes with the new list, or with the exception it throws.
+ */
   CompletableFuture<Roster> edit(UnaryOperator<Roster> change) {
     return edit(change, ATTEMPTS);
   }
 
-  /** The list as of now, on whatever node it was changed. */
+  /**
+ * Reads the member list linearizably.
+ */
   CompletableFuture<Roster> read() {
     return log.readBarrier()
         .thenApply(

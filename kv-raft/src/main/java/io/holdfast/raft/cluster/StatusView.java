@@ -11,13 +11,15 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Puts together what the nodes say of themselves. Stateless. */
+/**
+ * Combines the nodes' health reports into a cluster status.
+ */
 final class StatusView {
   private StatusView() {}
 
   static ClusterStatus of(String id, Roster roster, Map<Member, Health> told) {
     long term = told.values().stream().mapToLong(Health::term).max().orElse(0);
-    // A deposed leader that has not heard of it yet says that it leads in an older term.
+    // A deposed leader may still claim leadership in an older term.
     Member leader =
         told.entrySet().stream()
             .filter(each -> each.getValue().leads())

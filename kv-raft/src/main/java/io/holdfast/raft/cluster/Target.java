@@ -9,8 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Which voters a leader is to bring about next, from those there are and those there should be.
- * Stateless: asked again after a fail-over, the next leader goes on where the last one was.
+ * Computes the next Raft configuration from the current and desired voters. Stateless, so a new leader continues where the last one stopped.
  */
 final class Target {
   private static final Comparator<Member> ORDER =
@@ -19,18 +18,10 @@ final class Target {
   private Target() {}
 
   /**
-   * The voters to change to; {@code voters} itself when there is nothing to do yet.
-   *
-   * <p>A node that should have a vote gets one when it can be reached: the engine has it catch up
-   * first. Whoever it replaces keeps its vote until then, so that nobody is missing meanwhile. They
-   * come and go one at a time: while a change is under way the engine has only the new voters
-   * confirm reads, and two majorities that differ by one voter always have one in common. A group
-   * of one, without whom nobody could lead, takes all in at once, and waits for two when more than
-   * one is to come, since with two voters each of them can stop the other.
-   *
-   * @param wanted who should have a vote
-   * @param reached who can be reached at this moment
-   */
+ * Returns the next voter set, or {@code voters} if no change is possible yet. <p>A node is added once it is reachable, and a node it replaces is removed only afterward. Voters change one at a time: JRaft confirms reads with only the new configuration during a change, which is safe only if the majorities overlap. A sole voter can add several at once, and waits for two if more are planned, because a two-voter cluster tolerates no failure.
+ * @param wanted the desired voters
+ * @param reached tests whether a node is reachable
+ */
   static Set<Member> next(Set<Member> voters, Set<Member> wanted, Predicate<Member> reached) {
     List<Member> coming =
         wanted.stream()
@@ -63,13 +54,17 @@ final class Target {
     return next;
   }
 
-  /** Whether the one to replace {@code voter} is wanted, and not here yet. */
+  /**
+ * Returns whether the replacement for {@code voter} has yet to be added.
+ */
   private static boolean isAwaited(Member voter, Set<Member> wanted, Set<Member> voters) {
     return wanted.stream()
         .anyMatch(each -> each.number() == voter.number() && !voters.contains(each));
   }
 
-  /** For people. */
+  /**
+ * Formats members for log messages.
+ */
   static String text(Set<Member> members) {
     return new TreeSet<>(members.stream().map(Member::toString).toList()).toString();
   }

@@ -1,6 +1,5 @@
 /**
- * The nodes of a cluster beyond what consensus knows of them: names, addresses, and the list that
- * says who is to belong to it, which the leader brings about step by step.
+ * Cluster bootstrap and membership: node names, addresses and the member list that the leader reconciles with Raft.
  */
 @NullMarked
 package io.holdfast.raft.cluster;

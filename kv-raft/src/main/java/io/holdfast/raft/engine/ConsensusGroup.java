@@ -8,7 +8,9 @@ import java.util.concurrent.Executor;
 
 /** One node's membership in a consensus group. Thread-safe. */
 public sealed interface ConsensusGroup extends AutoCloseable permits EngineGroup, SoleGroup {
-  /** A way to join a group; {@link ConsensusGroup#open} is the one to use. */
+  /**
+ * A factory for groups, normally {@link ConsensusGroup#open}.
+ */
   @FunctionalInterface
   interface Opener {
     /** See {@link ConsensusGroup#open}. */
@@ -21,18 +23,10 @@ public sealed interface ConsensusGroup extends AutoCloseable permits EngineGroup
   }
 
   /**
-   * Starts the node: restores the newest snapshot into {@code replica}, then takes part in the
-   * group. {@link Replica#leading} tells when it leads.
-   *
-   * <p>A node that has been the only voter in every configuration that its log and its snapshot
-   * know needs nobody's consent: it works on the same files without the engine, which can take over
-   * from there when the group is to grow.
-   *
-   * @param background writes snapshots; the replica is told of everything else by the group's
-   *     threads
-   * @throws HoldfastException when the node cannot start, with what the replica was told as its
-   *     cause
-   */
+ * Restores the latest snapshot into {@code replica} and starts the node. <p>A node that has always been the only voter runs without JRaft. It uses the same file formats, so JRaft can take over when the group grows.
+ * @param background writes snapshots; other callbacks run on the group's threads
+ * @throws HoldfastException if the node cannot start
+ */
   static ConsensusGroup open(
       GroupSettings settings,
       GroupStorage storage,
@@ -47,57 +41,53 @@ public sealed interface ConsensusGroup extends AutoCloseable permits EngineGroup
   }
 
   /**
-   * Asks for an entry in the given term. Never waits; proposals under way must be bounded, far
-   * below the engine's queue.
-   */
+ * Proposes an entry in the given term without blocking. The caller must keep pending proposals well below JRaft's queue size.
+ */
   void propose(long term, byte[] entry, Proposal proposal);
 
   /**
-   * Asks another node of the group something that its {@link Replica#asked} answers. Never waits.
-   * What is asked of one node arrives in the order it was asked.
-   */
+ * Sends a request to a peer's {@link Replica#asked} without blocking. Requests to one peer arrive in order.
+ */
   void ask(Member peer, byte[] request, Duration timeout, PeerAnswer answer);
 
-  /** Up to which index a quorum has the log, by what this node knows. */
+  /**
+ * Returns the locally known commit index.
+ */
   long committed();
 
   /**
-   * Takes the word of the leader of {@code term} that a quorum has the log up to {@code committed},
-   * as from its next heartbeat, and applies what this node has of that. False where it has nothing
-   * of that term yet, or follows another by now.
-   */
+ * Advances the commit index as the leader's next heartbeat would. Returns false if this node has no entry of that term or follows another leader.
+ */
   boolean learnCommitted(Member leader, long term, long committed);
 
-  /** Who has a vote, to be seen and changed; empty: nobody else can come in while this is open. */
+  /**
+ * Returns the voter controls, or empty for a standalone group.
+ */
   Optional<Voters> voters();
 
   /**
-   * Whether nobody but this node has had a vote since the group began, as far back as its log and
-   * snapshot tell: then nobody else can have acknowledged anything, and no quorum need be asked.
-   */
+ * Returns whether this node is the only voter in every known configuration, so that reads need no quorum.
+ */
   boolean isSoleVoter();
 
   /**
-   * Finds out whether a quorum confirms, after this call, that this node still leads (or who does),
-   * and waits until this replica has applied everything committed by then.
-   */
+ * Performs a Raft ReadIndex: confirms leadership with a quorum, then waits until the commit index is applied locally.
+ */
   void confirmReads(ReadConfirmation confirmation);
 
   /**
-   * Takes a snapshot, unless one is under way, and cuts the log behind it once it is durable.
-   * {@code done} runs after, whatever happens.
-   */
+ * Takes a snapshot, unless one is in progress, and then compacts the log. Always runs {@code done}.
+ */
   void takeSnapshot(Runnable done);
 
   /**
-   * Takes a snapshot, where there is anything new and space for one, and cuts the log right up to
-   * the newest (guarantee G15). {@code done} runs after.
-   */
+ * Takes a snapshot if needed and possible, compacts the log up to the latest snapshot, then runs {@code done} (guarantee G15).
+ */
   void makeRoom(Runnable done);
 
   /**
-   * Leaves: ends this node's threads within a few seconds, or says that it could not. Idempotent.
-   */
+ * Stops this node's threads, logging a warning if they take more than a few seconds. Idempotent.
+ */
   @Override
   void close();
 }

@@ -7,9 +7,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
 
 /**
- * What a failed proposal means for its commands (guarantee G6). Definite are only the refusals that
- * the engine gives before an entry gets a place in its log; they are told by code and text, since
- * one code stands for both kinds. Whatever is not known to be definite is indeterminate.
+ * Classifies JRaft failures (guarantee G6). Only rejections before an entry is appended are definite; all others are indeterminate. JRaft uses some codes for both, so the message is checked too.
  */
 final class EngineFailures {
   private static final String NOT_LEADER = "Is not leader.";
@@ -34,9 +32,8 @@ final class EngineFailures {
   }
 
   /**
-   * Whether it was refused before it got a place, by a node that does not lead in that term or that
-   * is closing.
-   */
+ * Returns whether the entry was rejected before appending because this node is not leader or is closing.
+ */
   static boolean isNotLed(Status status) {
     return switch (status.getRaftError()) {
       case ENODESHUTDOWN -> true;

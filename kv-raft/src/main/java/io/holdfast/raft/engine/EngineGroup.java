@@ -26,17 +26,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group that the engine runs: one that has, or once had, more voters than this node. Thread-safe.
- *
- * <p>The engine keeps some thread pools per JVM, made at first use and shared by all groups. They
- * have daemon threads only and outlive every group.
+ * A consensus group run by JRaft. Thread-safe. JRaft shares some daemon thread pools across the JVM, and they outlive the group.
  */
 public final class EngineGroup implements ConsensusGroup {
   private static final Logger logger = LoggerFactory.getLogger(EngineGroup.class);
   private static final String NODE_CLASS = "com.alipay.sofa.jraft.core.NodeImpl";
   private static final byte[] NO_CONTEXT = new byte[0];
 
-  /** How long {@link #close} waits for the engine's threads; a hung disk may hold one for ever. */
+  /**
+ * Bounds {@link #close}, since a hung disk can block a JRaft thread forever.
+ */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
   private final Node node;
@@ -81,7 +80,7 @@ public final class EngineGroup implements ConsensusGroup {
             new EngineVote(storage.vote(), start),
             new EngineSnapshots(storage.snapshots(), sole, settings.self()));
     var options = EngineOptions.of(settings, services, link, new EngineReplica(start, background));
-    // Never taken back: other groups of this JVM may have a node of the same number.
+    // Never unregistered, because other groups in this JVM may use the same node number.
     NodeManager.getInstance().addAddress(self.getEndpoint());
     loadEngine();
     Node node = RaftServiceFactory.createRaftNode(settings.group(), self);
@@ -114,7 +113,7 @@ public final class EngineGroup implements ConsensusGroup {
     try {
       node.apply(task);
     } catch (IllegalStateException e) {
-      // The engine has told the closure already, or will.
+      // JRaft also reports this failure to the closure.
       logger.debug("The group is closing", e);
     }
   }
@@ -130,10 +129,8 @@ public final class EngineGroup implements ConsensusGroup {
   }
 
   /**
-   * By the heartbeat that the leader would send next. Where this node's last entry is of the
-   * leader's term, its log is the leader's as far as it goes (log matching, section 5.3 of the Raft
-   * paper), which the engine checks.
-   */
+ * Injects the heartbeat that the leader would send next. JRaft checks that the last local entry has the leader's term, which implies that the logs match (Raft paper, section 5.3).
+ */
   @Override
   public boolean learnCommitted(Member leader, long term, long committed) {
     var heartbeat =
@@ -178,7 +175,7 @@ public final class EngineGroup implements ConsensusGroup {
             }
           });
     } catch (IllegalStateException e) {
-      // The engine tells the closure as well; the first answer counts.
+      // JRaft also calls the closure; only the first result counts.
       confirmation.failed(
           () -> new UnavailableException("the store is closing; open it again to read", e));
     }
@@ -219,9 +216,8 @@ public final class EngineGroup implements ConsensusGroup {
   }
 
   /**
-   * The engine keeps what lies between a snapshot and the one before. Asked again, it cuts to the
-   * newest when there is nothing new, and else to what was the newest.
-   */
+ * JRaft retains the log since the previous snapshot. A second snapshot request compacts it up to the one just taken.
+ */
   private void cutToNewest(Runnable done) {
     long index = snapshots.latest().map(each -> each.meta().lastIncludedIndex()).orElse(0L);
     node.snapshot(
@@ -234,9 +230,8 @@ public final class EngineGroup implements ConsensusGroup {
   }
 
   /**
-   * Leaves: ends the engine's threads of this node within {@link #CLOSE_WAIT}, or says that it
-   * could not. Idempotent.
-   */
+ * Stops JRaft, logging a warning if that exceeds {@link #CLOSE_WAIT}. Idempotent.
+ */
   @Override
   public void close() {
     if (!closed.compareAndSet(false, true)) {

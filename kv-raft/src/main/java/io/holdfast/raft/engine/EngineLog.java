@@ -13,11 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Our log as the engine's. Appends and truncations come from the engine's one disk thread, reads
- * from any.
- *
- * <p>The engine goes on for a moment after an append has failed, so {@link GuardedLog} stops the
- * node before the failing call returns.
+ * Adapts {@link SegmentedLog} to JRaft, which writes from one thread and reads from any. JRaft keeps running briefly after a failed append, so {@link GuardedLog} stops the node before the call returns.
  */
 final class EngineLog implements LogStorage {
   private final SegmentedLog log;
@@ -51,10 +47,12 @@ final class EngineLog implements LogStorage {
 
   @Override
   public void shutdown() {
-    // The log belongs to whoever opened it.
+    // The log is closed by its owner.
   }
 
-  /** Lets an append that waits for space give up. */
+  /**
+ * Aborts an append that is waiting for disk space.
+ */
   void stopWaiting() {
     guarded.stopWaiting();
   }
@@ -70,12 +68,11 @@ final class EngineLog implements LogStorage {
   }
 
   /**
-   * Null, as the engine wants it, for an index outside the log and for a record that cannot be
-   * trusted.
-   */
+ * Returns null for a missing or corrupt entry, as JRaft expects.
+ */
   @Override
   @SuppressWarnings(
-      "NullAway") // the engine's interface says nothing of null, its callers check for it
+      "NullAway") // JRaft's interface is not annotated, but its callers check for null
   public LogEntry getEntry(long index) {
     return read(index);
   }

@@ -9,37 +9,42 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import io.holdfast.raft.link.LinkedNodeOptions;
 import io.holdfast.raft.link.PeerLink;
 
-/** The engine's settings, each with its reason. */
+/**
+ * Builds the JRaft configuration.
+ */
 final class EngineOptions {
   /**
-   * Far above the batches under way at once, so that the engine never waits for its own queue under
-   * its lock.
-   */
+ * Well above the number of batches in flight, so that JRaft never blocks on its queue while holding its lock.
+ */
   private static final int QUEUE_ENTRIES = 1024;
 
   /**
-   * What the engine may hold of entries that are not applied yet, in bytes; above our own bound of
-   * bytes in flight.
-   */
+ * JRaft's memory limit for unapplied entries, above our own in-flight limit.
+ */
   private static final long MEMORY_BYTES = 512L << 20;
 
-  /** Entries that go to the disk with one sync, in bytes. */
+  /**
+ * The maximum number of bytes written per sync.
+ */
   private static final int APPEND_BYTES = 4 << 20;
 
   private static final int REPLICATION_TIMERS = 2;
 
-  /** Requests under way to one follower, and what they may hold where entries are large. */
+  /**
+ * The maximum number of requests in flight per follower, reduced for large entries.
+ */
   private static final int REPLICATION_WINDOW = 32;
 
   private static final long REPLICATION_BYTES = 32L << 20;
 
   /**
-   * The shortest time in which a follower is to have written what it was sent; the link adds what
-   * the way there takes.
-   */
+ * The minimum replication timeout. The transport adds an allowance for transfer time.
+ */
   private static final int RPC_TIMEOUT_MILLIS = 1000;
 
-  /** The storage is injected; the engine only wants to see that a place is named. */
+  /**
+ * JRaft requires a storage URI even though the storage is injected.
+ */
   private static final String UNUSED_PLACE = "storage of this node";
 
   private EngineOptions() {}
@@ -55,11 +60,11 @@ final class EngineOptions {
     options.setLogUri(UNUSED_PLACE);
     options.setRaftMetaUri(UNUSED_PLACE);
     options.setSnapshotUri(UNUSED_PLACE);
-    // By size of the log, asked for by the replica; never by the clock.
+    // Snapshots are triggered by log size, not by a timer.
     options.setSnapshotIntervalSecs(0);
     options.setEnableMetrics(false);
     options.setDisableCli(true);
-    // Who raises the one has slow disks or ways.
+    // A longer election timeout implies slow disks or networks.
     options.setRpcDefaultTimeout(
         (int) Math.max(RPC_TIMEOUT_MILLIS, settings.electionTimeout().toMillis() * 3));
     options.setApplyTaskMode(ApplyTaskMode.NonBlocking);

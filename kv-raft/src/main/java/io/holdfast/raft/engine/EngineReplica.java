@@ -21,11 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Our replica as the engine's state machine. Confined to the engine's apply thread, except for the
- * writing of snapshots, which runs on {@code background}.
- *
- * <p>Nothing is thrown at the engine: an entry that cannot be applied would be met again after
- * every restart, on every node. The node stops with the reason instead.
+ * Adapts a {@link Replica} to JRaft's state machine. Runs on the apply thread, except for writing snapshots. <p>Failures stop the node with their cause instead of being thrown into JRaft, since a bad entry would recur on every node and restart.
  */
 final class EngineReplica extends StateMachineAdapter {
   private static final Logger logger = LoggerFactory.getLogger(EngineReplica.class);
@@ -91,7 +87,7 @@ final class EngineReplica extends StateMachineAdapter {
       AppliedState.Captured state = replica.capture();
       background.execute(() -> save((EngineSnapshotWriter) writer, state, done));
     } catch (RuntimeException | Error e) {
-      // The engine waits for every snapshot that it began, also when it closes.
+      // JRaft waits for every snapshot to finish, even at shutdown.
       stop("a snapshot could not be taken", e);
       done.run(failure(e));
     }
@@ -108,7 +104,7 @@ final class EngineReplica extends StateMachineAdapter {
       logger.warn("No snapshot was taken, and the log keeps growing: {}", e.getMessage());
       done.run(new Status(RaftError.ECANCELED, "the disk is full"));
     } catch (RuntimeException | IOException | Error e) {
-      // Memory that ran out, too: without an answer no snapshot would ever be taken again.
+      // Includes OutOfMemoryError: without a result, JRaft would never take another snapshot.
       stop("a snapshot could not be written", e);
       done.run(failure(e));
     }

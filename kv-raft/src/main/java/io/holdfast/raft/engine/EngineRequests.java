@@ -15,7 +15,9 @@ import io.holdfast.raft.link.PeerRequests;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What peers ask, given to the engine's node or the replica. Stateless, and so thread-safe. */
+/**
+ * Dispatches peer requests to JRaft or the replica. Thread-safe.
+ */
 final class EngineRequests implements PeerRequests {
   private final RaftServerService node;
   private final SnapshotChunks snapshots;
@@ -41,7 +43,9 @@ final class EngineRequests implements PeerRequests {
     }
   }
 
-  /** The answer, where there is one already; null: it is given later. */
+  /**
+ * Returns the response, or null if it will be sent asynchronously.
+ */
   private @Nullable Message begin(Message request, Consumer<Message> answer) {
     if (request instanceof RpcRequests.AppendEntriesRequest append) {
       return node.handleAppendEntriesRequest(
@@ -81,7 +85,9 @@ final class EngineRequests implements PeerRequests {
     return new RpcRequestClosure(new AnswerContext(answer), kind);
   }
 
-  /** The engine's way to answer, without the connection, which is the link's. */
+  /**
+ * Lets JRaft send a response without access to the connection.
+ */
   private record AnswerContext(Consumer<Message> answer) implements RpcContext {
     @Override
     public void sendResponse(Object response) {
@@ -89,7 +95,7 @@ final class EngineRequests implements PeerRequests {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // nothing that is asked here looks at connections
+    @SuppressWarnings("NullAway") // these handlers never use the connection
     public Connection getConnection() {
       return null;
     }

@@ -9,7 +9,9 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 
-/** Hands the engine our storage in place of its own. Immutable. */
+/**
+ * Supplies Holdfast's storage to JRaft.
+ */
 record EngineServices(EngineLog log, EngineVote vote, EngineSnapshots snapshots)
     implements JRaftServiceFactory {
   @Override
@@ -27,7 +29,9 @@ record EngineServices(EngineLog log, EngineVote vote, EngineSnapshots snapshots)
     return vote;
   }
 
-  /** Asked for by the engine, but used by its own log only. */
+  /**
+ * Required by JRaft, although only its built-in log storage uses it.
+ */
   @Override
   public LogEntryCodecFactory createLogEntryCodecFactory() {
     return LogEntryV2CodecFactory.getInstance();

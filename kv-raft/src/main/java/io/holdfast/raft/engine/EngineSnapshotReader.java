@@ -11,7 +11,9 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Set;
 
-/** One durable snapshot as the engine reads it. Immutable. */
+/**
+ * Exposes a stored snapshot to JRaft. Immutable.
+ */
 final class EngineSnapshotReader extends SnapshotReader {
   private final Snapshot snapshot;
   private final SoleVoter sole;
@@ -66,7 +68,7 @@ final class EngineSnapshotReader extends SnapshotReader {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null is the engine's way to say that there is no such file
+  @SuppressWarnings("NullAway") // JRaft uses null for a missing file
   public Message getFileMeta(String fileName) {
     return null;
   }

@@ -9,8 +9,7 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * One snapshot being written, by one thread: {@link #write} makes it durable, and only then is the
- * engine told, which cuts the log (guarantee G18).
+ * Writes one snapshot for JRaft, on one thread. JRaft is notified, and compacts the log, only after the snapshot is durable (guarantee G18).
  */
 final class EngineSnapshotWriter extends SnapshotWriter {
   private final SnapshotFolder folder;
@@ -20,7 +19,9 @@ final class EngineSnapshotWriter extends SnapshotWriter {
     this.folder = folder;
   }
 
-  /** Writes the state, and returns once it is durable, with the number of its bytes. */
+  /**
+ * Writes the state durably and returns its size in bytes.
+ */
   long write(AppliedState.Captured state) throws IOException {
     long bytes = SnapshotSaving.write(folder, getCurrentMeta(), state);
     durable = true;
@@ -51,7 +52,7 @@ final class EngineSnapshotWriter extends SnapshotWriter {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null is the engine's way to say that there is no such file
+  @SuppressWarnings("NullAway") // JRaft uses null for a missing file
   public Message getFileMeta(String fileName) {
     return null;
   }

@@ -10,7 +10,9 @@ import io.holdfast.raft.storage.SnapshotFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Our snapshot folder as the engine's. Thread-safe, as the folder is. */
+/**
+ * Adapts {@link SnapshotFolder} to JRaft. Thread-safe.
+ */
 final class EngineSnapshots implements SnapshotStorage {
   private static final Logger logger = LoggerFactory.getLogger(EngineSnapshots.class);
 
@@ -31,7 +33,7 @@ final class EngineSnapshots implements SnapshotStorage {
 
   @Override
   public void shutdown() {
-    // The folder belongs to whoever opened it.
+    // The folder is closed by its owner.
   }
 
   @Override
@@ -41,7 +43,7 @@ final class EngineSnapshots implements SnapshotStorage {
 
   @Override
   public void setSnapshotThrottle(SnapshotThrottle throttle) {
-    // Copying is the link's business.
+    // The transport paces snapshot transfers.
   }
 
   @Override
@@ -50,7 +52,7 @@ final class EngineSnapshots implements SnapshotStorage {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null is the engine's way to say that there is none
+  @SuppressWarnings("NullAway") // JRaft uses null for no snapshot
   public SnapshotReader open() {
     return folder.latest().map(found -> new EngineSnapshotReader(found, sole, self)).orElse(null);
   }
@@ -61,7 +63,7 @@ final class EngineSnapshots implements SnapshotStorage {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null is the engine's way to say that copying failed
+  @SuppressWarnings("NullAway") // JRaft uses null for a failed copy
   public SnapshotCopier startToCopyFrom(String source, SnapshotCopierOptions options) {
     SnapshotSource wanted;
     try {

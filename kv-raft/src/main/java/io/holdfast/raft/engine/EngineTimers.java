@@ -8,15 +8,13 @@ import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timer;
 
 /**
- * Timers for the engine, which finds this as a service: each is one thread of its node's own, made
- * when first needed and ended with the node. The engine's own kinds wake up a thousand times a
- * second, or are shared by all nodes of the JVM and can be shut down under the next one. Stateless.
+ * A JRaft service that gives each timer its own lazily started thread. JRaft's default timers either wake a thousand times a second, or are shared across the JVM and can be shut down while another node needs them.
  */
 @SPI(priority = 100)
 public final class EngineTimers implements RaftTimerFactory {
   /**
-   * Names without the node's, since the engine keeps statistics by name for the life of the JVM.
-   */
+ * Omits the node name, because JRaft keeps statistics per thread name until the JVM exits.
+ */
   private static final String PREFIX = "holdfast-raft-";
 
   @Override

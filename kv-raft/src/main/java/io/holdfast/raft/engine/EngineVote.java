@@ -8,8 +8,7 @@ import io.holdfast.raft.storage.VoteFile;
 import io.holdfast.raft.storage.VoteFile.Vote;
 
 /**
- * Our vote file as the engine's. The engine only logs a vote that it could not write, so a failure
- * stops the node here, before the call returns. Called under the engine's lock.
+ * Adapts {@link VoteFile} to JRaft, under JRaft's lock. JRaft only logs a failure to persist a vote, so this class stops the node before returning.
  */
 final class EngineVote implements RaftMetaStorage {
   private final VoteFile file;
@@ -27,7 +26,7 @@ final class EngineVote implements RaftMetaStorage {
 
   @Override
   public void shutdown() {
-    // The file belongs to whoever opened it.
+    // The file is closed by its owner.
   }
 
   @Override

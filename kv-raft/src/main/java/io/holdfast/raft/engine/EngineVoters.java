@@ -10,11 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine's voters. Immutable, over an engine that is thread-safe.
- *
- * <p>The engine's own learners are not used: it keeps the way to a learner a learner's after the
- * promotion, and then gives it up. Whoever comes in catches up before the change begins, instead,
- * and has no vote until it is over.
+ * Reads and changes the JRaft configuration. Thread-safe. <p>Learners are not used, because JRaft keeps a promoted learner's replicator in learner mode and then stops it. A new node instead catches up before the configuration change starts.
  */
 record EngineVoters(Node node, PeerLink link) implements Voters {
   @Override

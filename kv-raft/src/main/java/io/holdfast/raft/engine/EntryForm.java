@@ -15,12 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine's log entries as records of our log. Stateless.
- *
- * <p>The record's kind says what the bytes are. Of kind {@link #CONFIGURATION} they are one line of
- * ASCII: {@code 1} for the version, then four lists of members, separated by {@code ;}: voters,
- * learners, and both as they were before while a change is under way. Members are separated by
- * {@code ,}.
+ * Converts between JRaft entries and log records. <p>A {@link #CONFIGURATION} record is one ASCII line with five fields separated by {@code ;}: the version {@code 1}, voters, learners, old voters and old learners. Members are separated by {@code ,}.
  */
 final class EntryForm {
   /** An entry without content. */
@@ -29,7 +24,9 @@ final class EntryForm {
   /** A command batch. */
   static final int DATA = 2;
 
-  /** The members of the group from this entry on. */
+  /**
+ * A Raft configuration change.
+ */
   static final int CONFIGURATION = 3;
 
   private static final String VERSION = "1";
@@ -50,7 +47,9 @@ final class EntryForm {
     };
   }
 
-  /** A configuration with one voter. */
+  /**
+ * Creates a configuration record with a single voter.
+ */
   static LogRecord configuration(long index, long term, PeerId voter) {
     var entry = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
     entry.setId(new LogId(index, term));

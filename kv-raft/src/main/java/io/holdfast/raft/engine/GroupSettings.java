@@ -4,15 +4,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A node's place in a consensus group.
- *
- * @param group the same on every node of the group, different from every other group in this JVM;
- *     letters, digits and hyphens, beginning with a letter
+ * A node's Raft settings.
+ * @param group the group ID, equal on all members and unique in this JVM; letters, digits and hyphens, starting with a letter
  * @param self this node
- * @param founders the voters a new, empty group begins with; ignored once the log holds members
- * @param electionTimeout how long followers wait for a leader before they elect another one; at
- *     least 50 ms. Heartbeats come ten times as often, and what waits for a peer waits longer
- * @param mostEntryBytes the largest entry that is proposed
+ * @param founders the initial voters, ignored once the log has a configuration
+ * @param electionTimeout at least 50 ms; heartbeats are sent ten times as often, and RPC timeouts scale with it
+ * @param mostEntryBytes the maximum entry size
  */
 public record GroupSettings(
     String group,

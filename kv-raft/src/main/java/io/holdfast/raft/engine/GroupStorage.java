@@ -5,7 +5,6 @@ import io.holdfast.raft.storage.SnapshotFolder;
 import io.holdfast.raft.storage.VoteFile;
 
 /**
- * What a node keeps on disk for its group. The group uses it from open to close and does not close
- * it.
+ * A node's persistent Raft state. The group uses it but does not close it.
  */
 public record GroupStorage(SegmentedLog log, VoteFile vote, SnapshotFolder snapshots) {}

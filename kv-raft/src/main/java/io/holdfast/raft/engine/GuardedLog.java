@@ -14,12 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes of our log, with what a group has to do when one fails (guarantees G15, G16): a fault
- * stops the node before the failing call returns ({@link Replica#stopped}); a full disk makes the
- * call wait for space, since it is the one failure after which the disk is known to be as it was.
- *
- * <p>Called by the one thread that changes the log; {@link #stopWaiting} and {@link #givenUpBefore}
- * by any. Every change answers whether it is durable.
+ * Adds failure handling to log writes (guarantees G15, G16). A fault stops the node before the call returns. A full disk instead blocks until there is space, because the log is known to be unchanged. Each write returns whether it succeeded. <p>Only {@link #stopWaiting} and {@link #givenUpBefore} may be called from outside the writer thread.
  */
 final class GuardedLog {
   private static final Duration BETWEEN_TRIES = Duration.ofMillis(100);
@@ -30,7 +25,9 @@ final class GuardedLog {
   private final Replica replica;
   private final CountDownLatch closing = new CountDownLatch(1);
 
-  /** What is before it will be cut, even if the call that does waits behind a waiting one. */
+  /**
+ * Entries before this index may be compacted by a write that is waiting for space.
+ */
   private volatile long givenUp;
 
   GuardedLog(SegmentedLog log, Replica replica) {
@@ -38,12 +35,16 @@ final class GuardedLog {
     this.replica = replica;
   }
 
-  /** Lets a change that waits for space give up, and every later one as soon as it would wait. */
+  /**
+ * Makes current and future writes fail instead of waiting for space.
+ */
   void stopWaiting() {
     closing.countDown();
   }
 
-  /** {@code batch} makes the records, so that whatever fails then is dealt with as well. */
+  /**
+ * Takes a supplier so that encoding failures are handled too.
+ */
   boolean append(Supplier<List<LogRecord>> batch) {
     return written(() -> log.append(batch.get()));
   }
@@ -75,16 +76,15 @@ final class GuardedLog {
       replica.stopped(e);
       return false;
     } catch (RuntimeException | Error e) {
-      // Whatever it is, the log may be in the middle of a change: nothing may be added to it.
+      // The log may be partially updated, so no further write is safe.
       replica.stopped(new UnavailableException("the log failed unexpectedly: " + e, e));
       return false;
     }
   }
 
   /**
-   * Lets a change that waits for space cut the log itself, where the call to cut would come behind
-   * it on the same thread. {@code firstKept} must be what that call cuts to.
-   */
+ * Lets a blocked write perform the compaction queued behind it. {@code firstKept} must match that compaction.
+ */
   void givenUpBefore(long firstKept) {
     givenUp = firstKept;
   }

@@ -6,30 +6,24 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands tasks from any thread to one, in order. That one rests when there is nothing to do, and is
- * woken only when it rests.
- *
- * <p>Lock-free: who gives adds the task and then reads {@link #resting}; who takes sets {@link
- * #resting} and then looks for a task; one of them sees the other. Likewise at the end: who gives
- * adds the task and then reads {@link #closed}; where it says no, every task given by then is
- * taken, since the taker looks for the last one after it has seen the end.
+ * A lock-free FIFO task queue with many producers and one consumer, which is woken only when parked. <p>A producer adds a task and then reads {@link #resting}; the consumer sets it and then polls, so no wakeup is lost. Likewise, a producer reads {@link #closed} after adding, and the consumer polls after seeing it, so no task is lost.
  */
 final class HandOver {
   private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private volatile boolean resting;
   private volatile boolean closed;
 
-  /** Adds a task; true when the taker has to be woken for it. */
+  /**
+ * Adds a task and returns whether the consumer must be woken.
+ */
   boolean give(Runnable task) {
     tasks.add(task);
     return resting;
   }
 
   /**
-   * Adds a task that is done in its turn, or else, since nobody may take it any more, ends at once
-   * with {@code late} on this thread: one of the two, and once. True when the taker has to be woken
-   * for it.
-   */
+ * Adds a task, or runs {@code late} inline if the queue has closed. Exactly one of them runs. Returns whether the consumer must be woken.
+ */
   boolean give(Runnable task, Runnable late) {
     var begun = new AtomicBoolean();
     boolean wake =
@@ -45,13 +39,17 @@ final class HandOver {
     return wake;
   }
 
-  /** No task is to be waited for any more; true when the taker has to be woken for that. */
+  /**
+ * Closes the queue and returns whether the consumer must be woken.
+ */
   boolean close() {
     closed = true;
     return resting;
   }
 
-  /** The next task, waited for; null once closed and empty. One thread only. */
+  /**
+ * Blocks for the next task, or returns null once closed and empty. Consumer only.
+ */
   @Nullable Runnable take() {
     Runnable next = tasks.poll();
     while (next == null && !closed) {
@@ -61,13 +59,13 @@ final class HandOver {
       }
     }
     resting = false;
-    // Closed: what was given before is still to be done.
+    // Drain tasks added before the close.
     return next == null ? tasks.poll() : next;
   }
 
   /**
-   * The next task; null: there is none, and who gives one from now on knows that the taker rests.
-   */
+ * Returns the next task, or marks the consumer as parked and returns null.
+ */
   @Nullable Runnable takeOrRest() {
     resting = true;
     Runnable next = tasks.poll();

@@ -4,11 +4,9 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 /**
- * A node as consensus knows it: a logical number, never an address, so that a node keeps its place
- * when it moves. The engine sees it as host {@code node-<number>} and port {@code incarnation}.
- *
- * @param number from 1, unique in the cluster
- * @param incarnation raised when a wiped node comes back, as somebody else; from 0
+ * A node's Raft identity, which is independent of its address. JRaft sees it as host {@code node-<number>} and port {@code incarnation}.
+ * @param number unique in the cluster, starting at 1
+ * @param incarnation starts at 0 and is incremented when the node is replaced
  */
 public record Member(int number, int incarnation) {
   private static final String HOST = "node-";
@@ -25,12 +23,16 @@ public record Member(int number, int incarnation) {
     }
   }
 
-  /** The member that the link calls so. */
+  /**
+ * Converts a logical endpoint to a member.
+ */
   public static Member at(Endpoint peer) {
     return new Member(Integer.parseInt(peer.getIp().substring(HOST.length())), peer.getPort());
   }
 
-  /** As the link calls it. */
+  /**
+ * Returns the logical endpoint used by the transport.
+ */
   public Endpoint endpoint() {
     return peer().getEndpoint();
   }

@@ -1,13 +1,21 @@
 package io.holdfast.raft.engine;
 
-/** Takes what came of asking another node, once, on a thread of the link's or the asking one. */
+/**
+ * Receives the result of a peer request exactly once, on a transport thread or the caller's.
+ */
 public interface PeerAnswer {
-  /** The other node answered. */
+  /**
+ * Receives the peer's response.
+ */
   void answered(byte[] answer);
 
-  /** The question certainly never left this node. */
+  /**
+ * Reports that the request was definitely not sent.
+ */
   void notSent(String why);
 
-  /** There will be no answer, and the other node may have heard the question or not. */
+  /**
+ * Reports that no response will arrive, although the peer may have received the request.
+ */
   void lost(String why);
 }

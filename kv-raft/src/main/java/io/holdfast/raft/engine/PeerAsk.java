@@ -6,11 +6,15 @@ import com.google.protobuf.BytesValue;
 import io.holdfast.raft.link.PeerLink;
 import java.time.Duration;
 
-/** Asks another node something that its {@link Replica#asked} answers. Stateless. */
+/**
+ * Sends requests to a peer's {@link Replica#asked}.
+ */
 public final class PeerAsk {
   private PeerAsk() {}
 
-  /** Never waits. What is asked of one node arrives in the order it was asked. */
+  /**
+ * Sends a request without blocking. Requests to one peer arrive in order.
+ */
   public static void ask(
       PeerLink link, Member peer, byte[] request, Duration timeout, PeerAnswer answer) {
     try {

@@ -4,26 +4,23 @@ import io.holdfast.kv.HoldfastException;
 import java.util.function.Supplier;
 
 /**
- * An entry that this node has asked the group to take. Called by threads of the group, which must
- * not be blocked: either {@link #committed} and {@link Replica#apply}, in either order, or {@link
- * #failed}, possibly after {@link #committed}.
+ * Callbacks for a proposed entry, which must not block. Either {@link #committed} and {@link Replica#apply} are called, in any order, or {@link #failed} is, possibly after {@link #committed}.
  */
 public interface Proposal {
-  /** The entry is durable on a quorum; the group can take the next one. */
+  /**
+ * Reports that the entry is durable on a quorum, so the next can be proposed.
+ */
   void committed();
 
   /**
-   * The entry will not be answered here.
-   *
-   * @param cause makes one exception per caller: an {@link io.holdfast.kv.IndeterminateException}
-   *     unless the entry certainly never applies
-   */
+ * Reports a failure.
+ * @param cause creates one exception per caller: an {@link io.holdfast.kv.IndeterminateException} unless the entry will definitely never apply
+ */
   void failed(Supplier<? extends HoldfastException> cause);
 
   /**
-   * The entry got no place in the log, because this node does not lead in its term, or is handing
-   * the lead over: whoever leads next may be asked. Certain, as no other refusal is.
-   */
+ * Reports that the entry was not appended because this node is not leader or is transferring leadership. It is safe to retry on the next leader.
+ */
   default void notLed(Supplier<? extends HoldfastException> cause) {
     failed(cause);
   }

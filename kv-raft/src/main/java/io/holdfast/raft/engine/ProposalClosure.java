@@ -3,7 +3,9 @@ package io.holdfast.raft.engine;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.TaskClosure;
 
-/** Brings the engine's answers to a proposal; success comes with the entry itself. */
+/**
+ * Passes JRaft's commit and failure callbacks to a proposal. Success is reported on apply.
+ */
 record ProposalClosure(Proposal proposal) implements TaskClosure {
   @Override
   public void onCommitted() {

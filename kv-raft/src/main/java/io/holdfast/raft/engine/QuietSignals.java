@@ -5,9 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads a class and puts back the process's handler of SIGUSR2: the engine takes that signal for
- * dumps into the working directory as soon as its node class is loaded, and a signal belongs to the
- * application.
+ * Loads a class while preserving the application's SIGUSR2 handler. JRaft otherwise installs its own, which writes dumps to the working directory.
  */
 final class QuietSignals {
   private static final Logger logger = LoggerFactory.getLogger(QuietSignals.class);

@@ -4,12 +4,16 @@ import io.holdfast.kv.UnavailableException;
 import java.util.function.Supplier;
 
 /**
- * Is told once whether reads may go on. Called by the group's threads, which must not be blocked.
+ * Receives the result of a ReadIndex request once. Methods must not block.
  */
 public interface ReadConfirmation {
-  /** This replica has applied everything that was acknowledged before the question. */
+  /**
+ * Reports that all writes acknowledged before the request are applied locally.
+ */
   void confirmed();
 
-  /** That could not be found out; {@code cause} makes one exception per caller. */
+  /**
+ * Reports a failure. {@code cause} creates one exception per caller.
+ */
   void failed(Supplier<UnavailableException> cause);
 }

@@ -12,73 +12,77 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group drives on one node. {@link #apply}, {@link #refused}, {@link #leading}, {@link
- * #notLeading}, {@link #following}, {@link #notFollowing}, {@link #capture} and {@link #restore}
- * are called by one thread, the group's apply thread; the others by any.
+ * The callbacks that a consensus group makes on one node. {@link #apply}, {@link #refused}, {@link #capture}, {@link #restore} and the leadership callbacks run on the apply thread; the rest may run on any.
  */
 public interface Replica {
   /**
-   * Applies a committed entry; entries come in the order of their indexes, each once after a start.
-   *
-   * @param own the proposal when this node made the entry and still knows it
-   * @throws RuntimeException when the entry cannot be applied on this node, which then stops
-   */
+ * Applies a committed entry. Entries arrive in index order, once per process start.
+ * @param own the pending local proposal, or null
+ * @throws RuntimeException if applying fails, which stops the node
+ */
   void apply(long index, long term, ByteBuffer entry, @Nullable Proposal own);
 
   /**
-   * Answers a proposal as it is, without an entry, when the state that everything acknowledged has
-   * been applied to would refuse all of it; true when it has been answered. For a group that has
-   * nothing under way and nobody to ask.
-   */
+ * Completes a proposal without logging it if all its commands would be rejected, and returns whether it did. Valid only for a sole voter with nothing in flight.
+ */
   boolean refused(Proposal own);
 
-  /** This node leads from now on, and has applied every entry of earlier terms. */
+  /**
+ * Called when this node is leader and has applied all entries of earlier terms.
+ */
   void leading(long term);
 
-  /** This node no longer leads. */
+  /**
+ * Called when this node loses leadership.
+ */
   void notLeading();
 
-  /** {@code leader} leads in {@code term} as far as this node knows, which follows it. */
+  /**
+ * Called when this node starts following a leader.
+ */
   void following(Member leader, long term);
 
-  /** This node knows of nobody to follow any more. */
+  /**
+ * Called when this follower loses its leader.
+ */
   void notFollowing();
 
   /**
-   * Who has a vote from here on, as an entry says that is about to be in this node's log: with
-   * those that are to lose theirs, until an entry says that they have.
-   */
+ * Reports the voters of a configuration about to be appended, including old voters during joint consensus.
+ */
   void voting(Set<Member> voters);
 
   /**
-   * Another node asks something by {@link ConsensusGroup#ask}. What one node asks comes one at a
-   * time and in order, on a thread of the link's.
-   *
-   * @param answer takes the answer, once, on any thread
-   */
+ * Handles a {@link ConsensusGroup#ask} request on a transport thread. Requests from one peer arrive serially and in order.
+ * @param answer receives the response once, on any thread
+ */
   void asked(byte[] request, Consumer<byte[]> answer);
 
   /** Captures the state as of the last applied entry. */
   AppliedState.Captured capture();
 
-  /** What was captured last is durable, with so many bytes of state, which took so long. */
+  /**
+ * Called when the last captured snapshot is durable.
+ */
   void snapshotTaken(long index, long bytes, Duration took);
 
-  /** Replaces the state by that of a snapshot. */
+  /**
+ * Replaces the state with a snapshot.
+ */
   void restore(InputStream snapshot) throws IOException;
 
   /**
-   * The node can go on no more. Called before anything that depends on the failed step leaves the
-   * group.
-   */
+ * Reports a fatal failure, before any message that depends on the failed step is sent.
+ */
   void stopped(HoldfastException cause);
 
   /**
-   * Entries wait because the disk is full; nothing is lost, and they will be written when there is
-   * space.
-   */
+ * Reports that entries are waiting for disk space. Nothing is lost.
+ */
   void diskFull(DiskFullException cause);
 
-  /** The disk has space again, and what waited is written. */
+  /**
+ * Reports that space is available and the waiting entries have been written.
+ */
   void diskHasRoom();
 }

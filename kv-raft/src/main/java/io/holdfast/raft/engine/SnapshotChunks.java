@@ -11,13 +11,12 @@ import io.holdfast.raft.storage.SnapshotFolder.Snapshot;
 import java.nio.ByteBuffer;
 
 /**
- * Gives other nodes the newest snapshot of this one, piece by piece: a request names the snapshot
- * by its last entry, and the piece. Nothing is kept between two requests, so a node that goes away
- * in the middle leaves nothing behind; a snapshot that is replaced meanwhile is begun again by
- * whoever copies. Thread-safe.
+ * Serves chunks of the latest snapshot by log index and offset. No state is kept between requests, so abandoned transfers leak nothing. If the snapshot is replaced, the peer restarts its transfer. Thread-safe.
  */
 final class SnapshotChunks {
-  /** So much of a snapshot is in memory at once, on either side. */
+  /**
+ * The maximum chunk size, which bounds memory use on both nodes.
+ */
   static final int MOST_BYTES = 1 << 20;
 
   private final SnapshotFolder folder;
@@ -26,7 +25,9 @@ final class SnapshotChunks {
     this.folder = folder;
   }
 
-  /** The piece, or an {@link ErrorResponse}. */
+  /**
+ * Returns the requested chunk or an {@link ErrorResponse}.
+ */
   Message answer(GetFileRequest request) {
     Snapshot found =
         folder

@@ -21,24 +21,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the leader's snapshot to this node, one piece at a time, so that a slow disk here or there
- * slows it down and takes no memory. Each piece is covered by the checksum of the link's frames;
- * the copy is verified as a whole, made durable, and put in place in one step; until then this node
- * has what it had (guarantee G18).
- *
- * <p>Runs on a thread of its own. The engine waits for it with {@link #join}, and looks at the
- * status and the reader afterwards; any thread may {@link #cancel}: that is told by two volatiles,
- * each written before the other is read.
+ * Downloads the leader's snapshot one chunk at a time, in bounded memory. The file is verified, synced and installed atomically; until then the old snapshot remains (guarantee G18). <p>Runs on its own thread. JRaft reads the result after {@link #join}. Any thread may call {@link #cancel}: each side writes one volatile field before reading the other's.
  */
 final class SnapshotCopy extends SnapshotCopier {
   private static final Logger logger = LoggerFactory.getLogger(SnapshotCopy.class);
 
-  /** Longer than a healthy disk takes for a piece. */
+  /**
+ * Well above the time a healthy disk needs for one chunk.
+ */
   private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration REST = Duration.ofSeconds(1);
 
-  /** The leader verifies the whole file before it gives the first piece. */
+  /**
+ * The leader verifies the whole file before sending the first chunk.
+ */
   private static final Duration FIRST_PIECE_TIMEOUT = Duration.ofMinutes(2);
 
   private final SnapshotFolder folder;
@@ -69,7 +66,7 @@ final class SnapshotCopy extends SnapshotCopier {
     try {
       thread.start();
     } catch (OutOfMemoryError noThread) {
-      // The engine would take the copy for one that is under way, and never begin another.
+      // Otherwise JRaft would consider the transfer running and never start another.
       failed(noThread);
     }
   }
@@ -89,7 +86,7 @@ final class SnapshotCopy extends SnapshotCopier {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null is the engine's way to say that there is none
+  @SuppressWarnings("NullAway") // JRaft uses null for no snapshot
   public SnapshotReader getReader() {
     return reader;
   }
@@ -104,7 +101,7 @@ final class SnapshotCopy extends SnapshotCopier {
       fetch();
     } catch (IOException | RuntimeException | Error e) {
       rest();
-      // Whatever it is: the engine must not take a copy that ended early for a whole one.
+      // JRaft must never treat a partial download as complete.
       failed(e);
     }
   }
@@ -135,7 +132,7 @@ final class SnapshotCopy extends SnapshotCopier {
         "Copied {}: {} bytes in {} ms", source, copied, (System.nanoTime() - began) / 1_000_000);
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // the closure is told, and waited for
+  @SuppressWarnings("FutureReturnValueIgnored") // the closure receives the result
   private GetFileResponse piece(long offset) {
     var request =
         GetFileRequest.newBuilder()
@@ -148,7 +145,7 @@ final class SnapshotCopy extends SnapshotCopier {
     var answer = new CompletableFuture<GetFileResponse>();
     waiting = answer;
     if (cancelled) {
-      // Whoever cancels looks at what is waited for after that, or this sees it here.
+      // A concurrent cancel() may have missed the new future.
       cancel();
     }
     client.getFile(
@@ -169,7 +166,9 @@ final class SnapshotCopy extends SnapshotCopier {
     return answer.join();
   }
 
-  /** The leader offers the snapshot again at once, and a disk that is full stays so for a while. */
+  /**
+ * Backs off after a failure, because the leader retries immediately even if the disk is still full.
+ */
   private void rest() {
     var end = new CompletableFuture<GetFileResponse>();
     waiting = end;
@@ -181,13 +180,13 @@ final class SnapshotCopy extends SnapshotCopier {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException over) {
-      // Given up, or rested.
+      // Cancelled, or the delay has elapsed.
     }
   }
 
   private void failed(Throwable cause) {
     logger.warn("{} could not be copied; the leader offers it again: {}", source, cause.toString());
-    // Not EIO, for which the engine would stop this node.
+    // EIO would make JRaft stop this node.
     setError(RaftError.EAGAIN, "the snapshot was not copied: %s", cause.toString());
   }
 }

@@ -8,13 +8,17 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Writes a captured state as a durable snapshot, in one form for every kind of group. */
+/**
+ * Writes snapshots in the format shared by standalone and JRaft groups.
+ */
 final class SnapshotSaving {
   private static final int BUFFER_BYTES = 1 << 16;
 
   private SnapshotSaving() {}
 
-  /** Returns once the snapshot is durable, with the number of bytes of the state. */
+  /**
+ * Writes a snapshot durably and returns the size of the state in bytes.
+ */
   static long write(SnapshotFolder folder, SnapshotMeta meta, AppliedState.Captured state)
       throws IOException {
     try (var draft =
@@ -30,7 +34,9 @@ final class SnapshotSaving {
     }
   }
 
-  /** Counts what passes. Confined to the writing thread. */
+  /**
+ * Counts the bytes written. Not thread-safe.
+ */
   private static final class CountedStream extends FilterOutputStream {
     private long bytes;
 

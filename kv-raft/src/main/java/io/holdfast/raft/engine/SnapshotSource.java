@@ -4,11 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which snapshot of which node is to be copied: the engine carries it as a URI from one node to the
- * other. Immutable.
- *
- * @param leader who has it
- * @param index the last entry in it
+ * Identifies a snapshot to download. JRaft passes it between nodes as a URI.
+ * @param leader the node that has the snapshot
+ * @param index the last included log index
  */
 record SnapshotSource(Member leader, long index) {
   /** A snapshot is one file. */
@@ -18,10 +16,9 @@ record SnapshotSource(Member leader, long index) {
       Pattern.compile("remote://node-(\\d{1,9}):(\\d{1,9})/(\\d{1,18})");
 
   /**
-   * The source that {@code uri} names.
-   *
-   * @throws IllegalArgumentException when it names none
-   */
+ * Parses a snapshot URI.
+ * @throws IllegalArgumentException if it is malformed
+ */
   static SnapshotSource of(String uri) {
     Matcher parts = FORM.matcher(uri);
     if (!parts.matches()) {

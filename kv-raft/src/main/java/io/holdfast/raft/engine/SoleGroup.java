@@ -21,21 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group whose only voter is this node, and always has been: what its own disk holds durably, a
- * majority holds. So one thread does everything in turn, without the engine: it appends an entry,
- * applies it and answers it, and the next one fills meanwhile.
- *
- * <p>It leaves on the disk what the engine would leave: the vote of a term before any entry of it,
- * a configuration at the start of each term, the same snapshots. So either can go on from the
- * other's files, and a group that is to grow is opened with the engine.
- *
- * <p>Thread-safe. Tasks run on {@link #thread}, one at a time and in order; what is not final is
- * confined to them.
+ * A group whose only voter has always been this node, so a local sync is a quorum. One thread appends, applies and acknowledges each entry without JRaft, while the next batch fills. <p>It writes the same files as JRaft: the vote before any entry of a term, a configuration at the start of each term, and identical snapshots. Either can therefore open the other's data. <p>Thread-safe. Mutable state is confined to {@link #thread}.
  */
 final class SoleGroup implements ConsensusGroup {
   private static final Logger logger = LoggerFactory.getLogger(SoleGroup.class);
 
-  /** How long {@link #close} waits; a hung disk may hold the thread for ever. */
+  /**
+ * Bounds {@link #close}, since a hung disk can block the thread forever.
+ */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
   private final Member self;
@@ -81,7 +74,9 @@ final class SoleGroup implements ConsensusGroup {
     thread.setDaemon(true);
   }
 
-  /** See {@link ConsensusGroup#open}. The files must know no other voter. */
+  /**
+ * Opens the group. The stored configurations must contain no other voter.
+ */
   static SoleGroup open(
       GroupSettings settings, GroupStorage storage, Executor background, Replica replica) {
     var group = new SoleGroup(settings, storage, background, replica);
@@ -107,7 +102,7 @@ final class SoleGroup implements ConsensusGroup {
 
   private void begin() throws IOException {
     restore();
-    // Durable before anything of that term is: an older vote is told by that (guarantee G13).
+    // Persist the term before its entries, so that a stale vote file is detectable (guarantee G13).
     long next = storage.vote().read().term() + 1;
     storage.vote().write(new Vote(next, self.peer().toString()));
     replay();
@@ -129,7 +124,7 @@ final class SoleGroup implements ConsensusGroup {
     last = latest.meta().lastIncludedIndex();
     snapshots.restored(last);
     if (storage.log().lastIndex() < last) {
-      // Under relaxed durability the snapshot may have reached the disk, and the log's end not.
+      // With relaxed durability, the snapshot can survive a crash that loses the end of the log.
       log.reset(last + 1);
     }
   }
@@ -157,7 +152,9 @@ final class SoleGroup implements ConsensusGroup {
     }
   }
 
-  /** The same where {@code late} ends what nobody may take any more. */
+  /**
+ * Submits a task, or runs {@code late} if the group has closed.
+ */
   private void give(Runnable task, Runnable late) {
     if (tasks.give(task, late)) {
       LockSupport.unpark(thread);
@@ -178,8 +175,7 @@ final class SoleGroup implements ConsensusGroup {
     }
     try {
       if (replica.refused(proposal)) {
-        // Everything before is applied and durable, so the answer is final without a place in the
-        // log.
+        // All earlier entries are durable and applied, so the rejection needs no log entry.
         proposal.committed();
         return;
       }
@@ -200,7 +196,7 @@ final class SoleGroup implements ConsensusGroup {
       fail(proposal, "it could not be applied");
       return;
     }
-    // Only now: what has come meanwhile shares the next entry.
+    // Signal the commit last, so that more commands can join the next batch.
     proposal.committed();
   }
 
@@ -311,7 +307,9 @@ final class SoleGroup implements ConsensusGroup {
     }
   }
 
-  /** The thread itself may close, told of a fault: it ends once it has returned from here. */
+  /**
+ * Excludes the group's own thread, which may call close() from a fault handler.
+ */
   private boolean isBusy() {
     return (thread != Thread.currentThread() && thread.isAlive()) || snapshots.areSaving();
   }

@@ -15,11 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots of a group of one, and what they let its log give up: captured on the group's
- * thread, written beside it, one at a time.
- *
- * <p>Confined to the group's thread, but for the writing and for {@link #saving}, which any may
- * wait for.
+ * Takes snapshots and compacts the log for a standalone group. State is captured on the group's thread and written in the background, one snapshot at a time. Only {@link #saving} is shared.
  */
 final class SoleSnapshots {
   private static final Logger logger = LoggerFactory.getLogger(SoleSnapshots.class);
@@ -31,25 +27,32 @@ final class SoleSnapshots {
   private final Replica replica;
   private final Group group;
 
-  /** The last entry that a durable snapshot covers; the log is kept from the one before on. */
+  /**
+ * The index of the latest durable snapshot. The log is retained from the previous one.
+ */
   private long newest;
 
   private volatile CompletableFuture<Void> saving = CompletableFuture.completedFuture(null);
 
   /**
-   * Where the group stands when a step begins.
-   *
-   * @param last the last entry, which is durable and applied
-   * @param leads whether it writes; it never does again after a failure
-   */
+ * The group's status at the start of a step.
+ * @param last the last durable and applied index
+ * @param leads whether it accepts writes; permanently false after a failure
+ */
   record Place(long last, boolean leads, boolean closed) {}
 
-  /** What a snapshot asks of its group, from any thread. */
+  /**
+ * Thread-safe callbacks into the group.
+ */
   interface Group {
-    /** Runs {@code step} on the group's thread, or {@code late} here where that ends. */
+    /**
+ * Runs {@code step} on the group's thread, or {@code late} inline if it has closed.
+ */
     void step(Consumer<Place> step, Runnable late);
 
-    /** The node must not go on. */
+    /**
+ * Stops the node after a fatal failure.
+ */
     void stop(String what, Throwable cause);
   }
 
@@ -68,12 +71,16 @@ final class SoleSnapshots {
     this.group = group;
   }
 
-  /** The group began with the snapshot up to this entry. */
+  /**
+ * Records the index of the snapshot loaded at startup.
+ */
   void restored(long index) {
     newest = index;
   }
 
-  /** Takes a snapshot and cuts the log, unless there is nothing to take or one is under way. */
+  /**
+ * Takes a snapshot and compacts the log, unless nothing has changed or one is in progress.
+ */
   void capture(Place at, Runnable done) {
     if (!at.leads() || at.closed() || at.last() == newest || areSaving()) {
       done.run();
@@ -115,7 +122,7 @@ final class SoleSnapshots {
       logger.warn("No snapshot was taken, and the log keeps growing: {}", e.getMessage());
       done.run();
     } catch (RuntimeException | IOException | Error e) {
-      // Memory that ran out, too: without an end no snapshot would ever be taken again.
+      // Includes OutOfMemoryError: without completion, no further snapshot would be taken.
       group.stop("a snapshot could not be written", e);
       done.run();
     } finally {
@@ -123,14 +130,18 @@ final class SoleSnapshots {
     }
   }
 
-  /** To the snapshot before the newest one, so that a peer a little behind needs no snapshot. */
+  /**
+ * Compacts up to the previous snapshot, so that a slightly lagging peer can use the log.
+ */
   private void cut(long saved, Place at, Runnable done) {
     long before = newest;
     newest = saved;
     cutBehind(before, at, done);
   }
 
-  /** As far as may be: a full disk leaves no choice. */
+  /**
+ * Compacts up to the latest snapshot, for use when the disk is full.
+ */
   void cutToNewest(Place at, Runnable done) {
     cutBehind(newest, at, done);
   }
@@ -145,12 +156,16 @@ final class SoleSnapshots {
     }
   }
 
-  /** Whether one is being written. Any thread. */
+  /**
+ * Returns whether a snapshot is being written. Thread-safe.
+ */
   boolean areSaving() {
     return !saving.isDone();
   }
 
-  /** Waits for the one that is being written. Any thread. */
+  /**
+ * Waits for the snapshot being written. Thread-safe.
+ */
   void awaitSaved(long nanos) throws InterruptedException, TimeoutException, ExecutionException {
     saving.get(nanos, TimeUnit.NANOSECONDS);
   }

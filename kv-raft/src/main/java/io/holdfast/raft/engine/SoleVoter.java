@@ -11,19 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this node has been the only voter in every configuration of its group that it has ever
- * met: at the start, in its snapshot, in its log. Once it has met another one, the answer is no for
- * the life of the node.
- *
- * <p>Nobody else can have acknowledged a write while {@link #holds}: whoever wants to needs a
- * configuration with another voter, and the step to it needs a majority of the one before, which is
- * this node's log alone. So {@link #met} is called before an append returns (guarantee G1).
- *
- * <p>It also passes on who has a vote by the newest configuration that it has met, those that are
- * to lose theirs included. After a start that may be an older one, from the snapshot, until the
- * next leader writes its own.
- *
- * <p>Threads: any; one volatile flag that only goes from true to false.
+ * Tracks whether this node is the only voter in every configuration it has seen. Once false, this stays false. Thread-safe. <p>While it is true, no other node can acknowledge a write, because adding a voter requires an entry in this node's log. {@link #met} must therefore be called before an append returns (guarantee G1). <p>It also reports the old and new voters of the latest configuration seen. After a restart, that may be the snapshot's until the next leader writes its own.
  */
 final class SoleVoter {
   private final PeerId self;
@@ -35,7 +23,9 @@ final class SoleVoter {
     this.onVoters = onVoters;
   }
 
-  /** What the founders, the newest snapshot and the log of a node tell. */
+  /**
+ * Initializes from the initial voters, the latest snapshot and the log.
+ */
   static SoleVoter of(
       GroupSettings settings, GroupStorage storage, Consumer<Set<Member>> onVoters) {
     var sole = new SoleVoter(settings.self().peer(), onVoters);
@@ -55,7 +45,9 @@ final class SoleVoter {
     return sole;
   }
 
-  /** Takes note of a configuration; {@code before} are the voters that it is to replace. */
+  /**
+ * Records a configuration. {@code before} holds the old voters during joint consensus.
+ */
   void met(@Nullable List<PeerId> voters, @Nullable List<PeerId> before) {
     boolean single = voters != null && voters.size() == 1 && voters.get(0).equals(self);
     if (!single || (before != null && !before.isEmpty())) {

@@ -16,8 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes everything on and keeps the first reason to stop, since the engine says only that it could
- * not start.
+ * Delegates to a replica and records the first fatal failure, because JRaft does not report why startup failed.
  */
 final class StartReport implements Replica {
   private static final Logger logger = LoggerFactory.getLogger(StartReport.class);
@@ -102,7 +101,7 @@ final class StartReport implements Replica {
     try {
       replica.stopped(cause);
     } catch (RuntimeException e) {
-      // What the owner makes of it must not end the thread that others still wait for.
+      // A failing handler must not kill a thread that others are waiting for.
       logger.error("Whoever was told that the node stops failed", e);
     }
   }

@@ -4,34 +4,43 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.kv.InvalidArgumentException;
 
 /**
- * To which cluster a node belongs, and who else belongs there. Asked before anything else of a peer
- * is heard. Thread-safe; called on the link's threads, and may block them only while the cluster
- * has not begun.
+ * Checks during the handshake that a peer belongs to the same cluster. Thread-safe. Runs on transport threads and may block only during bootstrap.
  */
 public interface Belonging {
-  /** What this node tells whoever it connects to; at most 255 bytes. */
+  /**
+ * Returns the cluster identity to send in a handshake, at most 255 bytes.
+ */
   String told();
 
-  /** What follows from what {@code peer} tells, which is who it says. */
+  /**
+ * Evaluates the cluster identity sent by an already identified peer.
+ */
   Verdict hear(Endpoint peer, String told);
 
-  /** What follows. */
+  /**
+ * The result of the check.
+ */
   sealed interface Verdict {}
 
-  /** Both are of one cluster. */
+  /**
+ * Both nodes belong to the same cluster.
+ */
   record Together() implements Verdict {}
 
-  /** Both may become one, which has not begun yet: nothing may pass between them before. */
+  /**
+ * Bootstrap is incomplete, so no requests may be exchanged yet.
+ */
   record NotBegun() implements Verdict {}
 
   /**
-   * They are not of one cluster.
-   *
-   * @param why for the people of both, about the peer; at most 255 bytes
-   */
+ * The nodes belong to different clusters.
+ * @param why an explanation logged on both nodes, at most 255 bytes
+ */
   record Apart(String why) implements Verdict {}
 
-  /** Those that know the same id. */
+  /**
+ * Returns a check that accepts peers with the given cluster ID.
+ */
   static Belonging to(String cluster) {
     if (cluster.isEmpty()) {
       throw new InvalidArgumentException("the cluster's id is empty: nodes of others would get in");

@@ -9,9 +9,13 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes to frames and back, for one connection. Confined to its event loop. */
+/**
+ * The Netty frame encoder and decoder of a peer connection.
+ */
 final class FrameCodec {
-  /** Flushes that follow each other closely become one. */
+  /**
+ * The maximum number of flushes to coalesce.
+ */
   private static final int FLUSHES_IN_ONE = 64;
 
   private FrameCodec() {}

@@ -11,20 +11,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * The form of frames on the wire, big-endian: the length of what follows (4 bytes), a CRC32C of
- * what follows it (4), the kind (1), the kind's own fields. A text is its length (2) and UTF-8; a
- * message is its number (2, see {@link MessageTypes}) and its protobuf form up to the end.
- *
- * <p>TCP's own checksum is weak, and what passes here ends in logs: so every frame has one.
+ * The big-endian wire format of a frame: the remaining length (4 bytes), a CRC32C of the rest (4), the type (1) and its fields. A string is a length (2) and UTF-8. A message is a {@link MessageTypes} number (2) and protobuf data to the end of the frame. <p>Frames are checksummed because they end up in the log and TCP's checksum is weak.
  */
 final class FrameForm {
-  /** The version of this form, told in {@link LinkFrame.Hello}. */
+  /**
+ * The protocol version sent in {@link LinkFrame.Hello}.
+ */
   static final int VERSION = 2;
 
   static final int LENGTH_BYTES = 4;
   static final int CHECKSUM_BYTES = 4;
 
-  /** Of a frame without its message; texts are cut to fit. */
+  /**
+ * The maximum frame size excluding the message. Strings are truncated to fit.
+ */
   static final int MOST_BESIDE_MESSAGE = 1024;
 
   private static final int MOST_TEXT_BYTES = 255;
@@ -41,7 +41,9 @@ final class FrameForm {
 
   private FrameForm() {}
 
-  /** How many bytes {@link #write} takes at most. */
+  /**
+ * Returns an upper bound on the encoded size.
+ */
   static int sizeBound(LinkFrame frame) {
     int message =
         frame instanceof LinkFrame.Request request
@@ -52,7 +54,7 @@ final class FrameForm {
     return Math.addExact(MOST_BESIDE_MESSAGE, message);
   }
 
-  /** Writes {@code frame}, whole. */
+  
   static void write(LinkFrame frame, ByteBuf out) throws IOException {
     int begin = out.writerIndex();
     out.writeZero(LENGTH_BYTES + CHECKSUM_BYTES);
@@ -91,10 +93,9 @@ final class FrameForm {
   }
 
   /**
-   * Reads one frame without its length.
-   *
-   * @throws MalformedFrameException when it is none
-   */
+ * Decodes a frame whose length prefix has been removed.
+ * @throws MalformedFrameException if it is invalid
+ */
   static LinkFrame read(ByteBuf in) {
     try {
       int checksum = in.readInt();

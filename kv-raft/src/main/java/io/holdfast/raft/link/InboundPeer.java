@@ -16,11 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection that a peer has made: nothing is carried out before it has said that it belongs to
- * this cluster and means this node. Confined to its event loop; requests run in a mailbox of the
- * connection's own, in the order they came, off the loop.
+ * An incoming peer connection. Requests are accepted only after the handshake has verified the cluster and target node. Confined to its event loop; requests run in order on worker threads.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what fails closes the channel, which is heard
+@SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
   private static final Logger logger = LoggerFactory.getLogger(InboundPeer.class);
 
@@ -39,14 +37,14 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
     this.options = options;
     this.requests = requests;
     this.threads = threads;
-    // Where there is no thread, on the event loop: a peer that hears nothing elects another leader.
+    // Without a worker thread, run on the event loop: not responding would trigger an election.
     this.inOrder = new Mailbox(task -> Offer.to(threads, task));
     this.refusals = refusals;
   }
 
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
-    // Whoever says nothing is not kept.
+    // Close connections that never complete the handshake.
     ctx.executor()
         .schedule(
             () -> {
@@ -64,7 +62,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
     if (from == null) {
       greet(ctx, frame);
     } else if (frame instanceof LinkFrame.Request request) {
-      // Who is removed or replaced may have been connected before.
+      // The peer may have been removed or replaced since the handshake.
       String against = options.refusal().apply(from);
       if (against == null) {
         handle(ctx.channel(), request);
@@ -92,7 +90,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
       refuse(ctx, hello.from(), wrong);
       return;
     }
-    // Last, since it is believed from here on.
+    // Check this last, because it can change the bootstrap state.
     Belonging.Verdict verdict = options.cluster().hear(hello.from(), hello.cluster());
     if (verdict instanceof Belonging.Apart apart) {
       refuse(ctx, hello.from(), apart.why());

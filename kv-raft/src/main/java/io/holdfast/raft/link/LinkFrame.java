@@ -3,42 +3,52 @@ package io.holdfast.raft.link;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 
-/** What travels between two nodes. Immutable. The form on the wire is in {@link FrameForm}. */
+/**
+ * An immutable frame of the peer protocol, encoded by {@link FrameForm}.
+ */
 sealed interface LinkFrame {
   /**
-   * The first frame of whoever connects: who it is, and whom it means to talk to, so that a node of
-   * another cluster, or one that took over an address, is noticed before it is believed.
-   *
-   * @param version of the link's form
-   * @param cluster see {@link Belonging#told}
-   */
+ * The handshake. It identifies both nodes, to detect another cluster or a reused address.
+ * @param version the protocol version
+ * @param cluster see {@link Belonging#told}
+ */
   record Hello(int version, String cluster, Endpoint from, Endpoint to) implements LinkFrame {}
 
-  /** The answer to a {@link Hello} that is in order. */
+  /**
+ * Accepts a {@link Hello}.
+ */
   record Welcome() implements LinkFrame {}
 
-  /** The answer while the cluster has not begun: greet again in a moment. */
+  /**
+ * Asks the peer to repeat the handshake shortly, because bootstrap is incomplete.
+ */
   record NotYet() implements LinkFrame {}
 
-  /** The answer to one that is not; the connection is closed behind it. */
+  /**
+ * Rejects the peer before closing the connection.
+ */
   record Refusal(String reason) implements LinkFrame {}
 
   /**
-   * Asks for something.
-   *
-   * @param id chosen by the sender, unique on its connection
-   */
+ * A request whose {@code id} is unique on the connection.
+ */
   record Request(long id, Message content) implements LinkFrame {}
 
   /** Answers the request {@code id}. */
   record Response(long id, Message content) implements LinkFrame {}
 
-  /** The request {@code id} was not carried out, or nobody knows what became of it. */
+  /**
+ * Reports that request {@code id} failed or has an unknown outcome.
+ */
   record Failure(long id, String reason) implements LinkFrame {}
 
-  /** Asks whether the other side is still there. */
+  /**
+ * A liveness probe.
+ */
   record Ping() implements LinkFrame {}
 
-  /** It is. */
+  /**
+ * The response to a {@link Ping}.
+ */
   record Pong() implements LinkFrame {}
 }

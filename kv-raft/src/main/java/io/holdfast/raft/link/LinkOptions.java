@@ -8,21 +8,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one node reaches the others, and is reached. Immutable.
- *
- * @param cluster the one that this node belongs to; another's node is refused
+ * The settings of the peer transport. The functions run on transport threads and must not block.
+ * @param cluster rejects nodes of other clusters
  * @param self this node
- * @param listen where it listens; port 0: any free one
- * @param addresses where a peer is to be found at this moment, null when that is not known. Called
- *     on the link's threads, must not block
- * @param refusal why a peer that makes a connection is not to be heard; null: it is. Called on the
- *     link's threads, must not block
- * @param security how connections are encrypted, and who is at the other end; null: in clear, and
- *     whoever it says
- * @param mostFrameBytes the largest frame, above the largest append of the engine
- * @param connectTimeout after which a connection that does not come about is given up
- * @param stalledAfter a connection that has brought nothing for so long, although asked, is closed,
- *     since what waits in it would come late; large requests under way make it longer
+ * @param listen the listen address; port 0 picks a free port
+ * @param addresses returns a peer's current address, or null if unknown
+ * @param refusal returns the reason to reject a peer, or null
+ * @param security the TLS settings, or null for unauthenticated plaintext
+ * @param mostFrameBytes the maximum frame size, which must exceed the largest append
+ * @param connectTimeout the connection timeout
+ * @param stalledAfter the silence after which a connection is closed, extended for large requests
  */
 public record LinkOptions(
     Belonging cluster,
@@ -49,7 +44,9 @@ public record LinkOptions(
     }
   }
 
-  /** The usual bounds, in a cluster whose nodes know its id. */
+  /**
+ * Creates default options for a cluster with a fixed ID.
+ */
   public static LinkOptions of(
       String cluster,
       Endpoint self,
@@ -58,7 +55,9 @@ public record LinkOptions(
     return of(Belonging.to(cluster), self, listen, addresses);
   }
 
-  /** The usual bounds. */
+  /**
+ * Creates options with default limits and timeouts.
+ */
   public static LinkOptions of(
       Belonging cluster,
       Endpoint self,
@@ -76,18 +75,24 @@ public record LinkOptions(
         STALLED_AFTER);
   }
 
-  /** The same, closing a silent connection after {@code time}. */
+  /**
+ * Returns a copy that closes a silent connection after {@code time}.
+ */
   public LinkOptions stalledAfter(Duration time) {
     return new LinkOptions(
         cluster, self, listen, addresses, refusal, security, mostFrameBytes, connectTimeout, time);
   }
 
-  /** The same, where a peer may be silent for {@code time} without being taken for gone. */
+  /**
+ * Returns a copy that tolerates silence for at least {@code time}.
+ */
   public LinkOptions pausesOf(Duration time) {
     return time.compareTo(stalledAfter) > 0 ? stalledAfter(time) : this;
   }
 
-  /** The same, hearing nobody against whom there is a reason. */
+  /**
+ * Returns a copy that rejects peers for which {@code reason} is not null.
+ */
   public LinkOptions refusing(Function<Endpoint, @Nullable String> reason) {
     return new LinkOptions(
         cluster,
@@ -101,7 +106,9 @@ public record LinkOptions(
         stalledAfter);
   }
 
-  /** The same, encrypting, and hearing only who shows that it is who it says. */
+  /**
+ * Returns a copy that uses mutual TLS.
+ */
   public LinkOptions secured(LinkSecurity by) {
     return new LinkOptions(
         cluster,
@@ -115,7 +122,9 @@ public record LinkOptions(
         stalledAfter);
   }
 
-  /** How long a peer that has connected may take to say who it is. */
+  /**
+ * Returns the timeout for an incoming handshake.
+ */
   Duration greetingTimeout() {
     return security == null ? connectTimeout : connectTimeout.plus(LinkTls.HANDSHAKE);
   }

@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine's client over the link of one node. Set once by {@link #init}, before any other call.
+ * Implements JRaft's RPC client on a {@link PeerLink}, which {@link #init} sets before any other call.
  */
 final class LinkRpcClient implements RpcClient {
   private PeerLink link = new NoPeers();
@@ -50,14 +50,12 @@ final class LinkRpcClient implements RpcClient {
 
   @Override
   public void registerConnectEventListener(ReplicatorGroup replicators) {
-    // A leader looks by itself, twice in an election time-out, for peers that it could not begin to
-    // replicate to.
+    // The leader retries unreachable peers itself, twice per election timeout.
   }
 
   /**
-   * Only the engine's connection check calls this, under its lock, when there is no connection:
-   * waiting there would stop the node. The link connects by itself.
-   */
+ * Fails immediately. Only JRaft's connection check calls this, under a lock, so blocking would stall the node. The transport connects in the background.
+ */
   @Override
   public Object invokeSync(
       Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis) {

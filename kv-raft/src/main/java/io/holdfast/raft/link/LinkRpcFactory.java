@@ -8,14 +8,13 @@ import com.alipay.sofa.jraft.util.SPI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the place of the engine's own network: found by the engine as a service, before its
- * default. Stateless; made once per JVM by the engine.
+ * A JVM-wide service provider that replaces JRaft's default RPC transport.
  */
 @SPI(priority = 100)
 public final class LinkRpcFactory implements RaftRpcFactory {
   @Override
   public void registerProtobufSerializer(String className, Object... args) {
-    // The link knows the engine's messages by type and needs no registry.
+    // The transport has a fixed table of message types.
   }
 
   @Override

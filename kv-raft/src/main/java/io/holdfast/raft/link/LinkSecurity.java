@@ -14,26 +14,33 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node knows that a peer is who it says (guarantee G41): by a certificate with the name that
- * the list of nodes has for it, exactly. A peer that is not in this node's list, which may be an
- * older one, has to show a name that nobody in the list has. Immutable.
- *
- * @param names of the nodes. Called on the link's threads, must not block
+ * Authenticates a peer by matching its certificate against its name in the member list (guarantee G41). The local list may be stale, so an unlisted peer is accepted if its certificate names no listed node.
+ * @param names looks up node names on transport threads; must not block
  */
 public record LinkSecurity(LinkTls tls, Names names) {
-  /** What the list of nodes says of names. */
+  /**
+ * Looks up node names in the member list.
+ */
   public interface Names {
-    /** Of a peer, whatever its incarnation; null: it is not in the list. */
+    /**
+ * Returns the peer's name, ignoring its incarnation, or null if it is not listed.
+ */
     @Nullable String of(Endpoint peer);
 
-    /** Whether a node in the list has it. */
+    /**
+ * Returns whether a listed node has this name.
+ */
     boolean isTaken(String name);
   }
 
-  /** DNS names among the alternative ones (RFC 5280, 4.2.1.6). */
+  /**
+ * The type code of a DNS subject alternative name (RFC 5280, 4.2.1.6).
+ */
   private static final Integer DNS_NAME = 2;
 
-  /** Why the other end of a connection is not {@code peer}; null: it is. */
+  /**
+ * Returns the reason the certificate does not match {@code peer}, or null if it does.
+ */
   @Nullable String wrongWith(ChannelPipeline pipeline, Endpoint peer) {
     String name = names.of(peer);
     List<String> shown = shown(pipeline);
@@ -50,7 +57,9 @@ public record LinkSecurity(LinkTls tls, Names names) {
                 peer, name, shown.isEmpty() ? "no DNS name" : String.join(", ", shown), name);
   }
 
-  /** What a connection failed of, for people. */
+  /**
+ * Describes a connection failure for the log.
+ */
   static String explain(Throwable failure) {
     Throwable cause = failure;
     while (cause.getCause() != null) {
@@ -79,7 +88,7 @@ public record LinkSecurity(LinkTls tls, Names names) {
         }
       }
     } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
-      // Nothing was shown, then, that could be believed.
+      // Treat an unverifiable certificate as having no names.
       names.clear();
     }
     return names;

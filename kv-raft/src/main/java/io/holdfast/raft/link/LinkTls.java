@@ -19,14 +19,12 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * Encrypts connections between nodes: both sides show a certificate (guarantee G42). Files that
- * have changed are read again before the next connection; when they cannot be used, the ones before
- * stay in use.
- *
- * <p>Thread-safe: what was read is immutable.
+ * Provides mutual TLS for peer connections (guarantee G42). Changed files are reloaded before the next connection, unless they are invalid. Thread-safe.
  */
 public final class LinkTls {
-  /** For a handshake, whose keys a busy machine may take a while to make. */
+  /**
+ * The handshake timeout, which allows for key generation on a busy machine.
+ */
   static final Duration HANDSHAKE = Duration.ofSeconds(2);
 
   private static final int MOST_FLIGHTS = 8;
@@ -41,10 +39,9 @@ public final class LinkTls {
   }
 
   /**
-   * Reads the files. Blocks.
-   *
-   * @throws InvalidArgumentException when one is missing, or is not what it should be
-   */
+ * Loads the files, blocking on I/O.
+ * @throws InvalidArgumentException if a file is missing or invalid
+ */
   public static LinkTls load(Path authorities, Path certificate, Path key) {
     return new LinkTls(
         new KeyFiles<>(
@@ -69,7 +66,7 @@ public final class LinkTls {
               .protocols(PROTOCOLS)
               .trustManager(authorities.toFile())
               .keyManager(certificate.toFile(), key.toFile())
-              // A node is known by its name in the list of nodes: LinkSecurity looks for that.
+              // LinkSecurity verifies the node name instead of the host name.
               .endpointIdentificationAlgorithm(null)
               .build();
       rehearse(accepting, connecting);
@@ -79,7 +76,9 @@ public final class LinkTls {
     }
   }
 
-  /** A handshake of this node with itself: what it would not believe, no other node would. */
+  /**
+ * Performs an in-memory handshake to detect certificates that peers would reject.
+ */
   private static void rehearse(SslContext accepting, SslContext connecting) throws SSLException {
     SslHandler server = accepting.newHandler(UnpooledByteBufAllocator.DEFAULT);
     SslHandler client = connecting.newHandler(UnpooledByteBufAllocator.DEFAULT);
@@ -107,12 +106,16 @@ public final class LinkTls {
     }
   }
 
-  /** Encrypts a connection that a peer has made. */
+  /**
+ * Creates the handler for an incoming connection.
+ */
   SslHandler accepting(ByteBufAllocator allocator) {
     return limited(files.newest().accepting().newHandler(allocator));
   }
 
-  /** Encrypts a connection that this node makes. */
+  /**
+ * Creates the handler for an outgoing connection.
+ */
   SslHandler connecting(ByteBufAllocator allocator) {
     return limited(files.newest().connecting().newHandler(allocator));
   }

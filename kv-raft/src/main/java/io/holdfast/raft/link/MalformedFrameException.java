@@ -2,7 +2,9 @@ package io.holdfast.raft.link;
 
 import java.io.Serial;
 
-/** What a peer sent is no frame. The connection it came by cannot be trusted any more. */
+/**
+ * Thrown when a peer sends an invalid frame. The connection must be closed.
+ */
 final class MalformedFrameException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 

@@ -10,8 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers by which messages go over the link. Part of its form: a number is never given anew,
- * and new ones are added at the end.
+ * The wire numbers of message types. They are part of the protocol, so only append.
  */
 final class MessageTypes {
   private static final List<Message> IN_ORDER =
@@ -44,10 +43,9 @@ final class MessageTypes {
   }
 
   /**
-   * The number of a message.
-   *
-   * @throws IllegalArgumentException when it has none, which is a fault of this program
-   */
+ * Returns the wire number of a message.
+ * @throws IllegalArgumentException if its type is not registered
+ */
   static int of(Message message) {
     Integer number = NUMBERS.get(message.getClass());
     if (number == null) {
@@ -57,7 +55,9 @@ final class MessageTypes {
     return number;
   }
 
-  /** Reads messages of that number; null: unknown here. */
+  /**
+ * Returns the parser for a wire number, or null if unknown.
+ */
   static @Nullable Parser<? extends Message> parser(int number) {
     return number < 1 || number > IN_ORDER.size()
         ? null

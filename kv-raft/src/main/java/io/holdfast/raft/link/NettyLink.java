@@ -35,21 +35,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The link between nodes over TCP: each node makes its own connections to those it asks something
- * of, see {@link OutboundPeer}, and is answered on the same ones.
- *
- * <p>Thread-safe: peers are found in a concurrent map, each confined to an event loop; what is set
- * later, by {@link #serve}, is volatile.
+ * The TCP peer transport. Each node opens its own connections for its requests and receives responses on them; see {@link OutboundPeer}. Thread-safe.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what fails closes the channel, which is heard
+@SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 public final class NettyLink implements PeerLink {
-  /** Two are enough for four peers, and leave the cores to the work itself. */
+  /**
+ * Two event loops suffice for four peers.
+ */
   private static final int LOOPS = 2;
 
   /**
-   * Above what the engine keeps under way to one peer, whatever the entries' size: what is refused
-   * here has to be sent anew, together with all that follows it.
-   */
+ * Exceeds JRaft's replication window, because a rejected request forces all later ones to be resent.
+ */
   private static final WriteBufferWaterMark UNSENT = new WriteBufferWaterMark(32 << 20, 128 << 20);
 
   private static final Duration LONGEST_SHUTDOWN = Duration.ofSeconds(5);
@@ -86,10 +83,9 @@ public final class NettyLink implements PeerLink {
   }
 
   /**
-   * Listens for peers. Nothing of theirs is carried out before {@link #serve}.
-   *
-   * @throws UnavailableException when the address cannot be listened at
-   */
+ * Starts listening. Requests are rejected until {@link #serve} is called.
+ * @throws UnavailableException if the address cannot be bound
+ */
   public static NettyLink open(LinkOptions options) {
     return new NettyLink(options);
   }
@@ -129,7 +125,9 @@ public final class NettyLink implements PeerLink {
     return bound.channel();
   }
 
-  /** Where it listens. */
+  /**
+ * Returns the bound address.
+ */
   public InetSocketAddress address() {
     return (InetSocketAddress) listening.localAddress();
   }

@@ -6,7 +6,9 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import java.time.Duration;
 
-/** The link of a group of one: nobody to talk to, no socket. Stateless. */
+/**
+ * The transport of a standalone node, which opens no socket.
+ */
 public final class NoPeers implements PeerLink {
   @Override
   public boolean isConnected(Endpoint peer) {

@@ -24,34 +24,37 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to a peer, from the first attempt to its end, and the requests that wait for their
- * answers on it.
- *
- * <p>Threads: any may {@link #send}. Everything else is confined to the event loop, which shows the
- * others by {@link #ready} whether the peer has welcomed it.
+ * One outgoing connection and its pending requests. Any thread may call {@link #send}; all state except {@link #ready} is confined to the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what fails closes the channel, which is heard
+@SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 final class OutboundConnection {
-  /** Hears what becomes of it, on the event loop. */
+  /**
+ * Receives connection events on the event loop.
+ */
   interface Owner {
-    /** It can be sent on. */
+    /**
+ * Called when the handshake succeeds.
+ */
     void welcomed(OutboundConnection which);
 
     /**
-     * It is over, or never came about; the last that is heard of it.
-     *
-     * @param byIntent whether one of both nodes does not want the other, which people must settle
-     */
+ * Called last, when the connection closes or fails to open.
+ * @param byIntent whether either node rejected the other, which needs operator action
+ */
     void ended(OutboundConnection which, String why, boolean byIntent);
   }
 
-  /** A request under way. */
+  /**
+ * A pending request.
+ */
   private record Call(InvokeCallback callback, Executor executor, int bytes, long deadline) {}
 
   private static final Duration TICK = Duration.ofMillis(50);
   private static final Duration GREET_AGAIN = Duration.ofMillis(50);
 
-  /** What is under way may take as long as this carries it: a slower link counts as none. */
+  /**
+ * The minimum assumed bandwidth, used to extend timeouts for large requests.
+ */
   private static final long SLOWEST_BYTES_PER_SECOND = 1_000_000;
 
   private final Endpoint peer;
@@ -84,19 +87,23 @@ final class OutboundConnection {
     this.owner = owner;
   }
 
-  /** Where the peer is looked for. */
+  
   InetSocketAddress address() {
     return address;
   }
 
-  /** Begins to connect; the owner may be told of the end before this returns. */
+  /**
+ * Starts connecting. The owner may be notified of a failure before this returns.
+ */
   void open(Bootstrap bootstrap) {
     ChannelFuture connecting = bootstrap.clone().handler(new Handlers()).connect(address);
     channel = connecting.channel();
     connecting.addListener((ChannelFuture made) -> connected(made));
   }
 
-  /** Whether it can be sent on. */
+  /**
+ * Returns whether the connection is open and its handshake is complete.
+ */
   boolean isReady() {
     return ready != null;
   }
@@ -139,7 +146,9 @@ final class OutboundConnection {
             });
   }
 
-  /** What is to be waited longer, since so much goes before the next answer. */
+  /**
+ * Returns the extra time allowed for transferring the pending requests.
+ */
   private long patience() {
     return TimeUnit.SECONDS.toNanos(unansweredBytes) / SLOWEST_BYTES_PER_SECOND;
   }
@@ -187,7 +196,9 @@ final class OutboundConnection {
     owner.ended(this, why, byIntent);
   }
 
-  /** Ends what is too late, and the connection when it has stalled. */
+  /**
+ * Times out overdue requests and closes a stalled connection.
+ */
   private void tick(Channel on) {
     if (over) {
       return;
@@ -209,7 +220,7 @@ final class OutboundConnection {
       close();
       return;
     }
-    // Before the welcome the greeting asks, and nothing else is heard.
+    // The peer accepts pings only after the handshake.
     if (ready == on && silent > longest / 2) {
       on.writeAndFlush(new LinkFrame.Ping());
     }
@@ -228,7 +239,9 @@ final class OutboundConnection {
     }
   }
 
-  /** What the peer sends. */
+  /**
+ * Handles frames from the peer.
+ */
   private final class Answers extends SimpleChannelInboundHandler<LinkFrame> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, LinkFrame frame) {

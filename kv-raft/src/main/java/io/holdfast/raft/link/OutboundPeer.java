@@ -16,22 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to one peer: two connections, which are made again whenever they are gone. One carries
- * what is urgent ({@link Urgency}), the other one everything else: so a large entry on a slow link
- * holds up no heartbeat, which would cost the leader its lead.
- *
- * <p>The one for the bulk is made first, and the urgent one where the first has found the peer:
- * whoever has the second has had both. When the urgent one ends, the peer is gone, and so is the
- * other one; the bulk's alone may come anew beside it.
- *
- * <p>Threads: any may ask and send. Everything else is confined to one event loop, which shows the
- * others both connections.
+ * Maintains two connections to a peer: one for urgent requests (see {@link Urgency}) and one for bulk data, so that large entries cannot delay heartbeats and cause an election. <p>The bulk connection opens first, and the urgent one uses the same address. Losing the urgent connection closes both; the bulk connection can reconnect alone. <p>Any thread may send or check the connection. Other state is confined to one event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // the loop runs what it is given, or has been closed
+@SuppressWarnings("FutureReturnValueIgnored") // scheduled tasks run unless the loop is closed
 final class OutboundPeer implements OutboundConnection.Owner {
   private static final Logger logger = LoggerFactory.getLogger(OutboundPeer.class);
 
-  /** What the log says of the peer, once each. */
+  /**
+ * The last logged connection state, which suppresses repeated messages.
+ */
   private enum Standing {
     NEW,
     REACHED,
@@ -47,7 +40,9 @@ final class OutboundPeer implements OutboundConnection.Owner {
   private final Bootstrap bootstrap;
   private final Executor callbacks;
 
-  /** Each from its first attempt on; null between two. */
+  /**
+ * Null between connection attempts.
+ */
   private volatile @Nullable OutboundConnection bulk;
 
   private volatile @Nullable OutboundConnection urgent;
@@ -72,7 +67,9 @@ final class OutboundPeer implements OutboundConnection.Owner {
                 ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) options.connectTimeout().toMillis());
   }
 
-  /** Whether it can be sent to; begins to connect where it cannot. */
+  /**
+ * Returns whether the peer is connected, and starts connecting if not.
+ */
   boolean isConnected() {
     OutboundConnection last = urgent;
     if (last != null && last.isReady()) {
@@ -91,7 +88,9 @@ final class OutboundPeer implements OutboundConnection.Owner {
     chosen.send(request, callback, timeout);
   }
 
-  /** Gives the connections up; the next request makes others. */
+  /**
+ * Closes both connections. The next request reconnects.
+ */
   void disconnect() {
     loop.execute(this::drop);
   }
@@ -131,7 +130,9 @@ final class OutboundPeer implements OutboundConnection.Owner {
     }
   }
 
-  /** Whether it belongs to the cluster no more: looking for it would never end. */
+  /**
+ * Returns whether the peer has left the cluster, so that reconnecting should stop.
+ */
   private boolean isNobody() {
     return options.refusal().apply(peer) != null;
   }
@@ -171,7 +172,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
     } else {
       bulk = null;
       if (!bulkWelcomed) {
-        // Heartbeats alone would keep the lead for a node that can replicate nothing.
+        // Heartbeats alone would sustain a leader that cannot replicate.
         close(urgent);
       }
       again();
@@ -188,7 +189,9 @@ final class OutboundPeer implements OutboundConnection.Owner {
     standing = Standing.AWAY;
   }
 
-  /** Something that does not pass by itself. */
+  /**
+ * Logs an error that needs operator action, unless it repeats the last one.
+ */
   private void tellTrouble(String why) {
     if (!why.equals(told)) {
       told = why;
@@ -197,7 +200,9 @@ final class OutboundPeer implements OutboundConnection.Owner {
     standing = Standing.AWAY;
   }
 
-  /** Once more after a pause, for as long as nobody has said that it is enough. */
+  /**
+ * Schedules a reconnect with backoff, unless closed.
+ */
   private void again() {
     if (closed) {
       return;

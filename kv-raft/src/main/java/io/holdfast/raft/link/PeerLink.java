@@ -6,35 +6,34 @@ import com.google.protobuf.Message;
 import java.time.Duration;
 
 /**
- * Carries the engine's requests to other nodes of a group. Thread-safe.
- *
- * <p>An {@link Endpoint} here is a logical node, never an address: its host is {@code
- * node-<number>} and its port the node's incarnation. Where that node can be reached is the link's
- * own knowledge.
+ * The transport for requests between Raft nodes. Thread-safe. <p>An {@link Endpoint} is a logical identity: its host is {@code node-<number>} and its port is the incarnation. The transport maps it to a network address.
  */
 public interface PeerLink extends AutoCloseable {
   /**
-   * Whether the peer can be sent to. Called under the engine's lock: it must answer at once from
-   * memory, and begin connecting in the background when the answer is no.
-   */
+ * Returns whether the peer is connected, and starts connecting in the background if not. Called under JRaft's lock, so it must not block.
+ */
   boolean isConnected(Endpoint peer);
 
   /**
-   * Sends a request. The callback is completed once, never on the calling thread, with the response
-   * or the error.
-   *
-   * @throws com.alipay.sofa.jraft.error.RemotingException when it certainly was not sent
-   */
+ * Sends a request. The callback runs once, never on the calling thread.
+ * @throws com.alipay.sofa.jraft.error.RemotingException if the request was definitely not sent
+ */
   void send(Endpoint peer, Message request, InvokeCallback callback, Duration timeout)
       throws com.alipay.sofa.jraft.error.RemotingException;
 
-  /** Who carries out what peers ask of this node, from now on. */
+  /**
+ * Sets the handler for incoming requests.
+ */
   void serve(PeerRequests handler);
 
-  /** Gives the connection to a peer up. */
+  /**
+ * Closes the connection to a peer.
+ */
   void disconnect(Endpoint peer);
 
-  /** Closes every connection; what is under way fails. */
+  /**
+ * Closes all connections and fails pending requests.
+ */
   @Override
   void close();
 }

@@ -9,14 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the log who is refused and why: the same once a minute, since peers try again every second.
- * Thread-safe; two who are refused for the same reason at once may both be told of.
+ * Logs each distinct peer rejection once a minute, since peers retry every second. Thread-safe, although a race may log a duplicate.
  */
 final class RefusalLog {
   private static final Logger logger = LoggerFactory.getLogger(RefusalLog.class);
   private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Beyond these it forgets, since strangers may call themselves anything. */
+  /**
+ * Bounds memory, since unknown peers can send arbitrary names.
+ */
   private static final int MOST = 100;
 
   private final ConcurrentMap<String, Long> told = new ConcurrentHashMap<>();
@@ -27,7 +28,9 @@ final class RefusalLog {
     }
   }
 
-  /** Whether the log has not had {@code what} for a minute, by {@code now}. */
+  /**
+ * Records a message and returns whether it was absent from the last minute's log.
+ */
   boolean isNews(String what, long now) {
     Long last = told.get(what);
     if (last != null && now - last < SILENCE_NANOS) {

@@ -7,11 +7,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.google.protobuf.Message;
 
 /**
- * Which requests must be in time, because elections are decided by them: all of them are small.
- *
- * <p>They may overtake the others. That harms nobody, since the engine's protocol takes requests in
- * any order; and a heartbeat that overtakes entries is still answered well, since it names the last
- * entry that its follower has acknowledged, never one that is under way.
+ * Identifies the small, time-critical requests that affect elections. <p>They may overtake other requests. Raft tolerates reordering, and a heartbeat refers only to entries that the follower has already acknowledged.
  */
 final class Urgency {
   private Urgency() {}
@@ -23,7 +19,9 @@ final class Urgency {
         || (request instanceof AppendEntriesRequest append && isHeartbeat(append));
   }
 
-  /** The engine marks its probes, which entries wait for, by empty data; heartbeats have none. */
+  /**
+ * Distinguishes heartbeats, which have no data, from JRaft's probes, which have empty data.
+ */
   private static boolean isHeartbeat(AppendEntriesRequest append) {
     return append.getEntriesCount() == 0 && !append.hasData();
   }

@@ -14,11 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A file under one channel for writing and one for reading. An interrupt closes the channel that
- * its thread is using, and an interrupted reader must not take the log with it: the reading channel
- * is opened again. The writing one is not, since nobody knows what an interrupted sync has done; a
- * thread that brings an interrupt along writes without it and has it back afterwards. Lock-free but
- * for reopening: the channels do their own.
+ * A file with separate read and write channels, because an interrupt closes the channel in use. The read channel is then reopened. The write channel is not, since the result of an interrupted sync is unknown; instead, a pending interrupt is deferred during writes. Thread-safe.
  */
 final class ChannelFile implements DiskFile {
   private final Path file;
@@ -32,12 +28,16 @@ final class ChannelFile implements DiskFile {
     this.reading = FileChannel.open(file, StandardOpenOption.READ);
   }
 
-  /** Something that an interrupt would spoil. */
+  /**
+ * An I/O action that must not be interrupted.
+ */
   interface Action {
     void run() throws IOException;
   }
 
-  /** Runs an action without the interrupt that this thread may carry, and gives it back. */
+  /**
+ * Clears the interrupt flag while running an action, then restores it.
+ */
   static void withoutInterrupt(Action action) throws IOException {
     boolean interrupted = Thread.interrupted();
     try {
@@ -70,7 +70,7 @@ final class ChannelFile implements DiskFile {
           if (closed) {
             throw e;
           }
-          reopen(); // another reader's interrupt closed it under us
+          reopen(); // closed by another reader's interrupt
         }
         into.position(start);
       }
@@ -117,7 +117,9 @@ final class ChannelFile implements DiskFile {
     }
   }
 
-  /** The system's message may be translated, so the free space is asked as well. */
+  /**
+ * Also checks free space, because the error message may be localized.
+ */
   private boolean outOfSpace(IOException failure, long wanted) {
     String message =
         failure instanceof FileSystemException f ? f.getReason() : failure.getMessage();

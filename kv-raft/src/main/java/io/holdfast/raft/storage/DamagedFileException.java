@@ -4,8 +4,7 @@ import io.holdfast.kv.DamagedException;
 import java.nio.file.Path;
 
 /**
- * Names the file and the place where stored bytes fail their checks; nothing of that file is served
- * (guarantee G12).
+ * Thrown when a stored file is corrupt or missing. None of its data is served (guarantee G12).
  */
 public final class DamagedFileException extends DamagedException {
   private static final long serialVersionUID = 1;
@@ -19,11 +18,11 @@ public final class DamagedFileException extends DamagedException {
   private final String found;
 
   /**
-   * Damage at one place.
-   *
-   * @param offset in bytes from the start of the file; 0 where the file as a whole is meant
-   * @param found what is wrong: found against expected
-   */
+ * Creates an exception.
+ * @param file the affected file
+ * @param offset the byte offset, or 0 for the whole file
+ * @param found a description of the corruption
+ */
   public DamagedFileException(Path file, long offset, String found) {
     super("damaged file " + file + " at offset " + offset + ": " + found + REMEDY);
     this.file = file.toString();
@@ -31,7 +30,9 @@ public final class DamagedFileException extends DamagedException {
     this.found = found;
   }
 
-  /** The same with its cause. */
+  /**
+ * Creates an exception with an underlying cause.
+ */
   public DamagedFileException(Path file, long offset, String found, Throwable cause) {
     super("damaged file " + file + " at offset " + offset + ": " + found + REMEDY, cause);
     this.file = file.toString();
@@ -39,17 +40,23 @@ public final class DamagedFileException extends DamagedException {
     this.found = found;
   }
 
-  /** The file. */
+  /**
+ * Returns the affected file.
+ */
   public Path file() {
     return Path.of(file);
   }
 
-  /** Where in the file, in bytes. */
+  /**
+ * Returns the byte offset of the corruption.
+ */
   public long offset() {
     return offset;
   }
 
-  /** What is wrong: found against expected, without the file and the remedy. */
+  /**
+ * Returns the description of the corruption, without the file name or remedy.
+ */
   public String found() {
     return found;
   }

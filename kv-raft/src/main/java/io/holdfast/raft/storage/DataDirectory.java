@@ -9,8 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A node's directory: who it belongs to, that one process uses it, and where its parts lie.
- * Thread-safe. Deletes nothing.
+ * Manages the identity, exclusive lock and layout of a node's data directory. Never deletes data. Thread-safe.
  */
 public final class DataDirectory implements AutoCloseable {
   private static final String LOG = "log";
@@ -18,7 +17,7 @@ public final class DataDirectory implements AutoCloseable {
   private static final String SNAPSHOTS = "snapshots";
   private static final String SERVER = "server";
   private static final String MOUNT_POINT =
-      "lost+found"; // the directory may be a file system of its own
+      "lost+found"; // present at a mount point
   private static final Set<String> KNOWN =
       Set.of(
           MOUNT_POINT,
@@ -50,14 +49,15 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Who a directory belongs to.
-   *
-   * @param clusterId the cluster, not empty
-   * @param nodeId the node's logical name, not empty; never an address
-   * @param incarnation of the node: raised when a wiped node comes back as somebody else; from 0
-   */
+ * The owner of a directory.
+ * @param clusterId the nonempty cluster ID
+ * @param nodeId the nonempty logical node ID
+ * @param incarnation starts at 0 and is incremented when the node is replaced
+ */
   public record Identity(String clusterId, String nodeId, long incarnation) {
-    /** Checks that the names are there. */
+    /**
+ * Validates the IDs and incarnation.
+ */
     public Identity {
       if (clusterId.isEmpty() || nodeId.isEmpty() || incarnation < 0) {
         throw new IllegalArgumentException(
@@ -68,20 +68,18 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens a directory, or makes one where the path is missing or empty, and locks it until {@link
-   * #close}.
-   *
-   * @param expected whose it must be; a new directory gets this identity, an existing one keeps its
-   *     own incarnation
-   * @throws DirectoryRefusedException when it is in use, belongs to somebody else, has a newer
-   *     format, foreign content, or cannot be written to
-   * @throws DamagedFileException when its identity is missing beside data, or fails its checks
-   */
+ * Opens or creates a directory and locks it until {@link #close}.
+ * @param expected the required identity; an existing directory keeps its incarnation
+ * @throws DirectoryRefusedException if it is in use, belongs to another node, has a newer format or unrelated files, or is not writable
+ * @throws DamagedFileException if the identity is corrupt, or missing although data exists
+ */
   public static DataDirectory open(Path root, Identity expected) {
     return open(root, expected, Disk.real());
   }
 
-  /** The same over another disk; the lock is always a real one. */
+  /**
+ * Opens a directory on a custom disk. The lock always uses the real file system.
+ */
   public static DataDirectory open(Path root, Identity expected, Disk disk) {
     try {
       disk.createFolder(root);
@@ -91,7 +89,7 @@ public final class DataDirectory implements AutoCloseable {
               .formatted(root, PlainReason.of(e)),
           e);
     }
-    // Before the lock, whose file has no business beside somebody else's.
+    // Check first, to avoid creating a lock file in an unrelated directory.
     refuseForeign(root, disk);
     var lock = DirectoryLock.take(root);
     try {
@@ -103,11 +101,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Whose directory a path is, before it is opened; empty when nobody's yet. For a node that does
-   * not know its cluster's id but from there.
-   *
-   * @throws DamagedFileException when the identity fails its checks
-   */
+ * Reads a directory's identity, if it has one, without opening it.
+ * @throws DamagedFileException if the identity is corrupt
+ */
   public static Optional<Identity> identityAt(Path root, Disk disk) {
     try {
       return disk.exists(root.resolve(IdentityFile.NAME))
@@ -135,7 +131,9 @@ public final class DataDirectory implements AutoCloseable {
     return new DataDirectory(root, disk, lock, file, file.create(expected));
   }
 
-  /** What is there, all of it a node's own. */
+  /**
+ * Lists the directory, rejecting it if it contains unrelated files.
+ */
   private static List<String> refuseForeign(Path root, Disk disk) {
     var names = names(root, disk);
     var foreign = foreign(names);
@@ -147,7 +145,9 @@ public final class DataDirectory implements AutoCloseable {
     return names;
   }
 
-  /** Those that no node makes. */
+  /**
+ * Returns the names that Holdfast did not create.
+ */
   static List<String> foreign(List<String> names) {
     return names.stream().filter(name -> !KNOWN.contains(name)).toList();
   }
@@ -169,9 +169,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * What the server over a node keeps for itself, in the directory {@code root}: nothing that the
-   * node needs. It may be missing.
-   */
+ * Returns the optional subdirectory for the NATS server's files, which the store does not need.
+ */
   public static Path serverFolder(Path root) {
     return root.resolve(SERVER);
   }
@@ -187,20 +186,23 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Who it belongs to, as stored. */
+  /**
+ * Returns the stored identity.
+ */
   public Identity identity() {
     return content.identity();
   }
 
-  /** Whether this node has ever taken part in a cluster: then nothing in here may be missing. */
+  /**
+ * Returns whether the directory is fully initialized, so that a missing file means data loss.
+ */
   public boolean member() {
     return content.member();
   }
 
   /**
-   * Notes durably that the node takes part from now on; call it once log and vote exist, before the
-   * node votes.
-   */
+ * Durably marks the directory as initialized. Call after creating the log and vote file, before voting.
+ */
   public synchronized void markMember() {
     if (!content.member()) {
       var marked = content.asMember();
@@ -210,16 +212,15 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * What this node knows of the beginning of its cluster; empty: nothing yet. Kept with the
-   * identity, since whoever lost it could be taken in by another cluster on the same addresses.
-   */
+ * Returns the encoded bootstrap state, or an empty string. It is stored with the identity, because a node without it could join another cluster on the same addresses.
+ */
   public String birth() {
     return content.birth();
   }
 
   /**
-   * Notes durably what this node knows of the beginning of its cluster; not after {@link #close}.
-   */
+ * Persists the bootstrap state. The directory must be open.
+ */
   public synchronized void born(String birth) {
     if (closed) {
       throw new IllegalStateException("the data directory " + root + " is closed");
@@ -231,7 +232,9 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** What the parts of this directory are opened with. */
+  /**
+ * Returns the context for opening this directory's files.
+ */
   public StorageScope scope(Consumer<? super HoldfastException> onFault) {
     var now = content;
     return new StorageScope(
@@ -242,12 +245,16 @@ public final class DataDirectory implements AutoCloseable {
         onFault);
   }
 
-  /** Where the {@link PeersFile} lies. */
+  /**
+ * Returns the root, which contains the {@link PeersFile}.
+ */
   public Path folder() {
     return root;
   }
 
-  /** Drawn at random when the directory was made: no other one has it. */
+  /**
+ * Returns the random ID assigned when the directory was created.
+ */
   public long stamp() {
     return content.stamp();
   }
@@ -267,7 +274,9 @@ public final class DataDirectory implements AutoCloseable {
     return snapshotFolder(root);
   }
 
-  /** Verifies the identity and that it says what this node goes by. */
+  /**
+ * Returns a check that the stored identity matches the one in memory.
+ */
   FileScrub scrubbing() {
     return FileScrub.atOnce(this::verifyIdentity);
   }

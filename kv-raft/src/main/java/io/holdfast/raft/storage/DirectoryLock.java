@@ -15,12 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a data directory for one opener at a time, across processes and within one. The system's
- * lock ends with the process, so nothing is left to clear after a crash.
- *
- * <p>The system gives up all locks of a process on a file as soon as the process closes any channel
- * to it. So the holder is noted in a second file, and a second opener of the same process is turned
- * away before it touches the lock. Thread-safe.
+ * An exclusive lock on a data directory, across and within processes. The operating system releases it after a crash. Thread-safe. <p>Closing any channel to a file releases all of the process's locks on it. The holder is therefore recorded in a second file, so that another opener in the same process is rejected before it opens the lock file.
  */
 final class DirectoryLock implements AutoCloseable {
   static final String NAME = "lock";
@@ -38,7 +33,9 @@ final class DirectoryLock implements AutoCloseable {
     this.lock = lock;
   }
 
-  /** Takes the lock, or says who has it. */
+  /**
+ * Acquires the lock, or throws an exception that names its holder.
+ */
   static synchronized DirectoryLock take(Path root) {
     var holder = root.resolve(HOLDER);
     try {
@@ -46,7 +43,7 @@ final class DirectoryLock implements AutoCloseable {
       if (found.equals(self())) {
         throw inUse(root, found, null);
       }
-      // The channel must outlive this method: closing it is giving the lock back.
+      // Keep the channel open: closing it releases the lock.
       var channel = FileDisk.openOrCreate(root.resolve(NAME));
       var lock = tryLock(channel);
       if (lock == null) {
@@ -66,11 +63,9 @@ final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Keeps openers away for as long as somebody looks, without changing anything; closes with
-   * nothing to do where nobody has ever opened the directory.
-   *
-   * @throws DirectoryRefusedException when somebody has it
-   */
+ * Acquires a shared lock for read-only inspection, if a lock file exists.
+ * @throws DirectoryRefusedException if the directory is in use
+ */
   static synchronized Closeable share(Path root) throws IOException {
     var file = root.resolve(NAME);
     var holder = root.resolve(HOLDER);
@@ -121,9 +116,8 @@ final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * This process: its number alone may come again, in a container always, so its start is part of
-   * it.
-   */
+ * Identifies this process by PID and start time, since PIDs are reused, especially in containers.
+ */
   private static String self() {
     var process = ProcessHandle.current();
     return process.pid() + " (started " + process.info().startInstant().orElse(Instant.EPOCH) + ")";

@@ -3,21 +3,24 @@ package io.holdfast.raft.storage;
 import io.holdfast.kv.HoldfastException;
 
 /**
- * Tells of a data directory that is sound but must not be opened: in use, somebody else's, too new,
- * not writable.
+ * Thrown when an intact data directory cannot be opened: it is in use, belongs to another node, has a newer format or is not writable.
  */
 public final class DirectoryRefusedException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
   /**
-   * A refusal with a message that says which directory, what was found against expected, and what
-   * to do.
-   */
+ * Creates an exception.
+ * @param message the detail message
+ */
   public DirectoryRefusedException(String message) {
     super(message);
   }
 
-  /** The same with its cause. */
+  /**
+ * Creates an exception with a cause.
+ * @param message the detail message
+ * @param cause the underlying failure
+ */
   public DirectoryRefusedException(String message, Throwable cause) {
     super(message, cause);
   }

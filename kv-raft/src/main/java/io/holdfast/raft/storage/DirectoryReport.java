@@ -8,14 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is in a data directory, as far as it can be trusted. A part that is damaged is missing here
- * and is named among the findings.
- *
- * @param member whether the node has ever taken part in a group: then nothing may be missing
- * @param log empty when it could not be read as a whole
- * @param segments oldest first; those that could be read
- * @param snapshots oldest first; those that are sound
- * @param findings in the order of the files
+ * The result of inspecting a data directory. Corrupt parts appear only in the findings.
+ * @param member whether the directory is fully initialized, so that no file may be missing
+ * @param log the log range, or empty if the log is unreadable
+ * @param segments the readable segments, oldest first
+ * @param snapshots the valid snapshots, oldest first
+ * @param findings the problems found, in file order
  */
 public record DirectoryReport(
     Path root,
@@ -27,33 +25,35 @@ public record DirectoryReport(
     List<SnapshotReport> snapshots,
     List<Finding> findings) {
 
-  /** Whether a server of this release would start on it. */
+  /**
+ * Returns whether this release can open the directory.
+ */
   public boolean healthy() {
     return findings.stream().allMatch(each -> each.severity() == Finding.Severity.HARMLESS);
   }
 
-  /** Whether it is the directory of one node of a cluster. */
+  /**
+ * Returns whether the directory belongs to a cluster node.
+ */
   public boolean ofCluster() {
     return Files.exists(root.resolve(PeersFile.NAME));
   }
 
   /**
-   * The records that the log holds.
-   *
-   * @param first the index of the first record, or of the one that will be the first
-   * @param last the index of the last one; {@code first - 1} when there is none
-   * @param lastTerm the term of the last one; 0 when there is none
-   */
+ * The range of records in the log.
+ * @param first the first index, or the next index if empty
+ * @param last the last index, or {@code first - 1} if empty
+ * @param lastTerm the last record's term, or 0 if empty
+ */
   public record LogRange(long first, long last, long lastTerm) {}
 
   /**
-   * One segment file.
-   *
-   * @param usedBytes how far it is written
-   * @param firstRecord the first record of the log in it; 0 when there is none any more
-   * @param lastRecord the last one; 0 when there is none any more
-   * @param sealed whether the log goes on in the next segment
-   */
+ * Describes a segment file.
+ * @param usedBytes the number of bytes written
+ * @param firstRecord the first retained index, or 0 if none
+ * @param lastRecord the last retained index, or 0 if none
+ * @param sealed whether the log continues in the next segment
+ */
   public record SegmentReport(
       Path file,
       int format,

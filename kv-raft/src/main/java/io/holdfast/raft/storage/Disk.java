@@ -7,60 +7,70 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The file system as this package uses it: the seam at which tests inject faults, power cuts and
- * full disks. Thread-safe. What is written counts as durable only after {@link DiskFile#sync}, and
- * a name only after {@link #syncFolder}.
+ * A thread-safe file system abstraction. Data is durable only after {@link DiskFile#sync}, and file names only after {@link #syncFolder}. This is advanced API for injecting faults in tests.
  */
 public interface Disk {
   /**
-   * The real one. Files are made for the owner alone (0600), folders too (0700), where the file
-   * system knows such.
-   */
+ * Returns the real file system. Where supported, it creates files with mode 0600 and directories with 0700.
+ */
   static Disk real() {
     return FileDisk.INSTANCE;
   }
 
-  /** Makes a file that must not exist yet, for reading and writing. */
+  /**
+ * Creates and opens a file, which must not already exist.
+ */
   DiskFile create(Path file) throws IOException;
 
   /** Opens a file that must exist, for reading and writing. */
   DiskFile open(Path file) throws IOException;
 
-  /** Whether there is such a file or folder. */
+  /**
+ * Returns whether a file or directory exists.
+ */
   boolean exists(Path path) throws IOException;
 
-  /** Names of the files and folders in a folder, sorted. */
+  /**
+ * Returns the sorted names of a directory's entries.
+ */
   List<String> list(Path folder) throws IOException;
 
-  /** Makes a folder, and those above it, if missing. */
+  /**
+ * Creates a directory and any missing parents.
+ */
   void createFolder(Path folder) throws IOException;
 
-  /** Renames a file within its file system at one stroke, replacing what bears the name. */
+  /**
+ * Renames a file atomically, replacing any existing target.
+ */
   void rename(Path from, Path to) throws IOException;
 
   /** Deletes a file if it exists. */
   void delete(Path file) throws IOException;
 
   /**
-   * Makes the names in a folder durable: files created, renamed and deleted there before this call.
-   */
+ * Makes earlier creations, renames and deletions in a directory durable.
+ */
   void syncFolder(Path folder) throws IOException;
 
   /**
-   * What the file system of a folder has left for this process, in bytes; the largest number where
-   * it does not tell.
-   */
+ * Returns the available space in bytes, or {@link Long#MAX_VALUE} if unknown.
+ */
   long usableBytes(Path folder);
 
-  /** An open file. Thread-safe: reads may run beside one writer. */
+  /**
+ * An open file that supports one writer and concurrent readers.
+ */
   interface DiskFile extends Closeable {
-    /** Its size in bytes. */
+    /**
+ * Returns the size in bytes.
+ */
     long size() throws IOException;
 
     /**
-     * Reads at a position until the buffer is full; fails with {@link java.io.EOFException} where
-     * the file ends first.
-     */
+ * Fills the buffer from the given position.
+ * @throws java.io.EOFException if the file is too short
+ */
     void read(ByteBuffer into, long position) throws IOException;
 
     /**
@@ -74,11 +84,17 @@ public interface Disk {
     void sync() throws IOException;
   }
 
-  /** Tells that the file system has no space left. */
+  /**
+ * Thrown when the file system is out of space.
+ */
   final class NoSpaceException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** The refusal of the file system. */
+    /**
+ * Creates an exception with a cause.
+ * @param message the detail message
+ * @param cause the underlying failure
+ */
     public NoSpaceException(String message, Throwable cause) {
       super(message, cause);
     }

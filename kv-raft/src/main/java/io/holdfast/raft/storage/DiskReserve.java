@@ -6,11 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * A file without content that keeps a little of the disk for what must be written although the disk
- * is full (guarantee G15). Guarded by its owner.
+ * A ballast file that reserves space for essential writes on a full disk (guarantee G15). Not thread-safe.
  */
 final class DiskReserve {
-  /** One block of the usual file systems. */
+  /**
+ * One typical file system block.
+ */
   private static final int BYTES = 4096;
 
   private final Path path;
@@ -24,7 +25,9 @@ final class DiskReserve {
     this.latch = latch;
   }
 
-  /** Takes its space if it has none, and the disk has some. */
+  /**
+ * Reserves the space if it is available and not already reserved.
+ */
   void keep() {
     if (kept) {
       return;
@@ -47,7 +50,9 @@ final class DiskReserve {
     }
   }
 
-  /** A run before may have kept it, and a crash may have cut it short. */
+  /**
+ * Checks for a complete file, since a crash may have truncated it.
+ */
   private boolean isThere() throws IOException {
     if (!disk.exists(path)) {
       return false;
@@ -57,7 +62,9 @@ final class DiskReserve {
     }
   }
 
-  /** Gives its space back, for whoever writes next. */
+  /**
+ * Releases the reserved space.
+ */
   void give() {
     try {
       disk.delete(path);

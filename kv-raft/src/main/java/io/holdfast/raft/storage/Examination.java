@@ -11,9 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a data directory from the first byte to the last, changes nothing, and tells everything
- * that a start would find, not only the first of it (guarantees G11 to G13). Confined to one
- * thread.
+ * Verifies an entire data directory without modifying it. Unlike startup, it reports all problems rather than the first (guarantees G11 to G13). Not thread-safe.
  */
 public final class Examination {
   private final Path root;
@@ -26,11 +24,9 @@ public final class Examination {
   }
 
   /**
-   * Examines the directory of a node that is not running; a server that is started meanwhile is
-   * turned away.
-   *
-   * @throws DirectoryRefusedException when a process uses it, or it cannot be read
-   */
+ * Inspects a stopped node's directory, preventing servers from opening it meanwhile.
+ * @throws DirectoryRefusedException if it is in use or unreadable
+ */
   public static DirectoryReport of(Path root) {
     try {
       var lock = DirectoryLock.share(root);
@@ -47,7 +43,9 @@ public final class Examination {
     }
   }
 
-  /** A directory that is somebody else's as a whole is told of once. */
+  /**
+ * Reports unrelated files, as a single finding if there is nothing else.
+ */
   private void refuse(List<String> foreign, int all) {
     if (foreign.size() > 1 && foreign.size() == all) {
       findings.add(
@@ -77,7 +75,7 @@ public final class Examination {
             member ? Presence.REQUIRED : Presence.MAY_BE_NEW,
             disk,
             fault -> {});
-    // Without the identity nobody knows whose files these are, so their checksums fit nothing.
+    // Checksums include the directory ID, so they cannot be verified without the identity.
     var vote = identity == null ? null : vote(scope);
     var log = new LogExamination(DataDirectory.logFolder(root), scope, findings);
     var range = identity == null ? null : log.run();
@@ -153,7 +151,9 @@ public final class Examination {
     }
   }
 
-  /** What each file says of the others; only of those that can be trusted. */
+  /**
+ * Cross-checks the valid vote, log and snapshot files.
+ */
   private void compare(@Nullable Vote vote, @Nullable LogRange log) {
     long covered = snapshots.stream().mapToLong(SnapshotReport::lastRecord).max().orElse(0);
     boolean sound =
@@ -199,7 +199,9 @@ public final class Examination {
     T run();
   }
 
-  /** What a look yields, or null after noting why it yields nothing. */
+  /**
+ * Runs a check, or records its failure as a finding and returns null.
+ */
   private <T> @Nullable T sound(Look<T> look, Path file) {
     try {
       return look.run();

@@ -7,8 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the first final fault of a component and lets nothing pass after it (guarantee G16).
- * Thread-safe: one atomic reference.
+ * Records a component's first fatal fault and rejects all later operations (guarantee G16). Thread-safe.
  */
 final class FaultLatch {
   private final AtomicReference<@Nullable HoldfastException> fault = new AtomicReference<>();
@@ -36,10 +35,8 @@ final class FaultLatch {
   }
 
   /**
-   * Makes a failed write, sync or rename final. The listener has been told before the call that
-   * failed first returns; one that fails meanwhile need not wait for it, as it succeeds no more
-   * than the first.
-   */
+ * Records a fatal write failure. The first failing call notifies the listener before returning; concurrent failures need not wait for that.
+ */
   StorageFaultException failed(String what, Path file, Throwable cause) {
     var exception =
         new StorageFaultException(
@@ -54,7 +51,9 @@ final class FaultLatch {
     return exception;
   }
 
-  /** Makes damage that was found in use final. */
+  /**
+ * Records corruption as a fatal fault.
+ */
   DamagedFileException damaged(DamagedFileException exception) {
     trip(exception);
     return exception;

@@ -46,7 +46,9 @@ final class FileDisk implements Disk {
     }
   }
 
-  /** Its name is made durable in the folder above, where that folder may be read. */
+  /**
+ * Also syncs the parent directory, if it is readable.
+ */
   @Override
   public void createFolder(Path folder) throws IOException {
     var parent = folder.toAbsolutePath().getParent();
@@ -84,11 +86,13 @@ final class FileDisk implements Disk {
   @Override
   public long usableBytes(Path folder) {
     var file = folder.toFile();
-    // One that does not tell its size does not tell what is left of it either.
+    // A total size of 0 means that the file system does not report space.
     return file.getTotalSpace() == 0 ? Long.MAX_VALUE : file.getUsableSpace();
   }
 
-  /** A channel to a file of the owner alone, made if missing. */
+  /**
+ * Opens a file for writing, creating it with owner-only permissions if missing.
+ */
   static FileChannel openOrCreate(Path file) throws IOException {
     return FileChannel.open(
         file,

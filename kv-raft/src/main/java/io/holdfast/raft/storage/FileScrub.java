@@ -4,26 +4,26 @@ import java.nio.file.Path;
 import java.util.function.IntSupplier;
 
 /**
- * One file being verified once more, piece by piece, beside whoever uses it. Whatever it opens is
- * its own, so that a file which is missing, shortened or replaced under its name is noticed too.
- * Confined to one thread at a time.
+ * Incrementally verifies a file that is in use. It opens the file separately, to detect deletion, truncation or replacement. Not thread-safe.
  */
 interface FileScrub extends AutoCloseable {
-  /** About as much as one piece has at most, in bytes. */
+  /**
+ * The approximate maximum number of bytes verified per step.
+ */
   int PIECE_BYTES = 256 << 10;
 
   /**
-   * Verifies the next piece; how many bytes it had, 0 when the file has been verified, or is no
-   * longer in use.
-   *
-   * @throws DamagedFileException when anything is wrong; final, the owner of the file has been told
-   */
+ * Verifies the next chunk and returns its size, or 0 if finished or the file is obsolete.
+ * @throws DamagedFileException on corruption, after notifying the file's owner
+ */
   int next();
 
   @Override
   void close();
 
-  /** A file so small that it is verified at one stroke. */
+  /**
+ * Returns a scrub that verifies a small file in one step.
+ */
   static FileScrub atOnce(IntSupplier verification) {
     return new FileScrub() {
       private boolean done;
@@ -42,7 +42,9 @@ interface FileScrub extends AutoCloseable {
     };
   }
 
-  /** The damage that a failed read of a file in use amounts to. */
+  /**
+ * Reports a failed read as corruption.
+ */
   static DamagedFileException unreadable(Path file, long offset, Exception cause) {
     return new DamagedFileException(file, offset, "cannot be read: " + cause, cause);
   }

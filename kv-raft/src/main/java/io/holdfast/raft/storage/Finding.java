@@ -3,20 +3,27 @@ package io.holdfast.raft.storage;
 import java.nio.file.Path;
 
 /**
- * Something that an {@link Examination} came across.
- *
- * @param file the file or folder that it concerns
- * @param offset where in the file, in bytes; 0 where the file as a whole is meant
- * @param what is wrong, or remarkable: found against expected
+ * A problem found by an {@link Examination}.
+ * @param file the affected file or directory
+ * @param offset the byte offset, or 0 for the whole file
+ * @param what a description of the problem
  */
 public record Finding(Severity severity, Path file, long offset, String what) {
-  /** How much a finding matters. */
+  /**
+ * The severity of a finding.
+ */
   public enum Severity {
-    /** Nothing acknowledged is concerned; the next start sees to it by itself. */
+    /**
+ * No acknowledged data is affected, and the next start repairs it.
+ */
     HARMLESS,
-    /** Sound, but a server of this release refuses to start on it. */
+    /**
+ * The data is intact, but this release cannot open it.
+ */
     REFUSED,
-    /** Stored bytes are wrong or gone; a server refuses to start on it. */
+    /**
+ * Data is corrupt or missing, so the server will not start.
+ */
     DAMAGE
   }
 

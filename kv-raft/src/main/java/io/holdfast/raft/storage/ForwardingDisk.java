@@ -6,18 +6,21 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A disk over another one, which hands everything on: a subclass says only what it does beside. As
- * thread-safe as the other one.
+ * A base class for disk decorators, as thread-safe as its delegate.
  */
 public abstract class ForwardingDisk implements Disk {
   private final Disk disk;
 
-  /** Over {@code disk}. */
+  /**
+ * Creates a disk that delegates to {@code disk}.
+ */
   protected ForwardingDisk(Disk disk) {
     this.disk = disk;
   }
 
-  /** What callers get for a file that was made or opened; the file itself unless overridden. */
+  /**
+ * Decorates a created or opened file. The default returns it unchanged.
+ */
   protected DiskFile around(Path path, DiskFile file) {
     return file;
   }
@@ -67,11 +70,15 @@ public abstract class ForwardingDisk implements Disk {
     return disk.usableBytes(folder);
   }
 
-  /** The same for a file. */
+  /**
+ * A base class for file decorators.
+ */
   public abstract static class ForwardingFile implements DiskFile {
     private final DiskFile file;
 
-    /** Over {@code file}. */
+    /**
+ * Creates a file that delegates to {@code file}.
+ */
     protected ForwardingFile(DiskFile file) {
       this.file = file;
     }

@@ -5,17 +5,15 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * A frame read back.
- *
- * @param sectors how many sectors it takes
- * @param records how many records it holds
- * @param body what follows its header: records, or the argument
+ * A decoded log frame.
+ * @param sectors the number of sectors it occupies
+ * @param records the number of records
+ * @param body the records or the control argument
  */
 record Frame(FrameKind kind, int sectors, int records, ByteBuffer body) {
   /**
-   * How many sectors the frame takes whose first sector is valid and starts at {@code at}; 0 when
-   * it says nonsense.
-   */
+ * Returns the sector count from the frame header at {@code at}, or 0 if the header is invalid.
+ */
   static int sectors(ByteBuffer buffer, int at) {
     return kind(buffer, at) == null ? 0 : Math.max(0, buffer.getInt(at + 4));
   }
@@ -51,7 +49,9 @@ record Frame(FrameKind kind, int sectors, int records, ByteBuffer body) {
     return ByteBuffer.wrap(plain);
   }
 
-  /** Reads and verifies one record at the buffer's position; leaves the position behind it. */
+  /**
+ * Reads and verifies one record, advancing the buffer past it.
+ */
   static LogRecord record(ByteBuffer plain, Path file, long offset) {
     int start = plain.position();
     if (plain.remaining() < FrameEncoder.RECORD_HEADER_BYTES) {

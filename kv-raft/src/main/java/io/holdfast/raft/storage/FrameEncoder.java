@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Makes the bytes of frames: a header, a body, spread over the payloads of whole sectors. Its
- * buffers are used again and again; the result is valid until the next call. Confined to the thread
- * that writes the log.
+ * Encodes a frame's header and body across whole sectors. Buffers are reused, so a result is valid only until the next call. Confined to the log writer.
  */
 final class FrameEncoder {
   static final int HEADER_BYTES = 16;
@@ -21,7 +19,9 @@ final class FrameEncoder {
   private ByteBuffer plain = ByteBuffer.allocate(64 << 10);
   private ByteBuffer sectors = ByteBuffer.allocateDirect(64 << 10);
 
-  /** How many sectors a batch takes. */
+  /**
+ * Returns the number of sectors needed for a batch.
+ */
   static int sectorsOf(List<LogRecord> batch) {
     long bytes = HEADER_BYTES;
     for (var each : batch) {
@@ -36,7 +36,9 @@ final class FrameEncoder {
     return (int) sectors;
   }
 
-  /** What a record takes in its frame, in bytes. */
+  /**
+ * Returns the encoded size of a record.
+ */
   static int recordBytes(LogRecord each) {
     return RECORD_HEADER_BYTES + each.data().length;
   }
@@ -91,7 +93,9 @@ final class FrameEncoder {
     return sectors.position(0).limit(count * Sector.BYTES);
   }
 
-  /** A buffer that grows when it must, and shrinks again after an unusually large batch. */
+  /**
+ * Grows the buffer as needed, and shrinks it after an unusually large batch.
+ */
   private static ByteBuffer atLeast(ByteBuffer buffer, int bytes) {
     boolean oversized = buffer.capacity() > KEPT_BYTES && bytes <= KEPT_BYTES;
     if (buffer.capacity() >= bytes && !oversized) {
@@ -101,7 +105,9 @@ final class FrameEncoder {
     return buffer.isDirect() ? ByteBuffer.allocateDirect(capacity) : ByteBuffer.allocate(capacity);
   }
 
-  /** Where a frame goes, and what is known to be durable by then. */
+  /**
+ * A frame's location and number, and the last frame known to be durable.
+ */
   record Placement(long owner, long sequence, int firstSector, int frame, int proven) {
     long place(int sector) {
       return Sector.place(owner, sequence, firstSector + sector);

@@ -2,19 +2,31 @@ package io.holdfast.raft.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a frame says. The codes are part of the format and never change. */
+/**
+ * The type of a log frame. The codes are part of the file format and must not change.
+ */
 enum FrameKind {
   /** A batch of records. */
   RECORDS(1),
-  /** The records after an index are void. */
+  /**
+ * Discards the records after an index.
+ */
   TRUNCATE_AFTER(2),
-  /** The records before an index are void. */
+  /**
+ * Discards the records before an index.
+ */
   TRUNCATE_BEFORE(3),
-  /** All records are void, and the log goes on with an index. */
+  /**
+ * Discards all records and sets the next index.
+ */
   RESET(4),
-  /** The log goes on in the next segment. */
+  /**
+ * The log continues in the next segment.
+ */
   SEAL(5),
-  /** Every frame so far is durable; the next frame is written over it. */
+  /**
+ * Confirms that all earlier frames are durable. The next frame overwrites it.
+ */
   MARK(6);
 
   final int code;

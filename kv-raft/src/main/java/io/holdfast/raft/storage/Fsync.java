@@ -1,12 +1,15 @@
 package io.holdfast.raft.storage;
 
-/** What an acknowledged append stands for (guarantee G8). */
+/**
+ * The durability of an acknowledged write (guarantee G8). This is advanced API.
+ */
 public enum Fsync {
-  /** The batch is on the disk: it survives a power cut. */
+  /**
+ * Writes are synced to disk and survive a power failure.
+ */
   SYNC,
   /**
-   * The batch is with the operating system: it survives the end of the process; a power cut may
-   * take the last 100 ms.
-   */
+ * Writes survive a process crash, but a power failure may lose the last 100 ms.
+ */
   RELAXED
 }

@@ -8,7 +8,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 
-/** Who a data directory belongs to, on disk. Immutable apart from the file. */
+/**
+ * Reads and writes the identity file of a data directory.
+ */
 final class IdentityFile {
   static final String NAME = "identity";
   static final String TEMPORARY = NAME + SegmentSupply.TEMPORARY;
@@ -26,13 +28,11 @@ final class IdentityFile {
   }
 
   /**
-   * What the file says.
-   *
-   * @param stamp random, written into every file of the directory, so that files of another one are
-   *     recognised
-   * @param member whether the node has taken part in a cluster
-   * @param birth of the cluster, see {@link DataDirectory#birth()}
-   */
+ * The file's content.
+ * @param stamp the random directory ID, stored in every file to detect files from another directory
+ * @param member whether the directory is fully initialized
+ * @param birth the bootstrap state; see {@link DataDirectory#birth()}
+ */
   record Content(Identity identity, long stamp, boolean member, String birth) {
     Content asMember() {
       return new Content(identity, stamp, true, birth);
@@ -42,7 +42,9 @@ final class IdentityFile {
       return new Content(identity, stamp, member, of);
     }
 
-    /** The same on every node of the cluster. */
+    /**
+ * Returns a hash of the cluster ID, equal on all nodes.
+ */
     long clusterStamp() {
       try {
         var digest = MessageDigest.getInstance("SHA-256");
@@ -80,12 +82,16 @@ final class IdentityFile {
     return look().identity;
   }
 
-  /** What it says; nothing is written. */
+  /**
+ * Reads the file without modifying it.
+ */
   Content look() {
     return decode(file.read());
   }
 
-  /** Reads the file once more and compares; its size in bytes, about. */
+  /**
+ * Checks the file against {@code expected} and returns its approximate size.
+ */
   int verify(Content expected) {
     var body = file.read();
     int bytes = body.remaining();
@@ -114,7 +120,9 @@ final class IdentityFile {
     return content;
   }
 
-  /** Also tells whether the directory can be written to, before anything depends on it. */
+  /**
+ * Rewrites and syncs the file, which also checks that the directory is writable.
+ */
   private void settle() {
     try {
       file.settle();

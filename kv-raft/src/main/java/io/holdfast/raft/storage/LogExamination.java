@@ -11,8 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at a log as a start would, and where that finds damage, at each segment by itself, so that
- * all of it is told. Confined to one thread.
+ * Verifies a log as startup does. On corruption, it checks each segment separately to report all problems. Not thread-safe.
  */
 final class LogExamination {
   private static final int MAX_PLACES = 20;
@@ -32,7 +31,9 @@ final class LogExamination {
     return segments;
   }
 
-  /** The range of the log; null when there is none, or none that could be trusted. */
+  /**
+ * Returns the log's range, or null if it is missing or corrupt.
+ */
   @Nullable LogRange run() throws IOException {
     if (!scope.disk().exists(folder)) {
       if (scope.presence() == Presence.REQUIRED) {
@@ -50,7 +51,7 @@ final class LogExamination {
       int before = findings.size();
       segmentBySegment();
       if (findings.size() == before) {
-        findings.add(Finding.damage(e)); // each is sound by itself, but they do not fit together
+        findings.add(Finding.damage(e)); // the segments are valid but inconsistent with each other
       }
     }
     return null;
@@ -138,7 +139,9 @@ final class LogExamination {
             : "%d segments are missing from here on".formatted(last - first + 1));
   }
 
-  /** All places where sectors fail their checks; where none does, whether the frames are whole. */
+  /**
+ * Reports all bad sectors or, if there are none, checks the frame structure.
+ */
   private void sectors(Path path, Disk.DiskFile file, SegmentHeader header) throws IOException {
     int before = findings.size();
     int bad = 0;

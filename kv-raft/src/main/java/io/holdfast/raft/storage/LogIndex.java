@@ -5,8 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where each record lies, in memory: 23 bytes per record, in chunks. Guarded by its own monitor,
- * which is never held during I/O: the appending thread writes, any thread reads.
+ * The in-memory index of record locations, about 23 bytes per record. Thread-safe; the monitor is never held during I/O.
  */
 final class LogIndex {
   private static final int CHUNK_BITS = 6;
@@ -19,9 +18,8 @@ final class LogIndex {
   private long next;
 
   /**
-   * An index over a log that says it starts at {@code first} and of which nothing before {@code
-   * next} is known.
-   */
+ * Creates an index for a log that starts at {@code first}, with no locations known before {@code next}.
+ */
   LogIndex(long first, long next) {
     this.first = first;
     this.next = next;
@@ -29,7 +27,9 @@ final class LogIndex {
     this.firstChunk = next >> CHUNK_BITS;
   }
 
-  /** Where a record lies: position and length count payload bytes from the start of the segment. */
+  /**
+ * A record's location. The position and length count only payload bytes.
+ */
   record Location(Segment segment, int position, int length, long term, int kind) {}
 
   synchronized long first() {
@@ -40,7 +40,9 @@ final class LogIndex {
     return next;
   }
 
-  /** The first index whose place is known; after a sound start never larger than {@link #first}. */
+  /**
+ * Returns the first index with a known location, at most {@link #first} after successful recovery.
+ */
   synchronized long base() {
     return base;
   }
@@ -62,7 +64,9 @@ final class LogIndex {
     return holds(index) ? chunk(index).terms[(int) (index & (CHUNK - 1))] : 0;
   }
 
-  /** The next record of a kind from {@code from} on; {@link #next} when there is none. */
+  /**
+ * Returns the first index of {@code kind} at or after {@code from}, or {@link #next} if none.
+ */
   synchronized long nextOfKind(int kind, long from) {
     for (long index = Math.max(from, first); index < next; index++) {
       if (holds(index) && chunk(index).kinds[(int) (index & (CHUNK - 1))] == (byte) kind) {

@@ -7,10 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread beside a log that does what no append should wait for: prepares the next segment,
- * marks the last batch when nothing follows it, syncs what relaxed appends left. Wakes once per
- * tick while there is something to do and sleeps for good otherwise, until {@link WriteCount} wakes
- * it. What is not volatile is confined to it.
+ * A background thread that preallocates segments, marks the last batch durable when idle and syncs relaxed appends. It ticks while there is work and otherwise parks until the next write. Non-volatile fields are confined to it.
  */
 final class LogKeeper implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(LogKeeper.class);
@@ -38,12 +35,16 @@ final class LogKeeper implements Runnable {
     thread.start();
   }
 
-  /** Called after a write that found the thread at rest. */
+  /**
+ * Wakes the parked thread after a write.
+ */
   void wake() {
     LockSupport.unpark(thread);
   }
 
-  /** Returns once the thread has ended; it never waits for anything but the disk. */
+  /**
+ * Stops the thread and waits for it. Only disk I/O can delay this.
+ */
   void stop() {
     stopped = true;
     LockSupport.unpark(thread);

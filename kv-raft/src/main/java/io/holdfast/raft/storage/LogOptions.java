@@ -5,18 +5,12 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * How a {@link SegmentedLog} keeps its records.
- *
- * @param segmentBytes size of a segment file in bytes, 8 KiB to 1 GiB, a multiple of 512; a batch
- *     that does not fit gets a segment of its own size
- * @param fsync what an acknowledged append stands for
- * @param markAfterIdle how long the log is idle before the last batch gets its proof mark; zero for
- *     no background thread at all: no marks, and segments prepared only when they are needed (for
- *     tests)
- * @param snapshotBytes how large the newest snapshot is, asked from any thread: so much, and as
- *     much as the log takes itself, is to be left on the disk before the log grows ahead of need,
- *     since only the next snapshot lets it shrink (guarantee G15)
- * @param scope owner, disk and listener for faults
+ * The settings of a {@link SegmentedLog}.
+ * @param segmentBytes the segment size, a multiple of 512 from 8 KiB to 1 GiB; a larger batch gets its own segment
+ * @param fsync the durability of appends
+ * @param markAfterIdle the idle time before the last batch is marked durable; zero disables marks and preallocation, for tests
+ * @param snapshotBytes supplies the latest snapshot's size on any thread; this much space plus the log's size is kept free for the next snapshot (guarantee G15)
+ * @param scope the directory ID, disk and fault listener
  */
 public record LogOptions(
     int segmentBytes,
@@ -40,27 +34,37 @@ public record LogOptions(
     }
   }
 
-  /** 16 MiB segments, a sync per batch, marks after 10 ms, no snapshot to come. */
+  /**
+ * Returns the defaults: 16 MiB segments, a sync per batch, marks after 10 ms and no snapshot.
+ */
   public static LogOptions in(StorageScope scope) {
     return new LogOptions(SEGMENT_BYTES, Fsync.SYNC, Duration.ofMillis(10), () -> 0, scope);
   }
 
-  /** The same with another segment size in bytes. */
+  /**
+ * Returns a copy with the given segment size.
+ */
   public LogOptions segmentBytes(int bytes) {
     return new LogOptions(bytes, fsync, markAfterIdle, snapshotBytes, scope);
   }
 
-  /** The same with another meaning of an acknowledgement. */
+  /**
+ * Returns a copy with the given durability.
+ */
   public LogOptions fsync(Fsync other) {
     return new LogOptions(segmentBytes, other, markAfterIdle, snapshotBytes, scope);
   }
 
-  /** The same with another time until the mark. */
+  /**
+ * Returns a copy with the given idle time before a durability mark.
+ */
   public LogOptions markAfterIdle(Duration idle) {
     return new LogOptions(segmentBytes, fsync, idle, snapshotBytes, scope);
   }
 
-  /** The same beside snapshots, of which the newest is so large. */
+  /**
+ * Returns a copy that reserves space for a snapshot of the given size.
+ */
   public LogOptions snapshotBytes(LongSupplier bytes) {
     return new LogOptions(segmentBytes, fsync, markAfterIdle, bytes, scope);
   }

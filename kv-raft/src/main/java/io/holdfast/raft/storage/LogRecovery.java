@@ -10,9 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a log back from its folder: first verifies everything and changes nothing, then cuts a
- * torn tail, makes durable again what is read from the page cache only, and finishes an interrupted
- * roll. Confined to the opening thread.
+ * Recovers a log at startup. It verifies everything read-only, then removes a torn tail, rewrites data that may exist only in the page cache, and finishes an interrupted segment roll. Not thread-safe.
  */
 final class LogRecovery implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -31,7 +29,9 @@ final class LogRecovery implements AutoCloseable {
 
   record Scanned(Segment segment, SegmentScan.End end) {}
 
-  /** Segments in order, the last one to be written on; no segments when the log has never been. */
+  /**
+ * The segments in order, empty for a new log, and their index.
+ */
   record Recovered(List<Segment> segments, LogIndex index) {}
 
   Recovered run(FaultLatch latch) {
@@ -54,7 +54,9 @@ final class LogRecovery implements AutoCloseable {
     return List.copyOf(segments);
   }
 
-  /** Reads everything, and changes nothing. */
+  /**
+ * Verifies all segments without modifying them.
+ */
   LogIndex verify() throws IOException {
     var names = disk.list(folder).stream().filter(SegmentHeader::isSegment).toList();
     if (names.isEmpty()) {
@@ -114,9 +116,8 @@ final class LogRecovery implements AutoCloseable {
   }
 
   /**
-   * Every segment but the newest is whole and sealed; only a roll that was interrupted may still
-   * owe the last seal.
-   */
+ * Checks that all but the last segment are complete and sealed, allowing for an interrupted roll.
+ */
   private void checkSeals() {
     for (int i = 0; i < segments.size(); i++) {
       var each = segments.get(i);
@@ -144,7 +145,9 @@ final class LogRecovery implements AutoCloseable {
     return i == segments.size() - 2 && segments.get(i + 1).end.lastWritten() == 0;
   }
 
-  /** Idempotent: a crash in the middle leaves what the next start repairs in the same way. */
+  /**
+ * Repairs the log idempotently, so a crash during repair is safe.
+ */
   private void repair(LogIndex index) throws IOException {
     for (var name : disk.list(folder)) {
       if (name.endsWith(SegmentSupply.TEMPORARY)) {
@@ -187,10 +190,8 @@ final class LogRecovery implements AutoCloseable {
   }
 
   /**
-   * Writes again, byte for byte, what no later write has proven durable (and the seal). After a
-   * failed sync the page cache may show bytes that the disk has not, and a second sync would claim
-   * success for them.
-   */
+ * Rewrites the seal or any frames not proven durable. After a failed fsync, the page cache can hold data that is not on disk, and another fsync would falsely succeed.
+ */
   private void rewrite(Scanned scanned) throws IOException {
     var end = scanned.end;
     int first = end.sealed() ? end.nextSector() - 1 : end.provenSector();
@@ -202,7 +203,9 @@ final class LogRecovery implements AutoCloseable {
     }
   }
 
-  /** Closes the files; not after {@link #run}, whose caller owns them. */
+  /**
+ * Closes the files. Do not call after a successful {@link #run}, which transfers ownership.
+ */
   @Override
   public void close() {
     for (var each : opened) {

@@ -3,8 +3,7 @@ package io.holdfast.raft.storage;
 import java.nio.file.Path;
 
 /**
- * Replays the frames of all segments into an index, and checks that they tell one story. Confined
- * to the opening thread.
+ * Builds the index from the frames of all segments and checks their consistency. Not thread-safe.
  */
 final class LogReplay implements SegmentScan.Visitor {
   private final LogIndex index;
@@ -19,7 +18,9 @@ final class LogReplay implements SegmentScan.Visitor {
     return index;
   }
 
-  /** Goes on with a segment, which must begin where the one before ended. */
+  /**
+ * Starts the next segment, which must continue where the previous one ended.
+ */
   void begin(Segment next) {
     var header = next.header();
     if (header.firstIndex() != index.first() || header.nextIndex() != index.next()) {

@@ -5,8 +5,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
- * What the scrub of a log asks its owner: which segments there are, and what holds while nobody
- * writes. Guarded by the log's write lock, which is never held for longer than one sector is read.
+ * Coordinates scrubbing with log writes. The write lock is held for at most one sector read.
  */
 final class LogScrub {
   private final ReentrantLock writing;
@@ -21,7 +20,9 @@ final class LogScrub {
     this.latch = latch;
   }
 
-  /** The segments there are now; those that come later have been verified by who writes them. */
+  /**
+ * Returns a scrub for each current segment.
+ */
   List<FileScrub> files() {
     writing.lock();
     try {
@@ -37,12 +38,16 @@ final class LogScrub {
     latch.check();
   }
 
-  /** Whether a segment is still one of the log; false once it is deleted, or the log closed. */
+  /**
+ * Returns whether the segment is still part of the open log.
+ */
   boolean holds(Segment segment) {
     return underLock(segment, each -> true);
   }
 
-  /** Whether something holds of a segment at a moment when nobody writes; false if it is gone. */
+  /**
+ * Evaluates a predicate under the write lock, or returns false if the segment was removed.
+ */
   boolean underLock(Segment segment, Predicate<Segment> question) {
     writing.lock();
     try {
@@ -52,7 +57,9 @@ final class LogScrub {
     }
   }
 
-  /** The first sector that is not written for good. */
+  /**
+ * Returns the first sector that can still change.
+ */
   int writtenUntil(Segment segment) {
     writing.lock();
     try {

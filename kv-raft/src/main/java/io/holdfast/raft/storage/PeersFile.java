@@ -8,9 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The list of the cluster's nodes as this node knew it last, so that after a restart it finds the
- * others before it has applied its log. A hint: where it is missing or damaged the node goes by
- * what it was started with. Guarded by its monitor.
+ * Caches the member list so that a restarted node can find its peers before replaying the log. If the file is missing or corrupt, the startup configuration is used. Thread-safe.
  */
 public final class PeersFile {
   static final String NAME = "peers";
@@ -21,21 +19,23 @@ public final class PeersFile {
   private static final int VERSION = 1;
 
   /**
-   * What is kept.
-   *
-   * @param version of the list, from 1
-   */
+ * An encoded member list and its version, which starts at 1.
+ */
   public record Peers(long version, String text) {}
 
   private final SmallFile file;
 
-  /** The file of a data directory; made at the first {@link #write}. */
+  /**
+ * Creates an accessor. The file is created by the first {@link #write}.
+ */
   public PeersFile(Path folder, StorageScope scope) {
     this.file =
         new SmallFile(folder.resolve(NAME), MAGIC, VERSION, scope, new FaultLatch(scope.onFault()));
   }
 
-  /** What was written last; empty when nothing was, or when it is damaged. */
+  /**
+ * Returns the stored list, or empty if it is missing or corrupt.
+ */
   public synchronized Optional<Peers> read() {
     if (!file.exists()) {
       return Optional.empty();
@@ -53,11 +53,10 @@ public final class PeersFile {
   }
 
   /**
-   * Replaces it.
-   *
-   * @throws DiskFullException when there is no space; the one before stands
-   * @throws StorageFaultException when the disk fails
-   */
+ * Replaces the stored list.
+ * @throws DiskFullException if there is no space; the old list is kept
+ * @throws StorageFaultException if the disk fails
+ */
   public synchronized void write(Peers peers) {
     byte[] text = peers.text().getBytes(StandardCharsets.UTF_8);
     file.write(

@@ -8,11 +8,15 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** What the file system said, in words instead of class names. */
+/**
+ * Describes I/O errors without exception class names.
+ */
 public final class PlainReason {
   private PlainReason() {}
 
-  /** The reason of {@code failure}, without the file where the message needs to name it anyway. */
+  /**
+ * Returns the reason for a failure, without the file name.
+ */
   public static String of(IOException failure) {
     if (failure instanceof AccessDeniedException) {
       return "permission denied";

@@ -1,12 +1,15 @@
 package io.holdfast.raft.storage;
 
-/** Whether files may be missing because they have never been there. */
+/**
+ * Whether missing files are expected or indicate data loss.
+ */
 public enum Presence {
-  /** The directory has never taken part in a cluster: what is missing is created empty. */
+  /**
+ * The directory is not yet initialized, so missing files are created.
+ */
   MAY_BE_NEW,
   /**
-   * The directory has been a member: what is missing has been lost, and nothing starts afresh
-   * (guarantee G13).
-   */
+ * The directory is initialized, so missing files are an error (guarantee G13).
+ */
   REQUIRED
 }

@@ -10,8 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * The real disk for somebody who only looks: whatever would change anything throws, so that a
- * mistake of the caller cannot do harm. Stateless.
+ * A view of the real file system that throws on any modification.
  */
 final class ReadOnlyDisk implements Disk {
   @Override

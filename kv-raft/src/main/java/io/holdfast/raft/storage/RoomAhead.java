@@ -6,16 +6,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * Decides whether a log has room ahead: its next segment is made or fits, and the next snapshot
- * finds its place beside it. Only a snapshot lets the log give space back, and it takes as much as
- * the newest one and what the log has gathered since, at most; so the disk counts as full before
- * that place is gone. What goes on with a full disk, such as deletes, may use it up (guarantee
- * G15).
- *
- * <p>Thread-safe: whatever changes the answer is told here, and each change is taken in and judged
- * under one lock, so the last judgement knows of every change and its look at the file system is
- * not older than any of them. The lock is held for that look alone, never while a file is filled or
- * deleted. The answer itself is a volatile read.
+ * Tracks whether there is disk space for the next segment and snapshot (guarantee G15). Only a snapshot lets the log shrink, and it needs at most the size of the last one plus the log. The disk therefore counts as full before that space is used, although priority writes may still use it. <p>Thread-safe. Each update and its free-space check run under one lock, so the result reflects every update. The lock is never held while writing or deleting files.
  */
 final class RoomAhead {
   private final Path folder;
@@ -39,16 +30,17 @@ final class RoomAhead {
     this.inUse = segments.stream().mapToLong(each -> each.header().bytes()).sum();
   }
 
-  /** Whether there is room, as of the last change or look. */
+  /**
+ * Returns the result of the last space check.
+ */
   boolean exists() {
     return !full;
   }
 
   /**
-   * Looks anew.
-   *
-   * @throws DiskFullException when there is no room
-   */
+ * Rechecks the free space.
+ * @throws DiskFullException if it is insufficient
+ */
   void require() {
     var found = judge(() -> {});
     if (found.lacks()) {
@@ -58,7 +50,9 @@ final class RoomAhead {
     }
   }
 
-  /** Whether the next segment is made. */
+  /**
+ * Returns whether the next segment is preallocated.
+ */
   boolean hasSpare() {
     judging.lock();
     try {
@@ -68,12 +62,16 @@ final class RoomAhead {
     }
   }
 
-  /** The next segment is made. */
+  /**
+ * Records that the next segment has been preallocated.
+ */
   void spareMade() {
     judge(() -> spare = true);
   }
 
-  /** The log goes on in a segment of so many bytes: the spare, or one of its own size. */
+  /**
+ * Records that the log has started a preallocated or oversized segment.
+ */
   void taken(boolean wasSpare, int bytes) {
     judge(
         () -> {
@@ -83,9 +81,8 @@ final class RoomAhead {
   }
 
   /**
-   * A segment of so many bytes has been deleted, which takes no room away: where there was some, a
-   * look could only be misled by a file that is half made.
-   */
+ * Records a deleted segment. Rechecks only if full, since a partly allocated file could cause a false alarm.
+ */
   void freed(int bytes) {
     judging.lock();
     try {
@@ -97,7 +94,9 @@ final class RoomAhead {
     }
   }
 
-  /** How many bytes have been given back so far; for {@link #refused}. */
+  /**
+ * Returns the total bytes freed so far, for {@link #refused}.
+ */
   long freed() {
     judging.lock();
     try {
@@ -108,9 +107,8 @@ final class RoomAhead {
   }
 
   /**
-   * The file system refused what began when {@code freedBefore} bytes had been freed: there is no
-   * room, whatever it tells of itself, unless more has been freed since.
-   */
+ * Records an out-of-space error. This overrides the reported free space, unless more was freed after {@code freedBefore} was read.
+ */
   void refused(long freedBefore) {
     judging.lock();
     try {
@@ -137,7 +135,9 @@ final class RoomAhead {
     return new Look(disk.usableBytes(folder), (spare ? 0 : segmentBytes) + snapshot);
   }
 
-  /** What the file system has left, and what the log may need of it, in bytes. */
+  /**
+ * The available and required space in bytes.
+ */
   private record Look(long usable, long needed) {
     boolean lacks() {
       return usable < needed;

@@ -6,13 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies every file of a node once more, piece by piece, while the node works: identity, vote,
- * newest snapshot, every segment of the log (guarantee G12). Holds no lock that an append, a vote
- * or a snapshot would wait for longer than for the reading of a few hundred bytes. Confined to one
- * thread at a time.
- *
- * <p>It reads what the operating system gives: a page that is still cached is verified in memory,
- * not on the medium.
+ * Incrementally verifies a running node's identity, vote, latest snapshot and log segments (guarantee G12). Writers are blocked only for reads of a few hundred bytes. Not thread-safe. <p>Reads use the page cache, so cached pages are verified in memory rather than on the device.
  */
 public final class ScrubPass implements AutoCloseable {
   private final Deque<FileScrub> pending = new ArrayDeque<>();
@@ -20,7 +14,9 @@ public final class ScrubPass implements AutoCloseable {
   private int files;
   private long bytes;
 
-  /** A pass over the files that these parts of one node have now. */
+  /**
+ * Creates a pass over the node's current files.
+ */
   public ScrubPass(
       DataDirectory directory, VoteFile vote, SnapshotFolder snapshots, SegmentedLog log) {
     this(directory.scrubbing(), vote.scrubbing(), snapshots.scrubbing(), log.scrubbing());
@@ -34,11 +30,9 @@ public final class ScrubPass implements AutoCloseable {
   }
 
   /**
-   * Verifies the next piece, at most about 256 KiB; its size in bytes, 0 when the pass is over.
-   *
-   * @throws DamagedFileException when anything is wrong; final, for the part that the file belongs
-   *     to
-   */
+ * Verifies up to about 256 KiB and returns the byte count, or 0 when finished.
+ * @throws DamagedFileException on corruption, which is fatal to the file's owner
+ */
   public int next() {
     while (true) {
       var file = current;
@@ -60,17 +54,23 @@ public final class ScrubPass implements AutoCloseable {
     }
   }
 
-  /** How many files it has looked at. */
+  /**
+ * Returns the number of files visited.
+ */
   public int files() {
     return files;
   }
 
-  /** How many bytes it has verified. */
+  /**
+ * Returns the number of bytes verified.
+ */
   public long bytes() {
     return bytes;
   }
 
-  /** Closes what it has open. Idempotent. */
+  /**
+ * Closes any open file. Idempotent.
+ */
   @Override
   public void close() {
     pending.clear();

@@ -4,10 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The unit that a disk writes whole or not at all, and the unit that checks itself: 500 bytes of
- * payload, then the number of the frame it belongs to, the number of the last frame that was
- * durable when it was written, and a CRC32C over all that, mixed with its place. An unwritten
- * sector is all zeros; a written one never is, since frames count from 1.
+ * The unit of atomic disk writes and checksums: 500 payload bytes, the frame number, the number of the last durable frame, and a CRC32C salted with the sector's location. Only unwritten sectors are all zeros, since frames are numbered from 1.
  */
 final class Sector {
   static final int BYTES = 512;
@@ -25,7 +22,9 @@ final class Sector {
     buffer.putInt(at + CRC_AT, crc(buffer, at, place));
   }
 
-  /** Whether the trailer fits the content and the place. */
+  /**
+ * Returns whether the checksum matches the content and location.
+ */
   static boolean valid(ByteBuffer buffer, int at, long place) {
     return buffer.getInt(at + CRC_AT) == crc(buffer, at, place);
   }
@@ -50,9 +49,8 @@ final class Sector {
   }
 
   /**
-   * Names a sector of a segment of a data directory, so that a sector in a wrong place does not
-   * pass.
-   */
+ * Returns the checksum salt for a location, which detects misplaced sectors.
+ */
   static long place(long owner, long sequence, int number) {
     return (owner * 31 + sequence) * 0x9E3779B97F4A7C15L + number;
   }

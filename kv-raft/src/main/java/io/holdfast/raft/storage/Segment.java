@@ -8,13 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * One segment file. Written by the thread that holds the log's write lock; {@link #read} may run
- * beside it on any thread, over places that are never written again.
+ * A log segment file. Writes require the log's write lock. {@link #read} may run concurrently because written records never change.
  */
 final class Segment {
   /**
-   * Sectors that batches leave free, so that truncations still have a place when the disk is full.
-   */
+ * Sectors reserved so that truncations can still be recorded on a full disk.
+ */
   static final int RESERVED_SECTORS = 4;
 
   private final Path path;
@@ -25,7 +24,7 @@ final class Segment {
   private int proven;
   private boolean marked;
 
-  /** A segment without frames. */
+  
   Segment(Path path, DiskFile file, SegmentHeader header) {
     this.path = path;
     this.file = file;
@@ -33,7 +32,9 @@ final class Segment {
     this.nextSector = 1;
   }
 
-  /** Goes on behind what a scan has found and what has been made durable since. */
+  /**
+ * Positions the segment after the recovered frames.
+ */
   void resume(SegmentScan.End end) {
     nextSector = end.nextSector();
     frames = end.frames();
@@ -52,17 +53,23 @@ final class Segment {
     return header;
   }
 
-  /** Where the next frame goes; everything before it is written for good. */
+  /**
+ * Returns the sector for the next frame. Earlier sectors are immutable.
+ */
   int nextSector() {
     return nextSector;
   }
 
-  /** Whether a batch fits and leaves the reserve. */
+  /**
+ * Returns whether a batch fits without using the reserve.
+ */
   boolean hasRoomFor(int sectors) {
     return remaining() >= sectors + RESERVED_SECTORS;
   }
 
-  /** Whether a truncation and, after it, the seal fit. */
+  /**
+ * Returns whether a truncation and a seal still fit.
+ */
   boolean hasRoomForControl() {
     return remaining() >= 2;
   }
@@ -76,9 +83,8 @@ final class Segment {
   }
 
   /**
-   * Writes a batch behind the last frame, not yet durable; returns the payload position of the
-   * first record.
-   */
+ * Appends a batch without syncing and returns the payload position of its first record.
+ */
   int writeRecords(FrameEncoder encoder, List<LogRecord> batch, int sectors) throws IOException {
     int at = nextSector;
     writeFrame(encoder.records(batch, sectors, placement()), sectors);
@@ -90,9 +96,8 @@ final class Segment {
   }
 
   /**
-   * Says that every frame so far is durable. Not synced: if it is lost, only the proof is. Written
-   * where the next frame goes, which replaces it and proves the same.
-   */
+ * Records that all earlier frames are durable. The mark is not synced, since losing it loses no data. The next frame overwrites it with the same information.
+ */
   void writeMark(FrameEncoder encoder) throws IOException {
     if (remaining() > 0) {
       file.write(encoder.control(FrameKind.MARK, frames, placement()), position(nextSector));

@@ -8,8 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The segments of a log in their order: the newest is written, the oldest is deleted when nothing
- * of the log is left in it. Guarded by the log's write lock.
+ * The ordered segments of a log. The newest receives writes, and old ones are deleted once compacted. Guarded by the log's write lock.
  */
 final class SegmentChain {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentChain.class);
@@ -27,7 +26,9 @@ final class SegmentChain {
     this.segments = new ArrayDeque<>(segments);
   }
 
-  /** Makes the first segment of a new log; finishes deletions that a crash has cut short. */
+  /**
+ * Creates the first segment of a new log and finishes deletions interrupted by a crash.
+ */
   void begin() {
     if (segments.isEmpty()) {
       segments.add(supply.next(header(1), 1));
@@ -39,7 +40,9 @@ final class SegmentChain {
     return segments.getLast();
   }
 
-  /** The segment to write a batch to; a new one when the batch does not fit. */
+  /**
+ * Returns the current segment, rolling first if the batch does not fit.
+ */
   Segment roomFor(int sectors) throws IOException {
     if (!current().hasRoomFor(sectors)) {
       roll(sectors);
@@ -48,14 +51,15 @@ final class SegmentChain {
   }
 
   /**
-   * Writes a batch to the current segment, not yet durable; the payload position of its first
-   * record.
-   */
+ * Appends a batch without syncing and returns the payload position of its first record.
+ */
   int write(List<LogRecord> batch, int sectors) throws IOException {
     return current().writeRecords(encoder, batch, sectors);
   }
 
-  /** Appends a truncation; always durable, since files are deleted on the strength of it. */
+  /**
+ * Appends a truncation and always syncs it, because file deletions depend on it.
+ */
   void control(FrameKind kind, long argument) throws IOException {
     if (!current().hasRoomForControl()) {
       roll(1);
@@ -74,10 +78,8 @@ final class SegmentChain {
   }
 
   /**
-   * Goes on in a new segment. Its header is durable before its name is, its name before the seal in
-   * the old segment, and the seal before anything in the new one: at each step a restart finds
-   * either the old end or a segment it can enter.
-   */
+ * Starts a new segment. The new header, its file name and the old segment's seal become durable in that order, before any new record, so recovery works after a crash at any step.
+ */
   private void roll(int sectors) throws IOException {
     var full = current();
     full.syncIfNeeded();
@@ -93,9 +95,8 @@ final class SegmentChain {
   }
 
   /**
-   * Deletes the oldest segments while they hold no record of the log; each one durably before the
-   * next.
-   */
+ * Deletes fully compacted segments, oldest first, syncing after each.
+ */
   void dropUnused() {
     var first = index.locate(index.first());
     long kept = (first == null ? current() : first.segment()).header().sequence();
@@ -105,7 +106,9 @@ final class SegmentChain {
     }
   }
 
-  /** Oldest first; none once the log is closed. */
+  /**
+ * Returns the segments, oldest first, or an empty list if closed.
+ */
   List<Segment> segments() {
     return List.copyOf(segments);
   }

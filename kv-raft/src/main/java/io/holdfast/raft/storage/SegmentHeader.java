@@ -6,12 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The first sector of a segment: whose it is, its place in the sequence, and the state of the log
- * where it starts, so that it can be read without the segments before it.
- *
- * @param bytes the size of the file
- * @param firstIndex the log's first index when the segment began
- * @param nextIndex the index that the next record would have had
+ * The first sector of a segment. It records the directory ID, sequence number and log range, so the segment can be read without its predecessors.
+ * @param bytes the file size
+ * @param firstIndex the log's first index at creation
+ * @param nextIndex the log's next index at creation
  */
 record SegmentHeader(long owner, long sequence, int bytes, long firstIndex, long nextIndex) {
   private static final long MAGIC = 0x686F6C64_6C6F6731L; // "holdlog1"
@@ -28,7 +26,9 @@ record SegmentHeader(long owner, long sequence, int bytes, long firstIndex, long
     return name.endsWith(SUFFIX);
   }
 
-  /** Reads and checks the header of a segment file, and that the file has the size it says. */
+  /**
+ * Reads and validates the header and the file size.
+ */
   static SegmentHeader read(Path path, DiskFile file, long owner) throws IOException {
     long size = file.size();
     if (size < 2 * Sector.BYTES) {
@@ -55,9 +55,8 @@ record SegmentHeader(long owner, long sequence, int bytes, long firstIndex, long
   }
 
   /**
-   * Reads and checks the header at the buffer's start; the file's name says which segment it must
-   * be.
-   */
+ * Decodes a header and checks it against the file name and directory ID.
+ */
   static SegmentHeader decode(ByteBuffer sector, Path file, long owner) {
     if (!Sector.valid(sector, 0, HEADER_PLACE)) {
       throw new DamagedFileException(file, 0, "the checksum of the segment header does not match");

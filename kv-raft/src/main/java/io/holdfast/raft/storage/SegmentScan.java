@@ -6,13 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Verifies every sector of one segment and finds where its frames end. Changes nothing. Confined to
- * the opening thread.
- *
- * <p>A sector is unwritten (all zeros), valid, or bad; a bad one is damage wherever it is. Frames
- * follow one another without a gap. The first frame with a sector missing is torn, and may be cut
- * with all that follows, only when no sector of the segment says that this frame had been durable;
- * else it is damage (guarantees G11, G12).
+ * Verifies a segment read-only and finds the end of its frames. Not thread-safe. <p>A sector that is neither valid nor all zeros is always corruption. An incomplete frame is a torn write, which may be discarded with everything after it, only if no sector records it as durable; otherwise it is corruption too (guarantees G11, G12).
  */
 final class SegmentScan {
   private static final int BLOCK_SECTORS = 512;
@@ -33,17 +27,15 @@ final class SegmentScan {
   }
 
   /**
-   * Where the frames end.
-   *
-   * @param nextSector the sector behind the last whole frame
-   * @param frames how many whole frames there are
-   * @param proven how many of them are proven to have been durable
-   * @param provenSector the sector behind those
-   * @param lastWritten the last sector that is not empty; beyond {@code nextSector} only when a
-   *     torn frame follows
-   * @param torn whether a torn frame follows, to be cut
-   * @param sealed whether the last frame is the seal
-   */
+ * The result of a scan.
+ * @param nextSector the sector after the last complete frame
+ * @param frames the number of complete frames
+ * @param proven the number known to be durable
+ * @param provenSector the sector after the durable frames
+ * @param lastWritten the last nonempty sector
+ * @param torn whether a torn frame follows
+ * @param sealed whether the last frame is a seal
+ */
   record End(
       int nextSector,
       int frames,
@@ -53,7 +45,9 @@ final class SegmentScan {
       boolean torn,
       boolean sealed) {}
 
-  /** Is given the whole frames in their order. */
+  /**
+ * Receives complete frames in order.
+ */
   interface Visitor {
     void frame(Frame frame, int sector);
   }
@@ -90,7 +84,9 @@ final class SegmentScan {
     return end(sector, frames, sealed, mark);
   }
 
-  /** First pass: every sector by itself. */
+  /**
+ * Verifies each sector's checksum.
+ */
   private void verifySectors() throws IOException {
     var block = ByteBuffer.allocateDirect(Math.min(BLOCK_SECTORS, frameOf.length) * Sector.BYTES);
     for (int first = 1; first < frameOf.length; first += BLOCK_SECTORS) {
@@ -149,9 +145,8 @@ final class SegmentScan {
   }
 
   /**
-   * A piece of the file in memory, moved forward; most frames are small and lie in the piece
-   * already read.
-   */
+ * A read-ahead buffer, since most frames are small.
+ */
   private final class Window {
     private ByteBuffer bytes =
         ByteBuffer.allocate(Math.min(BLOCK_SECTORS, frameOf.length) * Sector.BYTES).limit(0);

@@ -9,12 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies a segment, header and empty rest included, while the log may write to it, roll on, or
- * delete it. Confined to one thread at a time.
- *
- * <p>It reads without a lock, so it may see a sector half written. What looks bad is therefore only
- * a suspicion: the sector is read once more while nobody writes, and only if it is still bad, and
- * the segment still in use, is it damage.
+ * Verifies an entire segment while the log may write or delete it. Not thread-safe. <p>Reads take no lock and may see a partial write, so a bad sector is reread under the write lock before it is reported.
  */
 final class SegmentScrub implements FileScrub {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentScrub.class);
@@ -52,7 +47,9 @@ final class SegmentScrub implements FileScrub {
     }
   }
 
-  /** Nothing is wrong with a file that the log has meanwhile deleted. */
+  /**
+ * Reports corruption unless the segment has since been deleted.
+ */
   private int damaged(DamagedFileException found) {
     if (log.holds(segment)) {
       throw log.damaged(found);
@@ -113,7 +110,9 @@ final class SegmentScrub implements FileScrub {
         || Sector.valid(bytes, offset, Sector.place(header.owner(), header.sequence(), number));
   }
 
-  /** Looks again while nobody writes. */
+  /**
+ * Rechecks a sector under the write lock.
+ */
   private void confirm(int number) {
     if (log.underLock(segment, each -> stillBad(number, each.nextSector()))) {
       throw new DamagedFileException(

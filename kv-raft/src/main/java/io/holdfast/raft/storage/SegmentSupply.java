@@ -9,11 +9,7 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Makes segment files: zero-filled and synced ahead of need, so that an append overwrites and its
- * sync has no metadata to write, and so that a full disk is noticed before anything depends on it.
- * Guarded by its own lock: the appending thread takes, the keeper prepares. Deletes them without
- * that lock, so that a truncation never waits for a segment to be filled. Whether the disk has room
- * for more is for {@link RoomAhead} to say, which hears of each of these steps.
+ * Preallocates zero-filled segments, so that appends need no metadata sync and a full disk is detected early. Thread-safe. Deletion takes no lock, so truncation never waits for preallocation. All changes are reported to {@link RoomAhead}.
  */
 final class SegmentSupply {
   static final String TEMPORARY = ".tmp";
@@ -37,16 +33,17 @@ final class SegmentSupply {
     this.latch = latch;
   }
 
-  /** Whether there was space for a segment, and is for a snapshot, as of the last step. */
+  /**
+ * Returns whether there is space for the next segment and snapshot.
+ */
   boolean hasRoomAhead() {
     return room.exists();
   }
 
   /**
-   * Makes the spare segment if there is none, ahead of need.
-   *
-   * @throws DiskFullException when that would take the place of a snapshot, or it is taken already
-   */
+ * Preallocates a segment if there is none.
+ * @throws DiskFullException if too little space would remain for a snapshot
+ */
   void prepare() {
     lock.lock();
     try {
@@ -65,11 +62,9 @@ final class SegmentSupply {
   }
 
   /**
-   * Puts a segment with this header in place, durably; it has the header's size or a larger one as
-   * {@code sectors} needs.
-   *
-   * @throws DiskFullException when there is no space; nothing has changed
-   */
+ * Durably creates a segment, enlarged if necessary to hold {@code sectors}.
+ * @throws DiskFullException if there is no space; nothing is changed
+ */
   Segment next(SegmentHeader wanted, int sectors) {
     lock.lock();
     try {
@@ -149,7 +144,7 @@ final class SegmentSupply {
     for (int at = 0; at < bytes; at += BLOCK) {
       file.write(zeros.clear().limit(Math.min(BLOCK, bytes - at)), at);
       if (at / BLOCK % 4 == 3) {
-        file.sync(); // in pieces, so that the log's own syncs never wait behind a whole segment
+        file.sync(); // sync incrementally to avoid delaying the log's own syncs
       }
     }
     file.sync();

@@ -12,20 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log on disk: records with consecutive indexes in preallocated segment files, one sync per
- * batch, a provable end (guarantees G8 to G12, G16; ADR 004).
- *
- * <p>Threads: {@link #append}, {@link #truncateBefore}, {@link #truncateAfter} and {@link #reset}
- * are called by one thread at a time (a lock inside makes a mistake harmless, not fast). Everything
- * else may be called by any thread beside it. A record is visible to readers once its append has
- * returned; a read that overlaps a truncation sees the log before or after it.
- *
- * <p>Interrupts: an interrupted reader is served and stays interrupted. The appending thread must
- * not be interrupted: an interrupt during its write is a fault, since nobody knows what has been
- * written.
- *
- * <p>After a {@link StorageFaultException} or a {@link DamagedFileException} every later call fails
- * with the same error; {@link StorageScope#onFault} has been told before the failing call returned.
+ * The on-disk Raft log: consecutive records in preallocated segments, with one sync per batch (guarantees G8 to G12, G16; ADR 004). <p>Writes are serialized, and reads may run concurrently. A record is visible once its append returns. A read that overlaps a truncation sees the log either before or after it. <p>Reads tolerate interrupts and preserve the flag. Interrupting a write is a fatal fault, because its result is unknown. <p>After a {@link StorageFaultException} or {@link DamagedFileException}, all later calls fail. {@link StorageScope#onFault} is notified before the first failing call returns.
  */
 public final class SegmentedLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
@@ -58,14 +45,11 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * Opens the log of a folder, or makes an empty one where the scope allows that. Reads and
-   * verifies every sector of every segment; cuts a provably torn last batch, and says so in the
-   * log.
-   *
-   * @throws DamagedFileException when anything else is wrong; nothing has been changed
-   * @throws StorageFaultException when the disk fails
-   * @throws DiskFullException when there is no space for a first segment
-   */
+ * Opens a log, or creates one if the scope allows. Verifies every sector, and discards and logs a torn last batch.
+ * @throws DamagedFileException on any other corruption; nothing is modified
+ * @throws StorageFaultException if the disk fails
+ * @throws DiskFullException if there is no space for the first segment
+ */
   public static SegmentedLog open(Path folder, LogOptions options) {
     var latch = new FaultLatch(options.scope().onFault());
     var log =
@@ -83,27 +67,32 @@ public final class SegmentedLog implements AutoCloseable {
     return log;
   }
 
-  /** The index of the first record, or of the one that will be the first. At least 1. */
+  /**
+ * Returns the first index, or the next index if empty. Always at least 1.
+ */
   public long firstIndex() {
     return index.first();
   }
 
-  /** The index of the last record; {@code firstIndex() - 1} when empty. */
+  /**
+ * Returns the last index, or {@code firstIndex() - 1} if empty.
+ */
   public long lastIndex() {
     return index.next() - 1;
   }
 
-  /** The term of a record, from memory; 0 when the log does not hold the index. */
+  /**
+ * Returns a record's term from memory, or 0 if the index is not in the log.
+ */
   public long termAt(long index) {
     latch.check();
     return this.index.termAt(index);
   }
 
   /**
-   * Reads a record and verifies it; null when the log does not hold the index.
-   *
-   * @throws DamagedFileException when the bytes fail their checks, or cannot be read
-   */
+ * Returns a verified record, or null if the index is not in the log.
+ * @throws DamagedFileException if it is corrupt or unreadable
+ */
   public @Nullable LogRecord read(long index) {
     latch.check();
     var location = this.index.locate(index);
@@ -125,16 +114,11 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * Appends records with the indexes that follow the last one; returns once all of them are durable
-   * (with {@link Fsync#RELAXED}: handed to the operating system). All of them or none are in the
-   * log after a crash.
-   *
-   * @throws IllegalArgumentException when the indexes do not follow
-   * @throws DiskFullException when no space could be reserved; nothing was written, and the call
-   *     may be repeated
-   * @throws StorageFaultException when the disk fails; final: whether the batch is on the disk is
-   *     unknown
-   */
+ * Appends records atomically, and syncs them unless the mode is {@link Fsync#RELAXED}.
+ * @throws IllegalArgumentException if the indexes are not consecutive
+ * @throws DiskFullException if there is no space; nothing is written and the call can be retried
+ * @throws StorageFaultException if the disk fails, which is fatal and leaves the outcome unknown
+ */
   public void append(List<LogRecord> batch) {
     if (batch.isEmpty()) {
       return;
@@ -181,7 +165,9 @@ public final class SegmentedLog implements AutoCloseable {
         });
   }
 
-  /** Drops the records after {@code lastKept}, durably; at least {@code firstIndex() - 1}. */
+  /**
+ * Durably drops the records after {@code lastKept}, which must be at least {@code firstIndex() - 1}.
+ */
   public void truncateAfter(long lastKept) {
     change(
         () -> {
@@ -197,7 +183,9 @@ public final class SegmentedLog implements AutoCloseable {
         });
   }
 
-  /** Drops all records, durably, and goes on with {@code nextIndex}. */
+  /**
+ * Durably drops all records and continues at {@code nextIndex}.
+ */
   public void reset(long nextIndex) {
     if (nextIndex < 1) {
       throw new IllegalArgumentException(
@@ -213,9 +201,8 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * Gives every record of a kind to a visitor, in order; for the start, when configurations are
-   * collected.
-   */
+ * Visits all records of one kind in order. Used to load configurations at startup.
+ */
   public void forEach(int kind, Consumer<LogRecord> visitor) {
     for (long at = index.nextOfKind(kind, 1);
         at < index.next();
@@ -228,32 +215,30 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * Reads and verifies all segments, beside appends, truncations and reads (guarantee G12). Takes
-   * about as long as reading the files; {@link ScrubPass} does it piece by piece.
-   *
-   * @throws DamagedFileException when anything is wrong; final, as for {@link #read}
-   */
+ * Verifies all segments concurrently with other operations (guarantee G12). {@link ScrubPass} is the incremental alternative.
+ * @throws DamagedFileException on corruption, which is fatal
+ */
   public void scrub() {
     latch.check();
     for (var file : scrubbing()) {
       try (file) {
         while (file.next() > 0) {
-          // The next piece.
+          // Each call verifies one chunk.
         }
       }
     }
   }
 
-  /** The same piece by piece. */
+  /**
+ * Returns an incremental scrub for each segment.
+ */
   List<FileScrub> scrubbing() {
     return new LogScrub(writing, chain, options.scope().disk(), latch).files();
   }
 
   /**
-   * Whether space for the next segment is reserved, and the next snapshot will find its place
-   * beside it, so that the log can take on more than the rest of the current segment. False tells
-   * the layer above to refuse growth (guarantee G15) before {@link #append} has to.
-   */
+ * Returns whether there is space for the next segment and snapshot. If not, callers should reject growth before {@link #append} fails (guarantee G15).
+ */
   public boolean hasRoomAhead() {
     return supply.hasRoomAhead();
   }
@@ -282,25 +267,31 @@ public final class SegmentedLog implements AutoCloseable {
     }
   }
 
-  /** Reserves the next segment if that is still to do. */
+  /**
+ * Preallocates the next segment if needed.
+ */
   void prepareSegment() {
     latch.check();
     supply.prepare();
   }
 
-  /** Proves the last frame, so that damage to it can no longer pass as torn. */
+  /**
+ * Marks the last frame durable, so that corruption cannot be mistaken for a torn write.
+ */
   void mark() {
     maintain(chain::settle);
   }
 
   /**
-   * Takes a failure that nobody foresaw for final: it may have broken off a change in the middle.
-   */
+ * Treats an unexpected failure as fatal, since it may have interrupted a write.
+ */
   HoldfastException broken(Throwable unforeseen) {
     return latch.failed("keeping the log", folder, unforeseen);
   }
 
-  /** Makes durable what relaxed appends have left. */
+  /**
+ * Syncs any unsynced appends.
+ */
   void syncIfRelaxed() {
     maintain(() -> chain.current().syncIfNeeded());
   }
@@ -315,7 +306,9 @@ public final class SegmentedLog implements AutoCloseable {
         });
   }
 
-  /** Runs under the lock; whatever breaks off a write in the middle is final. */
+  /**
+ * Runs a change under the write lock. Any failure during a write is fatal.
+ */
   private void maintain(Change change) {
     writing.lock();
     try {

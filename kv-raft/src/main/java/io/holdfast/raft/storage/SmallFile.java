@@ -7,10 +7,7 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * A small checksummed file that is replaced as a whole: temporary file, sync, rename, sync of the
- * folder. A crash leaves the old content or the new one. Form: magic (8 bytes), version (4), owner
- * (8), length of the body (4), body, CRC32C of all that (4), and nothing behind it. Guarded by its
- * owner.
+ * A small checksummed file, replaced atomically by write, sync, rename and directory sync. The format is magic (8 bytes), version (4), directory ID (8), body length (4), body and CRC32C (4). Not thread-safe.
  */
 final class SmallFile {
   private static final int HEADER_BYTES = 24;
@@ -131,10 +128,8 @@ final class SmallFile {
   }
 
   /**
-   * Makes durable what may so far be in the page cache only: after a failed sync a restart could
-   * otherwise read a content that the disk has never had, and build on it. Writes the same bytes in
-   * place, so that it needs no space.
-   */
+ * Rewrites the file in place and syncs it, which needs no free space. After a failed fsync, a restart could otherwise rely on content that exists only in the page cache.
+ */
   void settle() {
     var bytes = readAll();
     try (var file = disk.open(path)) {

@@ -14,9 +14,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot under its temporary name. With a {@link Meta} it puts header, chunks and end around
- * the content that it is given; without, it takes a finished file as it comes. Confined to one
- * thread at a time.
+ * A snapshot being written to a temporary file. With {@link Meta}, it adds the header, chunk framing and trailer; without, it copies a complete file verbatim. Not thread-safe.
  */
 final class SnapshotDraft extends OutputStream implements Draft {
   private final SnapshotFolder folder;
@@ -88,7 +86,9 @@ final class SnapshotDraft extends OutputStream implements Draft {
     return folder.publish(path);
   }
 
-  /** Gives the chunk to the disk. */
+  /**
+ * Writes the buffered chunk.
+ */
   private void emit() {
     int length = chunk.position() - Integer.BYTES;
     if (length > 0 && framed) {
@@ -133,9 +133,8 @@ final class SnapshotDraft extends OutputStream implements Draft {
   }
 
   /**
-   * Does nothing to what is written: it is the draft that is committed, not the stream that is
-   * closed.
-   */
+ * Does nothing; {@link #commit} writes the buffered data.
+ */
   @Override
   public void flush() {}
 

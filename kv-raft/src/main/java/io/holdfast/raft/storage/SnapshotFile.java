@@ -9,8 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * A durable snapshot file, open for reading. Thread-safe: nothing but the flag that it is retired
- * ever changes.
+ * A durable snapshot file that is open for reading. Thread-safe.
  */
 final class SnapshotFile implements Snapshot {
   private final Path path;
@@ -40,7 +39,9 @@ final class SnapshotFile implements Snapshot {
     }
   }
 
-  /** The same for a file in its place, whose name says what it covers. */
+  /**
+ * Opens and verifies a snapshot, and checks its file name against its metadata.
+ */
   static SnapshotFile openNamed(Path path, StorageScope scope) {
     try {
       var opened = open(path, scope.disk(), scope.cluster());
@@ -100,7 +101,9 @@ final class SnapshotFile implements Snapshot {
     }
   }
 
-  /** Ends reading. */
+  /**
+ * Closes the file, so that further reads report it as replaced.
+ */
   void retire() throws IOException {
     retired = true;
     file.close();

@@ -15,9 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots, each one checksummed file that appears at one stroke (guarantee G18): written under a
- * temporary name, synced, renamed, folder synced; only then are older ones deleted. Thread-safe;
- * one draft at a time.
+ * Stores snapshots as checksummed files. Each is written to a temporary file, synced and durably renamed before older ones are deleted (guarantee G18). Thread-safe; allows one draft at a time.
  */
 public final class SnapshotFolder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFolder.class);
@@ -43,12 +41,11 @@ public final class SnapshotFolder implements AutoCloseable {
   }
 
   /**
-   * What a snapshot stands for.
-   *
-   * @param lastIncludedIndex the last log index that its content covers
-   * @param lastIncludedTerm the term of that index
-   * @param opaque whatever the layer above wants beside it (such as the configuration); not copied
-   */
+ * Snapshot metadata.
+ * @param lastIncludedIndex the last log index included
+ * @param lastIncludedTerm the term of that entry
+ * @param opaque caller-defined data, such as the Raft configuration; not copied
+ */
   @SuppressWarnings("ArrayRecordComponent") // carried from codec to codec, never compared
   public record Meta(long lastIncludedIndex, long lastIncludedTerm, byte[] opaque) {
     /** Checks the ranges. */
@@ -64,9 +61,8 @@ public final class SnapshotFolder implements AutoCloseable {
   }
 
   /**
-   * Opens the folder, makes it if missing, clears unfinished drafts, and verifies the newest
-   * snapshot as a whole.
-   */
+ * Opens or creates the directory, deletes unfinished drafts and verifies the latest snapshot.
+ */
   public static SnapshotFolder open(Path folder, StorageScope scope) {
     var opened = new SnapshotFolder(folder, scope);
     try {
@@ -78,9 +74,8 @@ public final class SnapshotFolder implements AutoCloseable {
   }
 
   /**
-   * The newest one counts; were it damaged, an older one would be a step back in time, so nothing
-   * falls back to it.
-   */
+ * Loads the latest snapshot. There is no fallback to an older one, which would lose data.
+ */
   private void recover() throws IOException {
     disk.createFolder(folder);
     var names = disk.list(folder);
@@ -89,7 +84,7 @@ public final class SnapshotFolder implements AutoCloseable {
       hold(SnapshotFile.openNamed(folder.resolve(newest), scope));
     }
     disk.syncFolder(
-        folder); // what was renamed before a crash is durable before anything is deleted for it
+        folder); // persist any rename before deleting older files
     for (var name : names) {
       boolean outdated = SnapshotFormat.isSnapshot(name) && !name.equals(newest);
       if (outdated || name.endsWith(SegmentSupply.TEMPORARY)) {
@@ -98,7 +93,9 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /** The newest durable snapshot. */
+  /**
+ * Returns the latest durable snapshot, if any.
+ */
   public Optional<Snapshot> latest() {
     lock.lock();
     try {
@@ -109,17 +106,17 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /** Size of the newest durable snapshot's file in bytes; 0: there is none. Never fails. */
+  /**
+ * Returns the latest snapshot's file size, or 0 if none. Never throws.
+ */
   public long latestBytes() {
     return latestBytes;
   }
 
   /**
-   * Refuses a start without what the log has already given up: a log that begins after 1 needs a
-   * snapshot that reaches to it (guarantee G13).
-   *
-   * @throws DamagedFileException when there is none, or it ends before {@code logFirstIndex - 1}
-   */
+ * Checks that a snapshot covers all compacted log entries (guarantee G13).
+ * @throws DamagedFileException if none reaches {@code logFirstIndex - 1}
+ */
   public void requireCovers(long logFirstIndex) {
     requireCovers(
         folder, latest().map(each -> each.meta().lastIncludedIndex()).orElse(0L), logFirstIndex);
@@ -141,9 +138,8 @@ public final class SnapshotFolder implements AutoCloseable {
   }
 
   /**
-   * Begins a copy of another node's snapshot file, byte for byte as {@link Snapshot#read} gives
-   * them.
-   */
+ * Begins a verbatim copy of a peer's snapshot, as read by {@link Snapshot#read}.
+ */
   public Draft beginCopy() {
     return draft(null);
   }
@@ -222,7 +218,9 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /** The newest snapshot, to be verified piece by piece. */
+  /**
+ * Returns an incremental scrub of the latest snapshot, if any.
+ */
   List<FileScrub> scrubbing() {
     lock.lock();
     try {
@@ -233,7 +231,9 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /** Makes damage final unless the snapshot has been replaced meanwhile, or the folder closed. */
+  /**
+ * Reports fatal corruption unless the snapshot was replaced or the folder closed.
+ */
   void damagedIfLatest(SnapshotFile snapshot, DamagedFileException found) {
     boolean counts;
     lock.lock();
@@ -247,7 +247,9 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /** Once closed, the folder may be another's already, and so may be a draft of that name. */
+  /**
+ * Deletes a draft, except after close, when another process may own the directory.
+ */
   void discard(Path draft, DiskFile file) {
     lock.lock();
     try {
@@ -274,7 +276,9 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /** Ends reading and writing; a draft under way fails. Idempotent. */
+  /**
+ * Closes the folder and fails any unfinished draft. Idempotent.
+ */
   @Override
   public void close() {
     lock.lock();
@@ -293,44 +297,49 @@ public final class SnapshotFolder implements AutoCloseable {
 
   /** A durable snapshot. Immutable; usable by any thread. */
   public interface Snapshot {
-    /** What it stands for. */
+    /**
+ * Returns the metadata.
+ */
     Meta meta();
 
-    /** The file. */
+    /**
+ * Returns the file path.
+ */
     Path file();
 
-    /** Size of the whole file in bytes. */
+    /**
+ * Returns the file size in bytes.
+ */
     long fileBytes();
 
-    /** Verifies the whole file, then streams the content, checked again on the way. */
+    /**
+ * Verifies the whole file, then returns a stream that also verifies each chunk.
+ */
     InputStream content();
 
     /**
-     * Reads raw bytes of the verified file for sending; false when it has been replaced by a newer
-     * one meanwhile. The buffer is filled as far as the file goes.
-     */
+ * Reads raw bytes until the buffer is full or the file ends. Returns false if the snapshot has been replaced.
+ */
     boolean read(ByteBuffer into, long position);
   }
 
   /** A snapshot being written. Confined to one thread at a time. */
   public interface Draft extends AutoCloseable {
     /**
-     * Takes the bytes; closing it is not needed. Throws {@link DiskFullException} and {@link
-     * StorageFaultException}.
-     */
+ * Returns the output stream, which need not be closed. Writes may throw {@link DiskFullException} or {@link StorageFaultException}.
+ */
     OutputStream sink();
 
     /**
-     * Makes the snapshot durable and the newest one, then deletes older ones. A copy is verified
-     * first.
-     *
-     * @throws DamagedFileException when a copy fails its checks; the draft is gone, the older
-     *     snapshot stays
-     * @throws DiskFullException when there is no space; the same
-     */
+ * Verifies and durably installs the snapshot, then deletes older ones. If either exception is thrown, the draft is discarded and the old snapshot remains.
+ * @throws DamagedFileException if verification fails
+ * @throws DiskFullException if there is no space
+ */
     Snapshot commit();
 
-    /** Throws the draft away unless it was committed. */
+    /**
+ * Discards the draft unless it was committed.
+ */
     @Override
     void close();
   }

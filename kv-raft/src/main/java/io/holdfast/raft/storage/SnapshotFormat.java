@@ -6,9 +6,7 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The bytes around a snapshot's content: a header with its own CRC32C; chunks of at most 64 KiB,
- * each with its length and CRC32C; an empty chunk, the length of the content, and a CRC32C of
- * everything before it.
+ * The snapshot file format: a header with a CRC32C; chunks of up to 64 KiB, each with a length and CRC32C; then an empty chunk, the content length and a CRC32C of the whole file.
  */
 final class SnapshotFormat {
   static final int CHUNK_BYTES = 64 << 10;
@@ -41,7 +39,9 @@ final class SnapshotFormat {
     return bytes.putInt(crc(bytes.duplicate().flip())).flip();
   }
 
-  /** How long the opaque part is, by the fixed part of a header. */
+  /**
+ * Reads the length of the opaque data from the fixed header.
+ */
   static int opaqueBytes(ByteBuffer fixed, Path file) {
     long magic = fixed.getLong(0);
     int length = fixed.getInt(36);

@@ -7,9 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the newest snapshot while a newer one may take its place. A snapshot never changes; what
- * goes wrong with one that has been replaced meanwhile is nothing. Confined to one thread at a
- * time.
+ * Verifies the latest snapshot, ignoring errors if it is replaced meanwhile. Not thread-safe.
  */
 final class SnapshotScrub implements FileScrub {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotScrub.class);

@@ -8,8 +8,7 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The content of a snapshot file, every chunk checked before a byte of it is given out, the whole
- * file checked when the end is reached. Confined to one thread at a time.
+ * Streams a snapshot's content, verifying each chunk before use and the whole file at the end. Not thread-safe.
  */
 final class SnapshotStream extends InputStream {
   private final Path path;
@@ -35,7 +34,9 @@ final class SnapshotStream extends InputStream {
     return meta;
   }
 
-  /** Reads to the end and throws where anything is wrong; returns the size of the file. */
+  /**
+ * Verifies the rest of the file and returns its size.
+ */
   long verify() {
     while (fill()) {
       chunk.position(chunk.limit());
@@ -44,9 +45,8 @@ final class SnapshotStream extends InputStream {
   }
 
   /**
-   * Verifies so many bytes more, up to a chunk beyond, or what is left; how many, 0 at the end. The
-   * first call counts the header, too.
-   */
+ * Verifies about {@code bytes} more, rounded up to a chunk. Returns the count, initially including the header, or 0 at the end.
+ */
   int verify(int bytes) {
     long from = verified;
     while (position - from < bytes && fill()) {
@@ -74,7 +74,9 @@ final class SnapshotStream extends InputStream {
     return count;
   }
 
-  /** Whether there is a byte left, after getting the next chunk if need be. */
+  /**
+ * Loads the next chunk if necessary and returns whether data remains.
+ */
   private boolean fill() {
     if (chunk.hasRemaining()) {
       return true;

@@ -4,15 +4,12 @@ import io.holdfast.kv.HoldfastException;
 import java.util.function.Consumer;
 
 /**
- * To whom files belong, how they reach the disk, and who is told when that fails.
- *
- * @param owner the stamp of this data directory; the log and the vote refuse files that carry
- *     another one
- * @param cluster the stamp of the cluster; snapshots, which travel between nodes, carry this one
+ * The context shared by a directory's files.
+ * @param owner the directory ID required in log and vote files
+ * @param cluster the cluster ID hash required in snapshots, which move between nodes
  * @param presence whether files may be missing
- * @param disk the way to the disk
- * @param onFault is told of a final fault inside the failing call, before that call returns, so
- *     that a node can stop before anything leaves it; must not throw nor call back into the storage
+ * @param disk the file system
+ * @param onFault called before a fatally failing call returns, so that the node can stop first; must not throw or call the storage
  */
 public record StorageScope(
     long owner,
@@ -22,24 +19,29 @@ public record StorageScope(
     Consumer<? super HoldfastException> onFault) {
 
   /**
-   * A scope for files that belong to no data directory, such as in tests: new files allowed, the
-   * real disk.
-   */
+ * Returns a scope on the real disk without a data directory, in which files may be created.
+ */
   public static StorageScope standalone() {
     return new StorageScope(0, 0, Presence.MAY_BE_NEW, Disk.real(), fault -> {});
   }
 
-  /** The same with another listener for faults. */
+  /**
+ * Returns a copy with the given fault listener.
+ */
   public StorageScope onFault(Consumer<? super HoldfastException> listener) {
     return new StorageScope(owner, cluster, presence, disk, listener);
   }
 
-  /** The same over another disk. */
+  /**
+ * Returns a copy that uses the given disk.
+ */
   public StorageScope over(Disk other) {
     return new StorageScope(owner, cluster, presence, other, onFault);
   }
 
-  /** The same with files required or not. */
+  /**
+ * Returns a copy with the given policy for missing files.
+ */
   public StorageScope with(Presence other) {
     return new StorageScope(owner, cluster, other, disk, onFault);
   }

@@ -8,11 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The current term and the vote given in it: one small checksummed file, replaced as a whole.
- * Guarded by a lock of its own: any thread may call.
- *
- * <p>There is never a fall-back to an older copy, and a file that is missing where one must be is
- * damage and not a fresh start: a node that forgets its vote can vote twice (guarantee G13).
+ * Persists the Raft term and vote in an atomically replaced file. Thread-safe. <p>A missing or corrupt file is an error, with no fallback, because a node that loses its vote could vote twice (guarantee G13).
  */
 public final class VoteFile implements AutoCloseable {
   private static final String NAME = "vote";
@@ -40,11 +36,10 @@ public final class VoteFile implements AutoCloseable {
   }
 
   /**
-   * A term and who got this node's vote in it.
-   *
-   * @param term from 0
-   * @param votedFor the candidate as the layer above names it; empty when none got the vote
-   */
+ * The Raft term and vote.
+ * @param term the term, at least 0
+ * @param votedFor the candidate's ID, or empty if no vote was cast
+ */
   public record Vote(long term, String votedFor) {
     /** Before the first term. */
     public static final Vote NONE = new Vote(0, "");
@@ -58,12 +53,10 @@ public final class VoteFile implements AutoCloseable {
   }
 
   /**
-   * Opens the vote of a folder. Where the scope allows new files and there is none, {@link
-   * Vote#NONE} is written.
-   *
-   * @throws DamagedFileException when the file is missing but required, or fails its checks
-   * @throws StorageFaultException when the disk fails
-   */
+ * Opens the vote file, creating it with {@link Vote#NONE} if the scope allows.
+ * @throws DamagedFileException if it is corrupt, or missing but required
+ * @throws StorageFaultException if the disk fails
+ */
   public static VoteFile open(Path folder, StorageScope scope) {
     var latch = new FaultLatch(scope.onFault());
     var path = folder.resolve(NAME);
@@ -88,9 +81,8 @@ public final class VoteFile implements AutoCloseable {
   }
 
   /**
-   * What the file of a folder says, or {@link Vote#NONE} where the scope allows that there is none
-   * yet; changes nothing.
-   */
+ * Reads the vote without modifying anything. Returns {@link Vote#NONE} if the file is legitimately absent.
+ */
   static Vote look(Path folder, StorageScope scope) {
     var path = folder.resolve(NAME);
     var file = new SmallFile(path, MAGIC, VERSION, scope, new FaultLatch(scope.onFault()));
@@ -108,12 +100,10 @@ public final class VoteFile implements AutoCloseable {
   }
 
   /**
-   * Refuses an older copy that was put back: a node notes a term here before it stores anything of
-   * that term (guarantee G13).
-   *
-   * @param storedTerm the highest term that the log or a snapshot knows
-   * @throws DamagedFileException when this file has not got that far
-   */
+ * Detects a stale vote file. A term is always persisted here before its entries (guarantee G13).
+ * @param storedTerm the highest term in the log or snapshot
+ * @throws DamagedFileException if this file's term is lower
+ */
   public void requireReaches(long storedTerm) {
     requireReaches(folder, current, storedTerm);
   }
@@ -128,20 +118,19 @@ public final class VoteFile implements AutoCloseable {
     }
   }
 
-  /** The last vote written. Never touches the disk. */
+  /**
+ * Returns the last written vote from memory.
+ */
   public Vote read() {
     latch.check();
     return current;
   }
 
   /**
-   * Replaces the vote; returns once it is durable, file and folder. A full disk does not keep it
-   * from that, since a node that cannot vote has to stop.
-   *
-   * @throws DiskFullException when somebody else has taken even what was kept for it; the vote
-   *     before still stands
-   * @throws StorageFaultException when the disk fails; final
-   */
+ * Durably replaces the vote. Uses reserved space on a full disk, because a node that cannot vote must stop.
+ * @throws DiskFullException if the reserve was taken too; the old vote is kept
+ * @throws StorageFaultException if the disk fails, which is fatal
+ */
   public void write(Vote vote) {
     lock.lock();
     try {
@@ -162,7 +151,9 @@ public final class VoteFile implements AutoCloseable {
     }
   }
 
-  /** Verifies the file and that it says what this node goes by. */
+  /**
+ * Returns a check that the stored vote matches the one in memory.
+ */
   FileScrub scrubbing() {
     return FileScrub.atOnce(
         () -> {
@@ -188,7 +179,9 @@ public final class VoteFile implements AutoCloseable {
     return bytes;
   }
 
-  /** Holds nothing open; a scrub finds nothing any more. */
+  /**
+ * Disables further writes and scrubs.
+ */
   @Override
   public void close() {
     lock.lock();

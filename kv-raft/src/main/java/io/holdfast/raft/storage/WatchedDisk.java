@@ -9,24 +9,22 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A disk that knows which of its changing calls have not returned yet, and for how long, so that a
- * hung one can be told by name (guarantee G17). Reads are not counted: nothing that is acknowledged
- * waits for one.
- *
- * <p>It has a time of its own, which {@link #pass} moves on, so that a pause of the whole process
- * is not charged to the disk. Thread-safe: a concurrent set of calls; only one thread moves the
- * time.
+ * Tracks pending disk modifications so that a hung one can be reported (guarantee G17). Reads are not tracked, since no acknowledgement depends on them. <p>Time advances only through {@link #pass}, which lets the caller exclude process pauses. Thread-safe.
  */
 public final class WatchedDisk extends ForwardingDisk {
   private final Set<Call> calls = ConcurrentHashMap.newKeySet();
   private volatile long now;
 
-  /** Over {@code disk}. */
+  /**
+ * Creates a disk that monitors {@code disk}.
+ */
   public WatchedDisk(Disk disk) {
     super(disk);
   }
 
-  /** A call that has not returned. Compares by identity: two of the same are two calls. */
+  /**
+ * A pending operation, compared by identity.
+ */
   public static final class Call {
     private final String what;
     private final Path file;
@@ -38,29 +36,39 @@ public final class WatchedDisk extends ForwardingDisk {
       this.since = since;
     }
 
-    /** What is being done, such as {@code sync}. */
+    /**
+ * Returns the operation name, such as {@code sync}.
+ */
     public String what() {
       return what;
     }
 
-    /** The file or folder it is done to. */
+    /**
+ * Returns the affected file or directory.
+ */
     public Path file() {
       return file;
     }
   }
 
-  /** Moves the time on, from one thread at a time. */
+  /**
+ * Advances the clock. Calls must not overlap.
+ */
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes it
   public void pass(Duration time) {
     now += time.toNanos();
   }
 
-  /** The calls under way. */
+  /**
+ * Returns the pending operations.
+ */
   public List<Call> underWay() {
     return List.copyOf(calls);
   }
 
-  /** How long a call has been under way, to the step of {@link #pass}. */
+  /**
+ * Returns an operation's duration, as measured by {@link #pass}.
+ */
   public Duration age(Call call) {
     return Duration.ofNanos(now - call.since);
   }

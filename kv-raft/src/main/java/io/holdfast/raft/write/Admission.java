@@ -4,9 +4,7 @@ import io.holdfast.kv.OverloadedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the commands without an answer, and refuses what would be too many (guarantee G35).
- * Commands that keep or free what clients hold have a lane of their own above the bound, so that
- * overload does not turn into lost leases. Guarded by the {@link Batcher}.
+ * Limits the number and size of pending commands (guarantee G35). Priority commands have extra capacity, so that overload does not expire leases. Guarded by the {@link Batcher}.
  */
 final class Admission {
   private final BatchLimits limits;
@@ -18,9 +16,8 @@ final class Admission {
   }
 
   /**
-   * Lets a submission in; null, or why not. A single one may be larger than the bound when nothing
-   * else is in flight.
-   */
+ * Admits a command and returns null, or returns the rejection. An oversized command is admitted if nothing else is pending.
+ */
   @Nullable OverloadedException enter(Submission submission) {
     int mostCommands =
         limits.commandsInFlight() + (submission.vital() ? limits.reservedCommands() : 0);

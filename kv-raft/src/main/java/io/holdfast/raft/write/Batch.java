@@ -11,8 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Commands that share one log entry. Immutable. Whoever has claimed it from the {@link Batcher},
- * and nobody else, answers its commands.
+ * Commands that share one log entry. Only the thread that claims the batch from the {@link Batcher} may complete them. Immutable.
  */
 final class Batch {
   private final long term;
@@ -25,7 +24,9 @@ final class Batch {
     this.bytes = bytes;
   }
 
-  /** The term in which it was sealed; its entry must be of that term. */
+  /**
+ * Returns the term in which the batch was sealed and must be appended.
+ */
   long term() {
     return term;
   }
@@ -50,12 +51,16 @@ final class Batch {
     return bytes;
   }
 
-  /** Whether its oldest command has been held for too long. */
+  /**
+ * Returns whether the oldest command has passed its deadline.
+ */
   boolean isOverdue(WaitLimit waitLimit) {
     return waitLimit.isOver(submissions.get(0).heldUntil());
   }
 
-  /** Those of its submissions that {@code which} picks, as a batch in its place. */
+  /**
+ * Returns a batch of the matching submissions.
+ */
   Batch only(Predicate<Submission> which) {
     List<Submission> picked = submissions.stream().filter(which).toList();
     return new Batch(term, picked, picked.stream().mapToLong(Submission::bytes).sum());
@@ -67,12 +72,16 @@ final class Batch {
     }
   }
 
-  /** Nothing of it ever happens (guarantee G6). */
+  /**
+ * Fails all commands as definitely not applied (guarantee G6).
+ */
   void failUnwritten(HoldfastException cause) {
     fail(() -> new UnavailableException("nothing was written: " + cause.getMessage(), cause));
   }
 
-  /** It may happen or not (guarantee G6). */
+  /**
+ * Fails all commands as indeterminate (guarantee G6).
+ */
   void failUnknown(HoldfastException cause) {
     fail(
         () ->
@@ -83,7 +92,9 @@ final class Batch {
                 cause));
   }
 
-  /** Each caller gets an exception of its own, since waiting adds traces to it. */
+  /**
+ * Creates an exception per caller, because blocking calls attach their stack traces.
+ */
   void fail(Supplier<? extends HoldfastException> cause) {
     submissions.forEach(submission -> submission.answer().completeExceptionally(cause.get()));
   }

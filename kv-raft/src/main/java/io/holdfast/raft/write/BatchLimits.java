@@ -3,18 +3,14 @@ package io.holdfast.raft.write;
 import io.holdfast.kv.InvalidArgumentException;
 
 /**
- * How much work a replicated log takes on at once.
- *
- * @param batchCommands most commands in one log entry
- * @param batchBytes commands are added to a log entry until it has this many bytes, at most {@value
- *     #MOST_BATCH_BYTES}; the last one may take it beyond
- * @param batchesUnderWay log entries that may be on their way to the disk at once; the next one
- *     fills meanwhile
- * @param commandsInFlight commands without an answer, above which further ones are refused
- * @param bytesInFlight the same in bytes
- * @param reservedCommands so many more are taken of the commands that keep or free what clients
- *     hold
- * @param reservedBytes the same in bytes
+ * Limits on batching and pending writes. This is advanced API.
+ * @param batchCommands the maximum number of commands per log entry
+ * @param batchBytes the size at which a batch is sealed, at most {@value #MOST_BATCH_BYTES}; its last command may exceed it
+ * @param batchesUnderWay the maximum number of uncommitted batches
+ * @param commandsInFlight the maximum number of pending commands
+ * @param bytesInFlight the maximum total size of pending commands
+ * @param reservedCommands extra command capacity for renewals, releases and deletes
+ * @param reservedBytes extra byte capacity for those commands
  */
 public record BatchLimits(
     int batchCommands,
@@ -31,13 +27,14 @@ public record BatchLimits(
   public static final BatchLimits DEFAULT =
       new BatchLimits(2048, 1 << 20, 1, 16_384, 64 << 20, 1024, 4 << 20);
 
-  /** Entries under way stay this far below the engine's queue, which would block when full. */
+  /**
+ * Well below the size of JRaft's queue, which blocks when full.
+ */
   private static final int MOST_BATCHES_UNDER_WAY = 64;
 
   /**
-   * With the largest command ({@link io.holdfast.kv.command.CommandRules#MOST_COMMAND_BYTES}) still
-   * well below what one write to the log can hold.
-   */
+ * Leaves space for the largest possible command within one log write.
+ */
   static final int MOST_BATCH_BYTES = 64 << 20;
 
   /** Checks the ranges. */

@@ -17,27 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Group commit: commands gather in an open batch, which is sealed as soon as the disk is free for
- * it; while that one is made durable, the next one fills. Alone, a command is sealed at once, by
- * the thread that submits it.
- *
- * <p>Commands that come while there is no leader are held, bounded as all that is under way, and
- * handed over once there is one; what was handed over and certainly not written goes back to its
- * place ({@link #retry}). Each may be held for as long as {@link WaitLimit} says, all in all.
- *
- * <p>Every command is answered exactly once. Commands of one thread keep their order.
- *
- * <p>Threads: any. All fields are guarded by {@link #lock}; batches are given to the outlet outside
- * of it, by one thread at a time ({@link #sealing}), and answers are completed outside of it.
+ * Implements group commit: commands collect in an open batch while the previous one is being committed. On an idle log, the submitting thread seals its command immediately. <p>Commands wait for a leader until their {@link WaitLimit}. Batches that were definitely not written return to the front of the queue. Each command completes exactly once, and commands from one thread keep their order. <p>Thread-safe. Batches are dispatched outside {@link #lock}, by one thread at a time, and futures complete outside it too.
  */
 final class Batcher {
   /** Takes sealed batches, one at a time and in order. */
   @FunctionalInterface
   interface Outlet {
     /**
-     * Must not wait; what becomes of the batch is told to the batcher. When it throws, the fate of
-     * the batch is taken to be unknown.
-     */
+ * Dispatches a batch without blocking. If this throws, the outcome is treated as unknown.
+ */
     void accept(Batch batch);
   }
 
@@ -56,9 +44,8 @@ final class Batcher {
   private boolean sealing;
 
   /**
-   * {@code roomToGrow} tells whether commands that ask for more may be written; it is asked under
-   * the lock.
-   */
+ * Creates a batcher. {@code roomToGrow} is called under the lock to check for disk space.
+ */
   Batcher(BatchLimits limits, WaitLimit waitLimit, BooleanSupplier roomToGrow, Outlet outlet) {
     this.limits = limits;
     this.waitLimit = waitLimit;
@@ -68,12 +55,16 @@ final class Batcher {
     this.sealed = new SealedBatches(limits.batchesUnderWay());
   }
 
-  /** Takes a command in, or answers it with the reason why not. */
+  /**
+ * Queues a command, or returns a failed future if it is rejected.
+ */
   CompletableFuture<Outcome> submit(Command command) {
     return submit(Submission.of(command, waitLimit));
   }
 
-  /** The same for a command that has been counted, as {@link Submission#bytes} is. */
+  /**
+ * Queues a command whose encoded size is known.
+ */
   CompletableFuture<Outcome> submit(Command command, long bytes) {
     return submit(Submission.of(command, bytes, waitLimit));
   }
@@ -99,9 +90,8 @@ final class Batcher {
   }
 
   /**
-   * Puts a command behind everything that the next batch holds. Dropped, since it will be asked for
-   * again, when it cannot be taken or one such waits already.
-   */
+ * Appends a periodic command to the end of the next batch. It is dropped if it cannot be accepted or one is already queued.
+ */
   void submitLast(Command command) {
     var submission = Submission.of(command, waitLimit);
     Batch next = null;
@@ -123,14 +113,18 @@ final class Batcher {
     return standing != null ? standing : admission.enter(submission);
   }
 
-  /** Seals on this thread until there is nothing more to seal, or no place for it. */
+  /**
+ * Dispatches batches until the queue is empty or the in-flight limit is reached.
+ */
   private void seal(@Nullable Batch first) {
     for (Batch batch = first; batch != null; batch = nextOrEnd()) {
       handOver(batch);
     }
   }
 
-  /** Whatever the outlet throws ends this batch, and no later one. */
+  /**
+ * Dispatches a batch. An exception fails only this batch.
+ */
   private void handOver(Batch batch) {
     try {
       outlet.accept(batch);
@@ -157,7 +151,9 @@ final class Batcher {
     }
   }
 
-  /** The next batch, when this thread is to hand it over. */
+  /**
+ * Returns the next batch for this thread to dispatch, or null.
+ */
   private @Nullable Batch beginSealing() {
     if (sealing || open.isEmpty() || sealed.isFull() || intake.term() == 0) {
       return null;
@@ -168,12 +164,16 @@ final class Batcher {
     return batch;
   }
 
-  /** The batch is durable: the disk is free for the next one. */
+  /**
+ * Marks a batch as committed, so that the next one can be dispatched.
+ */
   void committed(Batch batch) {
     change(() -> sealed.settle(batch));
   }
 
-  /** The batch was applied. */
+  /**
+ * Completes the commands of an applied batch.
+ */
   void applied(Batch batch, List<Outcome> outcomes) {
     if (claim(batch)) {
       batch.complete(outcomes);
@@ -181,9 +181,8 @@ final class Batcher {
   }
 
   /**
-   * The batch will not be applied as far as is known here; {@code cause} says how much is known, in
-   * an exception of its own for each caller.
-   */
+ * Fails a batch. {@code cause} creates one exception per caller.
+ */
   void failed(Batch batch, Supplier<? extends HoldfastException> cause) {
     if (claim(batch)) {
       batch.fail(cause);
@@ -192,11 +191,9 @@ final class Batcher {
   }
 
   /**
-   * The batch was refused, with nothing written, by a leader that may still take what is vital.
-   *
-   * @return the vital part, which takes the place of the whole and waits for its answer; null:
-   *     there is no such part, or nothing else, and all of it has been refused
-   */
+ * Fails the ordinary commands of a batch that the leader rejected.
+ * @return the priority commands to resend, or null if the batch was not mixed and has failed entirely
+ */
   @Nullable Batch refuseGrowth(Batch batch, Supplier<? extends HoldfastException> cause) {
     Batch vital = batch.only(Submission::vital);
     Batch growing = batch.only(each -> !each.vital());
@@ -208,7 +205,9 @@ final class Batcher {
     return vital;
   }
 
-  /** False: the batch has been answered. */
+  /**
+ * Splits a batch, or returns false if it has already completed.
+ */
   private boolean split(Batch batch, Batch stays, Batch leaves) {
     lock.lock();
     try {
@@ -223,10 +222,8 @@ final class Batcher {
   }
 
   /**
-   * The batch was certainly not written, and another try may do: its commands go back to their
-   * place before all that came after them, and wait there for a leader, but for those that have
-   * been held for too long.
-   */
+ * Returns a definitely unwritten batch to the front of the queue and fails overdue commands.
+ */
   void retry(Batch batch) {
     Batch next;
     Batch overdue;
@@ -254,7 +251,9 @@ final class Batcher {
     seal(next);
   }
 
-  /** Refuses what has waited for too long; to be called at every tick. */
+  /**
+ * Fails overdue commands. Call on every tick.
+ */
   void giveUpHeld() {
     Batch overdue;
     lock.lock();
@@ -280,7 +279,9 @@ final class Batcher {
                     + " again"));
   }
 
-  /** Only the first to claim a batch may answer it. */
+  /**
+ * Returns true for the first caller only, which must complete the batch.
+ */
   private boolean claim(Batch batch) {
     lock.lock();
     try {
@@ -301,7 +302,9 @@ final class Batcher {
     }
   }
 
-  /** Commands that were taken in and have no answer yet. */
+  /**
+ * Returns the number of pending commands.
+ */
   int waiting() {
     lock.lock();
     try {
@@ -311,7 +314,9 @@ final class Batcher {
     }
   }
 
-  /** Why a write of ordinary size would be refused now; null when it would be taken. */
+  /**
+ * Returns the reason an ordinary write would be rejected now, or null.
+ */
   @Nullable HoldfastException refusal() {
     lock.lock();
     try {
@@ -322,7 +327,9 @@ final class Batcher {
     }
   }
 
-  /** The same for one that is {@code vital}, or not, whether anybody leads or not. */
+  /**
+ * Returns the reason a write of the given priority would be rejected, ignoring leadership, or null.
+ */
   @Nullable HoldfastException refusal(boolean vital) {
     lock.lock();
     try {
@@ -332,17 +339,23 @@ final class Batcher {
     }
   }
 
-  /** Hands commands over from now on, for entries of {@code newTerm}. */
+  /**
+ * Starts dispatching batches in {@code newTerm}.
+ */
   void lead(long newTerm) {
     change(() -> intake.lead(newTerm));
   }
 
-  /** Hands nothing over until {@link #lead}: what is taken in is held. */
+  /**
+ * Holds commands until the next {@link #lead}.
+ */
   void follow() {
     change(intake::follow);
   }
 
-  /** Takes no commands until {@link #resume}: the disk is full, and what was handed over waits. */
+  /**
+ * Fails pending commands and rejects new ones until {@link #resume}, because the disk is full.
+ */
   void pause(UnavailableException cause) {
     claimAll(() -> intake.pause(cause), cause).run();
   }
@@ -353,17 +366,15 @@ final class Batcher {
   }
 
   /**
-   * Takes no command any more, and acknowledges none that waits, from the moment this returns; what
-   * is returned tells them so. The first cause stays.
-   */
+ * Permanently stops accepting and acknowledging commands, keeping the first cause. Returns a task that fails the pending ones.
+ */
   Runnable stop(UnavailableException cause) {
     return claimAll(() -> intake.end(cause), cause);
   }
 
   /**
-   * Takes no command any more, and waits a while until everything is answered. The first cause
-   * stays.
-   */
+ * Stops accepting commands and waits up to {@code atMost} for pending ones. Keeps the first cause.
+ */
   void drain(UnavailableException cause, Duration atMost) throws InterruptedException {
     lock.lock();
     try {
@@ -377,7 +388,9 @@ final class Batcher {
     }
   }
 
-  /** What could not be handed over before {@code change}, and can after it, is. */
+  /**
+ * Applies a change under the lock, then dispatches any batch that it unblocked.
+ */
   private void change(Runnable change) {
     Batch next;
     lock.lock();
@@ -390,7 +403,9 @@ final class Batcher {
     seal(next);
   }
 
-  /** What the group has not seen certainly never happens; what it has seen may. */
+  /**
+ * Returns a task that fails queued commands as unavailable and dispatched ones as indeterminate.
+ */
   private Runnable claimAll(Runnable change, UnavailableException cause) {
     Batch waiting;
     List<Batch> handedOver;

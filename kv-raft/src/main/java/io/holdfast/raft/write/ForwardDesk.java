@@ -18,30 +18,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a leader takes the batches of its followers. In one term each is proposed once, however
- * often it is asked for (but where the group refused it, as while the lead is handed on, which may
- * fail), and never after a later one of the same node: so a node whose connection was cut can ask
- * again without writing twice or out of order (guarantee G6).
- *
- * <p>A batch is taken or refused as a whole. Where the disk is short, one that is vital throughout
- * is taken, and of any other its node asks again for the vital part ({@link Forwarder}).
- *
- * <p>Thread-safe; guarded by its monitor, under which batches are proposed, so that they get their
- * places in the order of their numbers.
+ * Handles forwarded batches on the leader. Within a term, each batch is appended at most once and never after a later batch from the same node, so followers can safely resend (guarantee G6). A batch rejected during a leadership transfer may be proposed again. <p>Batches are accepted or rejected whole. On a full disk, only batches of priority commands are accepted; {@link Forwarder} resends those separately. <p>Thread-safe. Proposing under the monitor preserves the order.
  */
 final class ForwardDesk {
   private static final Logger logger = LoggerFactory.getLogger(ForwardDesk.class);
 
-  /** What is known of so many starts of nodes; one lasts for as long as its node runs. */
+  /**
+ * The maximum number of follower process instances tracked for deduplication.
+ */
   private static final int MOST_RUNS = 1024;
 
-  /** Whether commands are refused at this moment, and why. */
+  /**
+ * Returns the reason commands are currently rejected, or null.
+ */
   @FunctionalInterface
   interface Refusals {
     @Nullable HoldfastException of(boolean vital);
   }
 
-  /** The way to the group; must not wait. */
+  /**
+ * Proposes a batch without blocking.
+ */
   @FunctionalInterface
   interface Proposing {
     void propose(Request request, ForwardedBatch batch);
@@ -62,7 +59,9 @@ final class ForwardDesk {
       };
   private long term;
 
-  /** {@code committed}: up to which index a quorum has the log, by what this leader knows. */
+  /**
+ * Creates a handler. {@code committed} supplies the leader's commit index.
+ */
   ForwardDesk(
       LongPredicate leadsIn, Refusals refusals, Proposing proposing, LongSupplier committed) {
     this.committed = committed;
@@ -71,7 +70,9 @@ final class ForwardDesk {
     this.proposing = proposing;
   }
 
-  /** A follower asks for an entry; it is told by {@code answer}, at any time and on any thread. */
+  /**
+ * Handles a forwarded batch. The response may be delivered on any thread.
+ */
   void ask(Request request, Consumer<byte[]> answer) {
     ForwardedBatch batch = take(request);
     if (batch == null) {
@@ -82,9 +83,8 @@ final class ForwardDesk {
   }
 
   /**
-   * The same in the form that it comes in; a form that this release does not know is refused, since
-   * nodes of a newer one may be among the followers.
-   */
+ * Decodes and handles a request, rejecting unknown formats from newer releases.
+ */
   void ask(byte[] request, Consumer<byte[]> answer) {
     Request read;
     try {
@@ -98,7 +98,9 @@ final class ForwardDesk {
     ask(read, answer);
   }
 
-  /** The batch that tells of it; null: this node does not lead in its term, or no more. */
+  /**
+ * Returns the new or existing proposal, or null if this node is not leader in the request's term.
+ */
   private synchronized @Nullable ForwardedBatch take(Request request) {
     if (!leadsIn.test(request.term())) {
       return null;
@@ -114,15 +116,14 @@ final class ForwardDesk {
     }
     var batch = new ForwardedBatch(committed);
     if (newest != null && newest.number() > number) {
-      // Its node has given this one up, or has more than one under way: it must not come in now,
-      // and what became of it before is not known here any more.
+      // Appending now would reorder the follower's writes, and any earlier outcome is no longer known.
       batch.failed(
           () -> new IndeterminateException("a later batch of the node has come before it"));
       return batch;
     }
     HoldfastException refusal = refusal(request.commands());
     if (refusal instanceof StoreClosedException) {
-      // This node goes; whoever leads next will take it.
+      // This node is closing, so let the follower retry on the next leader.
       return null;
     }
     runs.put(request.origin().run(), new Newest(number, batch));
@@ -134,7 +135,9 @@ final class ForwardDesk {
     return batch;
   }
 
-  /** Why they are refused, if so; most of the time nothing is, whatever they are. */
+  /**
+ * Returns the rejection or null, inspecting the commands only if ordinary writes are blocked.
+ */
   private @Nullable HoldfastException refusal(List<Command> commands) {
     HoldfastException growth = refusals.of(false);
     return growth != null && commands.stream().allMatch(Submission::isVital)

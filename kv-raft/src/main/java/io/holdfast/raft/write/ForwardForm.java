@@ -10,7 +10,9 @@ import io.holdfast.kv.command.Origin;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** What a follower asks its leader, and the leader's answer, as bytes. Stateless. */
+/**
+ * Encodes forwarded writes and the leader's replies.
+ */
 final class ForwardForm {
   private static final int VERSION = 1;
   private static final int USUAL_COMMAND_BYTES = 128;
@@ -18,29 +20,35 @@ final class ForwardForm {
   private ForwardForm() {}
 
   /**
-   * Asks for an entry.
-   *
-   * @param term that the leader must still lead in: otherwise nothing is written
-   * @param origin by which the follower recognises the entry once it is applied
-   */
+ * A forwarded batch.
+ * @param term the only term in which it may be appended
+ * @param origin lets the follower recognize the applied entry
+ */
   record Request(long term, Origin origin, List<Command> commands) {}
 
-  /** What became of a request. */
+  /**
+ * The leader's reply to a forwarded batch.
+ */
   sealed interface Reply {
     /**
-     * A quorum has the entry: every node applies it, the asking one, too.
-     *
-     * @param committed up to which index a quorum has the log, this entry included; 0: not told
-     */
+ * The batch was committed.
+ * @param committed a commit index that includes it, or 0 if unknown
+ */
     record Taken(long committed) implements Reply {}
 
-    /** Nothing was written, and nothing will be: {@code why} is a message that says so. */
+    /**
+ * The batch was rejected and will never be written.
+ */
     record Refused(String why) implements Reply {}
 
-    /** Nothing was written: who was asked does not lead in that term, or not yet. */
+    /**
+ * The batch was not written because the receiver is not leader in that term.
+ */
     record NotLeading() implements Reply {}
 
-    /** The leader does not know; whoever asked learns it from the entries that it applies. */
+    /**
+ * The outcome is unknown. The follower determines it from the entries it applies.
+ */
     record Unknown() implements Reply {}
   }
 
@@ -55,10 +63,9 @@ final class ForwardForm {
   }
 
   /**
-   * Reads a request.
-   *
-   * @throws DamagedException when the bytes are none, or of a newer version
-   */
+ * Decodes a request.
+ * @throws DamagedException if it is malformed or has a newer version
+ */
   static Request request(byte[] bytes) {
     var in = new BinaryReader("forwarded batch", ByteBuffer.wrap(bytes));
     try {
@@ -91,10 +98,9 @@ final class ForwardForm {
   }
 
   /**
-   * Reads a reply.
-   *
-   * @throws DamagedException when the bytes are none, or of a newer version
-   */
+ * Decodes a reply.
+ * @throws DamagedException if it is malformed or has a newer version
+ */
   static Reply reply(byte[] bytes) {
     var in = new BinaryReader("answer to a forwarded batch", ByteBuffer.wrap(bytes));
     version(in);

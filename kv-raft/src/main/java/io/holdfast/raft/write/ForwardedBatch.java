@@ -12,21 +12,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch that a follower asked this leader to propose: tells it what becomes of the entry, each
- * time it asks. Thread-safe: the first reply counts; guarded by its monitor, outside of which it is
- * told.
+ * A follower's proposal on the leader. Its first result is sent to the original request and all retries. Thread-safe; replies are sent outside the monitor.
  */
 final class ForwardedBatch implements Proposal {
   private final LongSupplier committed;
   private final List<Consumer<byte[]>> askers = new ArrayList<>(1);
   private @Nullable Reply reply;
 
-  /** {@code committed}: up to which index a quorum has the log now. */
+  /**
+ * Creates a proposal. {@code committed} supplies the current commit index.
+ */
   ForwardedBatch(LongSupplier committed) {
     this.committed = committed;
   }
 
-  /** Tells {@code asker}, too: at once, or when it is known. */
+  /**
+ * Sends the reply to {@code asker} as soon as it is known.
+ */
   void tellToo(Consumer<byte[]> asker) {
     Reply known;
     synchronized (this) {
@@ -40,7 +42,9 @@ final class ForwardedBatch implements Proposal {
     }
   }
 
-  /** Whether it certainly got no place in the log, since this node was not to lead then. */
+  /**
+ * Returns whether the batch was rejected because this node was not leader.
+ */
   synchronized boolean wasNotLed() {
     return reply instanceof Reply.NotLeading;
   }

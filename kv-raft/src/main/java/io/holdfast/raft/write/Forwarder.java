@@ -19,57 +19,58 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the batches of a node that follows to its leader, and recognises them among the entries
- * that this node applies: so they are answered here, after this node has applied them, and a caller
- * reads its own writes here.
- *
- * <p>The leader writes a batch in the term it was sent for, once, or never ({@link ForwardDesk}):
- * so where no answer came it is asked again, under the same number. Entries of a term come before
- * all entries of later ones, so once this node applies an entry of a later term, what it has not
- * applied by then was not written and never will be (source: the Raft paper, log matching): such a
- * batch is given to the next leader. Where neither comes in time, it is told as unknown (guarantee
- * G6).
- *
- * <p>The next batch goes only once it is certain that this one keeps its place before it.
- *
- * <p>Threads: any; {@link #applied} and {@link #restored} are the apply thread's. Guarded by its
- * monitor, outside of which batches are sent and answered.
+ * Forwards a follower's batches to the leader and completes them when they are applied locally, so callers can read their own writes. <p>The leader appends a batch at most once, and only in its term, so a lost request is resent with the same number. Once an entry of a later term is applied, any unapplied batch can never commit (Raft log matching) and is sent to the new leader. If neither happens in time, the outcome is indeterminate (guarantee G6). The next batch is sent only when it cannot overtake this one. <p>Thread-safe. Sending and completion happen outside the monitor. Only the apply thread calls {@link #applied} and {@link #restored}.
  */
 final class Forwarder {
-  /** The way to ask a leader; see {@link io.holdfast.raft.engine.ConsensusGroup#ask}. */
+  /**
+ * Sends requests to the leader; see {@link io.holdfast.raft.engine.ConsensusGroup#ask}.
+ */
   @FunctionalInterface
   interface Way {
-    /** Never waits. */
+    /**
+ * Must not block.
+ */
     void ask(Member leader, byte[] request, PeerAnswer answer);
   }
 
-  /** Has this node learn what is committed, which else waits for the leader's next heartbeat. */
+  /**
+ * Advances the local commit index without waiting for the next heartbeat.
+ */
   @FunctionalInterface
   interface CatchUp {
     /**
-     * {@code leader} has said that a quorum has the log up to {@code committed}; 0: it did not say
-     * how far. Must not wait.
-     */
+ * Reports the leader's commit index, or 0 if unknown. Must not block.
+ */
     void learn(Member leader, long term, long committed);
   }
 
   private record Leader(Member member, long term) {}
 
-  /** A batch that may be on its way. Guarded by the forwarder. */
+  /**
+ * A batch in flight. Guarded by the forwarder.
+ */
   private static final class Sent {
     final Batch batch;
     final long number;
 
-    /** When its fate is told as unknown, where nothing has told it by then. */
+    /**
+ * The deadline after which the outcome is reported as indeterminate.
+ */
     final long soughtUntil;
 
-    /** Whether an answer is awaited. */
+    /**
+ * Whether a reply is outstanding.
+ */
     boolean asking = true;
 
-    /** Whether a request may be somewhere that nobody told the fate of. */
+    /**
+ * Whether an unanswered request may have reached the leader.
+ */
     boolean astray;
 
-    /** Whether its fate comes with the entries that this node applies, and from nowhere else. */
+    /**
+ * Whether only applied entries can now determine the outcome.
+ */
     boolean settled;
 
     Sent(Batch batch, long number, long soughtUntil) {
@@ -83,7 +84,9 @@ final class Forwarder {
     }
   }
 
-  /** Between two tries. */
+  /**
+ * The delay between attempts.
+ */
   static final Duration PAUSE = Duration.ofMillis(20);
 
   private final Batcher batcher;
@@ -98,12 +101,10 @@ final class Forwarder {
   private long sent;
 
   /**
-   * Forwards batches of {@code batcher}.
-   *
-   * @param waitLimit for how long one whose answer was lost is looked for, after it was sent: most
-   *     callers have given up by then, and it must not hold up others for ever
-   * @param run drawn at random for this start of the node
-   */
+ * Creates a forwarder.
+ * @param waitLimit bounds the wait for a lost batch, so that it cannot block later ones forever
+ * @param run a random ID for this start of the node
+ */
   Forwarder(
       Batcher batcher,
       Way way,
@@ -119,17 +120,23 @@ final class Forwarder {
     this.run = run;
   }
 
-  /** Batches of {@code term} go to {@code member} from now on. */
+  /**
+ * Sets the leader for batches of {@code term}.
+ */
   synchronized void follow(Member member, long term) {
     leader = new Leader(member, term);
   }
 
-  /** Batches go nowhere from now on. */
+  /**
+ * Stops forwarding until a leader is known.
+ */
   synchronized void followNobody() {
     leader = null;
   }
 
-  /** Sends a batch; where its term has passed, it goes back to the batcher a little later. */
+  /**
+ * Sends a batch, or requeues it after a delay if its term has ended.
+ */
   void send(Batch batch) {
     Leader to;
     Sent first = null;
@@ -141,7 +148,7 @@ final class Forwarder {
       }
     }
     if (to == null || first == null) {
-      // Not at once: the batcher learns of the change in a moment, and would seal it as before.
+      // Give the batcher time to learn the new term, or it would reuse the old one.
       scheduler.schedule(PAUSE, () -> batcher.retry(batch));
     } else {
       ask(to, first);
@@ -156,9 +163,8 @@ final class Forwarder {
   }
 
   /**
-   * Asks for a batch once more; or gives it to the batcher when its term has passed, or when it is
-   * time to refuse some of it.
-   */
+ * Resends a batch, or requeues it if it is unwritten and its term or deadline has passed.
+ */
   private void again(Sent what) {
     Leader to;
     synchronized (this) {
@@ -185,7 +191,9 @@ final class Forwarder {
     }
   }
 
-  /** This node has applied an entry, whoever asked for it. */
+  /**
+ * Resolves pending batches after any entry is applied.
+ */
   void applied(long term, @Nullable Origin origin, List<Outcome> outcomes) {
     List<Sent> overtaken = List.of();
     Sent mine = null;
@@ -206,19 +214,25 @@ final class Forwarder {
     }
   }
 
-  /** This node leads in {@code term}, and has applied every entry of earlier ones. */
+  /**
+ * Requeues batches of earlier terms after this node has become leader.
+ */
   void leading(long term) {
     applied(term, null, List.of());
   }
 
-  /** The last one first, since each goes before all that wait. */
+  /**
+ * Requeues in reverse order, since each batch goes to the front.
+ */
   private void retry(List<Sent> unwritten) {
     for (int i = unwritten.size() - 1; i >= 0; i--) {
       batcher.retry(unwritten.get(i).batch);
     }
   }
 
-  /** The state was replaced by that of a snapshot, in which some of what was sent may be. */
+  /**
+ * Fails pending batches as indeterminate, because the installed snapshot may include them.
+ */
   void restored() {
     List<Sent> all;
     synchronized (this) {
@@ -228,9 +242,8 @@ final class Forwarder {
   }
 
   /**
-   * Gives up what was sent too long ago. What was certainly not written is about to go back to the
-   * batcher, which refuses it. To be called now and then.
-   */
+ * Fails overdue batches as indeterminate, leaving unwritten ones to the batcher. Call periodically.
+ */
   void giveUpOld() {
     List<Sent> unknown;
     synchronized (this) {
@@ -258,11 +271,8 @@ final class Forwarder {
   }
 
   /**
-   * The leader wrote nothing of a batch: its disk may be short, for which it refuses a batch as a
-   * whole, but takes what is vital. That goes on at once, alone, under a number of its own.
-   *
-   * @param why says that nothing was written, too
-   */
+ * Handles a rejected batch. Its priority commands are resent as a new batch, because a leader with a full disk still accepts them.
+ */
   private void refused(Sent what, String why) {
     if (take(what)) {
       Batch vital =
@@ -282,7 +292,9 @@ final class Forwarder {
     return pending.get(what.number) == what;
   }
 
-  /** What the leader says of one batch. Its entry, when applied, is what answers it for good. */
+  /**
+ * Handles the leader's reply. A successful batch completes only when it is applied.
+ */
   private final class Answer implements PeerAnswer {
     private final Leader from;
     private final Sent what;
@@ -338,7 +350,9 @@ final class Forwarder {
       }
     }
 
-    /** It keeps its place for good, so that the next one may go. */
+    /**
+ * Releases the next batch, now that this one's log position is final.
+ */
     private void taken(long committed) {
       batcher.committed(what.batch);
       if (isPending(what)) {

@@ -7,29 +7,34 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether commands are taken at this moment, and if not, why not. Guarded by the {@link Batcher}.
+ * Tracks whether commands are currently accepted. Guarded by the {@link Batcher}.
  */
 final class Intake {
   private final BooleanSupplier roomToGrow;
 
-  /** The term in which commands are taken: this node leads in it, or follows; 0: in none. */
+  /**
+ * The current leader's term, or 0 if there is no leader.
+ */
   private long term;
 
-  /** Why nothing is taken for the time being. */
+  /**
+ * The reason for a temporary rejection, or null.
+ */
   private @Nullable UnavailableException pause;
 
-  /** Why nothing is ever taken again. */
+  /**
+ * The reason for a permanent rejection, or null.
+ */
   private @Nullable UnavailableException end;
 
-  /** {@code roomToGrow} tells whether commands that ask for more may be written. */
+  
   Intake(BooleanSupplier roomToGrow) {
     this.roomToGrow = roomToGrow;
   }
 
   /**
-   * What any command would be refused with, however little is under way; null: it is taken, to be
-   * held until there is a leader.
-   */
+ * Returns the reason to reject a command, ignoring load and leadership, or null.
+ */
   @Nullable HoldfastException refusal(boolean vital) {
     if (end != null) {
       return new StoreClosedException("nothing was written: " + end.getMessage(), end);
@@ -44,7 +49,9 @@ final class Intake {
     return null;
   }
 
-  /** That nobody leads; null: somebody does. */
+  /**
+ * Returns an exception if there is no leader, otherwise null.
+ */
   @Nullable HoldfastException leaderless() {
     return term == 0
         ? new UnavailableException(
@@ -52,7 +59,9 @@ final class Intake {
         : null;
   }
 
-  /** Why what would have been written again cannot be; null: it can. */
+  /**
+ * Returns the reason a batch cannot be retried, or null.
+ */
   @Nullable UnavailableException standstill() {
     return end != null ? end : pause;
   }
@@ -77,7 +86,9 @@ final class Intake {
     pause = null;
   }
 
-  /** The first cause stays. */
+  /**
+ * Stops accepting commands, keeping the first cause.
+ */
   void end(UnavailableException cause) {
     if (end == null) {
       end = cause;

@@ -7,34 +7,39 @@ import io.holdfast.kv.time.Clock;
 import java.time.Duration;
 
 /**
- * A {@link LogClock} for several threads: batches and the ticker stamp it, anybody reads its last
- * stamp. At a node that follows it goes by the entries that the node applies, and on from there, so
- * that what a client allows for its write counts from the same time at each node. Guarded by its
- * monitor.
+ * A thread-safe {@link LogClock}. Followers resume it from each applied entry, so that write deadlines use the same time base on every node.
  */
 public final class LeaseClock {
   private final LogClock clock;
   private volatile LeaseTime last = LeaseTime.ZERO;
 
-  /** Goes by {@code source}, and from one stamp to the next by {@code longestStep} at most. */
+  /**
+ * Creates a clock that advances by at most {@code longestStep} between stamps.
+ */
   public LeaseClock(Clock source, Duration longestStep) {
     this.clock = new LogClock(source, longestStep);
   }
 
-  /** The newest entry carries these times; what is stamped from here on goes on from them. */
+  /**
+ * Resumes from the timestamps of the latest entry.
+ */
   public synchronized void resume(WallTime wall, LeaseTime lease) {
     clock.resume(wall, lease);
     last = lease;
   }
 
-  /** The times of what is sealed now. */
+  /**
+ * Returns the timestamps for a batch sealed now.
+ */
   public synchronized LogClock.Stamp stamp() {
     var stamp = clock.stamp();
     last = stamp.lease();
     return stamp;
   }
 
-  /** The lease time of the last stamp: at a leader never ahead of the next one. */
+  /**
+ * Returns the lease time of the last stamp, which never decreases on a leader.
+ */
   public LeaseTime lastLease() {
     return last;
   }

@@ -6,25 +6,33 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that wait to be sealed, in their order. Guarded by the {@link Batcher}. */
+/**
+ * The FIFO queue of commands waiting to be batched. Guarded by the {@link Batcher}.
+ */
 final class OpenBatch {
   private final Deque<Submission> waiting = new ArrayDeque<>();
 
-  /** Comes last, whatever joins. */
+  /**
+ * A command to place at the end of the next batch.
+ */
   private @Nullable Submission last;
 
   void add(Submission submission) {
     waiting.add(submission);
   }
 
-  /** Puts back what was taken, in its place before all that has come since. */
+  /**
+ * Returns submissions to the front of the queue, preserving their order.
+ */
   void addFirst(List<Submission> submissions) {
     for (int i = submissions.size() - 1; i >= 0; i--) {
       waiting.addFirst(submissions.get(i));
     }
   }
 
-  /** Takes those that have been held for too long; the oldest come first. */
+  /**
+ * Removes and returns overdue submissions, oldest first.
+ */
   Batch takeOverdue(WaitLimit waitLimit) {
     var taken = new ArrayList<Submission>();
     long bytes = 0;
@@ -49,7 +57,9 @@ final class OpenBatch {
     return waiting.isEmpty() && last == null;
   }
 
-  /** Takes at most so many commands, and no more once they have enough bytes; and the last one. */
+  /**
+ * Removes a batch within the count and size limits, plus the trailing command if any.
+ */
   Batch take(long term, int atMost, long enoughBytes) {
     var taken = new ArrayList<Submission>(Math.min(waiting.size(), atMost) + 1);
     long bytes = 0;

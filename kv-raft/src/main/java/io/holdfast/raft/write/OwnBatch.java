@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A batch that this node proposed, with what its log entry says. Immutable. */
+/**
+ * A batch proposed by this node, with its decoded log entry. Immutable.
+ */
 public final class OwnBatch implements Proposal {
   private final Batcher batcher;
   private final Batch batch;
@@ -16,9 +18,8 @@ public final class OwnBatch implements Proposal {
   private final Consumer<Batch> again;
 
   /**
-   * {@code again} has a batch proposed anew, soon, that was certainly not written for want of a
-   * leader.
-   */
+ * Creates a proposal. {@code again} retries it if this node turns out not to be leader.
+ */
   OwnBatch(Batcher batcher, Batch batch, CommandBatch content, Consumer<Batch> again) {
     this.batcher = batcher;
     this.batch = batch;
@@ -26,12 +27,16 @@ public final class OwnBatch implements Proposal {
     this.again = again;
   }
 
-  /** What the entry says. */
+  /**
+ * Returns the content of the log entry.
+ */
   public CommandBatch content() {
     return content;
   }
 
-  /** Answers its commands, in their order, whether they became an entry or not. */
+  /**
+ * Completes the commands in order, whether or not they were logged.
+ */
   public void applied(List<Outcome> outcomes) {
     batcher.applied(batch, outcomes);
   }

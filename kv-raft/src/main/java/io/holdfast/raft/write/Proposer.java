@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a log entry of each batch that this node, which leads, is to write, and asks its group for
- * it. Immutable, over parts that are thread-safe.
+ * Timestamps, encodes and proposes batches on the leader. Thread-safe.
  */
 final class Proposer {
   private static final Logger logger = LoggerFactory.getLogger(Proposer.class);
@@ -29,19 +28,25 @@ final class Proposer {
     this.group = group;
   }
 
-  /** A batch of this node's own batcher, which has just sealed it: so its time is now. */
+  /**
+ * Proposes a local batch.
+ */
   void propose(Batch batch) {
     var stamp = clock.stamp();
     var content = new CommandBatch(stamp.wall(), stamp.lease(), batch.commands());
     propose(batch.term(), content, new OwnBatch(batcher, batch, content, this::again));
   }
 
-  /** Not at once: this node is told in a moment that it leads no more. */
+  /**
+ * Retries after a delay, to let this node learn that it has lost leadership.
+ */
   private void again(Batch batch) {
     scheduler.schedule(Forwarder.PAUSE, () -> batcher.retry(batch));
   }
 
-  /** A batch that another node asks for. */
+  /**
+ * Proposes a batch forwarded by a follower.
+ */
   void propose(ForwardForm.Request asked, ForwardedBatch batch) {
     var stamp = clock.stamp();
     var content = new CommandBatch(stamp.wall(), stamp.lease(), asked.commands(), asked.origin());
@@ -53,7 +58,7 @@ final class Proposer {
     try {
       entry = CommandCodec.encode(content);
     } catch (RuntimeException | Error e) {
-      // Memory that ran out, most likely; nobody else has seen the batch.
+      // Probably out of memory. The batch was never proposed, so the failure is definite.
       int commands = content.commands().size();
       logger.error("A batch of {} commands was not written: no log entry of it", commands, e);
       proposal.failed(

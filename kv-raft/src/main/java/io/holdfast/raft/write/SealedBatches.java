@@ -6,20 +6,21 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The batches that were handed over: which of them the disk is still busy with, and which have no
- * answer yet. Either may end first. Guarded by the {@link Batcher}.
+ * Tracks dispatched batches until they are both committed and completed, in either order. Guarded by the {@link Batcher}.
  */
 final class SealedBatches {
   private final int mostUnderWay;
   private final Set<Batch> underWay = new HashSet<>();
   private final Set<Batch> unanswered = new LinkedHashSet<>();
 
-  /** At most {@code mostUnderWay} of them are made durable at a time. */
+  
   SealedBatches(int mostUnderWay) {
     this.mostUnderWay = mostUnderWay;
   }
 
-  /** Whether the next one has to wait until the disk is free for it. */
+  /**
+ * Returns whether the limit on uncommitted batches has been reached.
+ */
   boolean isFull() {
     return underWay.size() == mostUnderWay;
   }
@@ -29,24 +30,32 @@ final class SealedBatches {
     unanswered.add(batch);
   }
 
-  /** The disk is busy with it no more. Idempotent. */
+  /**
+ * Releases the batch's in-flight slot. Idempotent.
+ */
   void settle(Batch batch) {
     underWay.remove(batch);
   }
 
-  /** Whoever gets true answers it, and nobody else. */
+  /**
+ * Returns true for the first caller only, which must complete the batch.
+ */
   boolean claim(Batch batch) {
     return unanswered.remove(batch);
   }
 
-  /** The same for all of them, in the order in which they were sealed. */
+  /**
+ * Claims all incomplete batches, in dispatch order.
+ */
   List<Batch> claimAll() {
     List<Batch> all = List.copyOf(unanswered);
     unanswered.clear();
     return all;
   }
 
-  /** Has {@code part} take the place of {@code whole}; false: that has been answered. */
+  /**
+ * Replaces {@code whole} with {@code part}, or returns false if it has already completed.
+ */
   boolean replace(Batch whole, Batch part) {
     if (!unanswered.remove(whole)) {
       return false;

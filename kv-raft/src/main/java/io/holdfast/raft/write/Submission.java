@@ -7,42 +7,37 @@ import io.holdfast.kv.command.VitalCommands;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A command on its way, and the one place where its answer goes. Immutable but for the answer,
- * which is set once.
- *
- * @param bytes what the command takes in a log entry, exactly
- * @param vital whether it passes where growth is refused: one of the {@link VitalCommands}, and no
- *     larger than those need be
- * @param heldUntil when it is refused if it has certainly not been written by then, however many
- *     leaders it was given to: an end of a {@link WaitLimit}
+ * A pending command and its future.
+ * @param bytes the exact encoded size
+ * @param vital whether it has priority: one of the {@link VitalCommands}, within the size limit
+ * @param heldUntil the deadline after which it is rejected if still unwritten, across all retries
  */
 record Submission(
     Command command, long bytes, boolean vital, long heldUntil, CompletableFuture<Outcome> answer) {
   /**
-   * More than a renewal or a release takes: they may be let through when the disk is full, what is
-   * larger may not.
-   */
+ * The maximum size of a priority command, well above that of a renewal or release.
+ */
   static final int MOST_VITAL_BYTES = 64 << 10;
 
   /**
-   * Counts {@code command}, which is held from now on.
-   *
-   * @throws io.holdfast.kv.InvalidArgumentException when it has no binary form
-   */
+ * Measures a command and starts its deadline.
+ * @throws io.holdfast.kv.InvalidArgumentException if it cannot be encoded
+ */
   static Submission of(Command command, WaitLimit waitLimit) {
     return of(command, CommandSize.of(command), waitLimit);
   }
 
-  /** The same for a command that has been counted. */
+  /**
+ * Creates a submission for a command whose size is known.
+ */
   static Submission of(Command command, long bytes, WaitLimit waitLimit) {
     return new Submission(
         command, bytes, isVital(command, bytes), waitLimit.end(), new CompletableFuture<>());
   }
 
   /**
-   * Whether {@code command} is {@link #vital}: the one rule, for what a node is asked by its own
-   * clients and by other nodes.
-   */
+ * Returns whether a local or forwarded command has priority.
+ */
   static boolean isVital(Command command) {
     return isVital(command, CommandSize.of(command));
   }

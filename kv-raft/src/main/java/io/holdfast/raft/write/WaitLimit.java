@@ -4,16 +4,19 @@ import io.holdfast.kv.time.Clock;
 import java.time.Duration;
 
 /**
- * For how long something may be held until it is given up: first for a leader that takes it, then
- * for news of what became of it. Immutable.
+ * The timeout for waiting for a leader, and separately for the outcome of a forwarded write.
  */
 record WaitLimit(Clock clock, Duration longest) {
-  /** When what begins to be held now is to be given up, in nanoseconds of the clock. */
+  /**
+ * Returns the deadline of a wait that starts now, in clock nanoseconds.
+ */
   long end() {
     return clock.nanos() + longest.toNanos();
   }
 
-  /** Whether what is held until {@code end} is to be given up. */
+  /**
+ * Returns whether the deadline has passed.
+ */
   boolean isOver(long end) {
     return clock.nanos() - end >= 0;
   }

@@ -16,33 +16,42 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of writes into the log: commands gather in batches; a batch becomes an entry here where
- * this node leads, else at the leader, which is asked for it. Every command is answered once, by
- * the node that took it. Thread-safe, as its parts are.
+ * Batches commands and either proposes them or forwards them to the leader. Each command is completed once, by the node that accepted it. Thread-safe.
  */
 public final class WritePath {
-  /** What writes need of their node. Thread-safe; no method waits. */
+  /**
+ * The node operations needed by the write path. Thread-safe and non-blocking.
+ */
   public interface Node {
-    /** Asked for only once the node has joined its group. */
+    /**
+ * Returns the consensus group. Called only after it has opened.
+ */
     ConsensusGroup group();
 
-    /** Whether entries of {@code term} are made here. */
+    /**
+ * Returns whether this node is leader in {@code term}.
+ */
     boolean leadsIn(long term);
 
-    /** Whether the log has room for commands that ask for more. */
+    /**
+ * Returns whether the log has disk space for ordinary writes.
+ */
     boolean hasRoom();
 
-    /** A batch of commands, of so many bytes together, goes to the log as one entry. */
+    /**
+ * Reports the size of a dispatched batch.
+ */
     void batched(int commands, long bytes);
 
     /**
-     * {@code leader} has said that a quorum has the log up to {@code committed}, which this node
-     * would else learn with the next heartbeat; 0: it did not say how far.
-     */
+ * Reports the leader's commit index, or 0 if unknown, ahead of the next heartbeat.
+ */
     void catchUp(Member leader, long term, long committed);
   }
 
-  /** Longer than a leader takes that is still there; what it took is told by its entry, anyway. */
+  /**
+ * Well above a healthy leader's latency. A late success is still detected on apply.
+ */
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
   private final Node node;
@@ -51,7 +60,9 @@ public final class WritePath {
   private final Forwarder forwarder;
   private final ForwardDesk desk;
 
-  /** A command is held for as long as {@code hold}, all in all, for want of a leader. */
+  /**
+ * Creates a write path in which commands wait up to {@code hold} for a leader.
+ */
   public WritePath(
       BatchLimits limits, Duration hold, Scheduler scheduler, LeaseClock clock, Node node) {
     var waitLimit = new WaitLimit(scheduler.clock(), hold);
@@ -71,20 +82,23 @@ public final class WritePath {
             node::leadsIn, batcher::refusal, proposer::propose, () -> node.group().committed());
   }
 
-  /** Takes a command in, or answers it with the reason why not. */
+  /**
+ * Queues a command, or returns a failed future if it is rejected.
+ */
   public CompletableFuture<Outcome> submit(Command command) {
     return batcher.submit(command);
   }
 
-  /** The same for a command that takes so many bytes in an entry, as its size was counted. */
+  /**
+ * Queues a command whose encoded size is known.
+ */
   public CompletableFuture<Outcome> submit(Command command, long bytes) {
     return batcher.submit(command, bytes);
   }
 
   /**
-   * Puts a command behind everything that the next batch holds. Dropped, since it will be asked for
-   * again, when it cannot be taken or one such waits already.
-   */
+ * Appends a periodic command to the end of the next batch. It is dropped if it cannot be accepted or one is already queued.
+ */
   public void submitLast(Command command) {
     batcher.submitLast(command);
   }
@@ -99,58 +113,76 @@ public final class WritePath {
   }
 
   /**
-   * Another node asks this one, as its leader, for an entry; answered at any time, on any thread.
-   */
+ * Handles a forwarded write. The response may be delivered on any thread.
+ */
   public void asked(byte[] request, Consumer<byte[]> answer) {
     desk.ask(request, answer);
   }
 
-  /** This node leads in {@code term}, and has applied every entry of earlier ones. */
+  /**
+ * Called when this node is leader and has applied all entries of earlier terms.
+ */
   public void leading(long term) {
-    // What was sent to an earlier leader goes first, where it was not written.
+    // Requeue unwritten forwarded batches first, to preserve their order.
     forwarder.leading(term);
     batcher.lead(term);
   }
 
-  /** {@code leader}, another node, leads in {@code term}. */
+  /**
+ * Starts forwarding writes to {@code leader}.
+ */
   public void following(Member leader, long term) {
     forwarder.follow(leader, term);
     batcher.lead(term);
   }
 
-  /** Nobody leads: what is taken in is held until somebody does. */
+  /**
+ * Holds writes until a leader is known.
+ */
   public void leaderless() {
     forwarder.followNobody();
     batcher.follow();
   }
 
-  /** This node has applied an entry, whoever asked for it. On the apply thread. */
+  /**
+ * Called on the apply thread after each entry.
+ */
   public void applied(long term, @Nullable Origin origin, List<Outcome> outcomes) {
     forwarder.applied(term, origin, outcomes);
   }
 
-  /** The state was replaced by that of a snapshot. On the apply thread. */
+  /**
+ * Called on the apply thread after a snapshot is installed.
+ */
   public void restored() {
     forwarder.restored();
   }
 
-  /** Gives up what has waited for too long; to be called at every tick. */
+  /**
+ * Fails overdue commands. Call on every tick.
+ */
   public void giveUpOld() {
     batcher.giveUpHeld();
     forwarder.giveUpOld();
   }
 
-  /** Why a write of ordinary size would be refused now; null when it would be taken. */
+  /**
+ * Returns the reason an ordinary write would be rejected now, or null.
+ */
   public @Nullable HoldfastException refusal() {
     return batcher.refusal();
   }
 
-  /** Commands that were taken in and have no answer yet. */
+  /**
+ * Returns the number of pending commands.
+ */
   public int waiting() {
     return batcher.waiting();
   }
 
-  /** Takes no commands until {@link #resume}: the disk is full, and what was handed over waits. */
+  /**
+ * Fails pending commands and rejects new ones until {@link #resume}, because the disk is full.
+ */
   public void pause(UnavailableException cause) {
     batcher.pause(cause);
   }
@@ -161,17 +193,15 @@ public final class WritePath {
   }
 
   /**
-   * Takes no command any more, and acknowledges none that waits, from the moment this returns; what
-   * is returned tells them so. The first cause stays.
-   */
+ * Permanently stops accepting and acknowledging commands, keeping the first cause. Returns a task that fails the pending ones.
+ */
   public Runnable stop(UnavailableException cause) {
     return batcher.stop(cause);
   }
 
   /**
-   * Takes no command any more, and waits a while until everything is answered. The first cause
-   * stays.
-   */
+ * Stops accepting commands and waits up to {@code atMost} for pending ones. Keeps the first cause.
+ */
   public void drain(UnavailableException cause, Duration atMost) throws InterruptedException {
     batcher.drain(cause, atMost);
   }

@@ -114,11 +114,11 @@ public record BucketConfig(
     check(
         ttl.isZero() || ttl.compareTo(SHORTEST_TTL) >= 0,
         name,
-        "ttl must be zero or at least 100 ms, got " + DurationText.of(ttl));
+        "ttl must be zero or at least 100 ms, got " + DurationText.display(ttl));
     check(
         limitMarkerTtl.isZero() || limitMarkerTtl.compareTo(Duration.ofSeconds(1)) >= 0,
         name,
-        "limit marker ttl must be zero or at least 1 s, got " + DurationText.of(limitMarkerTtl));
+        "limit marker ttl must be zero or at least 1 s, got " + DurationText.display(limitMarkerTtl));
     check(
         maxValueBytes == -1 || maxValueBytes > 0,
         name,
@@ -132,12 +132,12 @@ public record BucketConfig(
             && (ttl.isZero() || duplicateWindow.compareTo(ttl) <= 0),
         name,
         "duplicate window must be at least 100 ms and no longer than the ttl, got "
-            + DurationText.of(duplicateWindow));
+            + DurationText.display(duplicateWindow));
     for (Duration duration : List.of(ttl, limitMarkerTtl, duplicateWindow)) {
       check(
           duration.compareTo(LONGEST) <= 0,
           name,
-          "no duration may be longer than 292 years, got " + DurationText.of(duration));
+          "no duration may be longer than 292 years, got " + DurationText.display(duration));
     }
     sources = List.copyOf(sources);
     metadata = Collections.unmodifiableSortedMap(new TreeMap<>(metadata));

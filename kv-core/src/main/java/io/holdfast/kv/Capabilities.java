@@ -34,9 +34,7 @@ public record Capabilities(
           what
               + " need "
               + String.join(" and ", missing)
-              + ", which '"
-              + description
-              + "' does not give: use a Holdfast store or server");
+              + ", which '" + description + "' does not support: use a Holdfast store or server");
     }
   }
 

@@ -15,11 +15,7 @@ public final class CompactedException extends HoldfastException {
  */
   public CompactedException(String bucket, long oldestRevision) {
     super(
-        "bucket '"
-            + bucket
-            + "' keeps nothing complete before revision "
-            + oldestRevision
-            + ": list it again");
+        "the history of bucket '" + bucket + "' is compacted before revision " + oldestRevision + ": list it again");
     this.oldestRevision = oldestRevision;
   }
 

@@ -119,7 +119,7 @@ public final class Names {
       }
     }
     if (!ascii && !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw new InvalidArgumentException(what + " has half a surrogate pair: it has no UTF-8 form");
+      throw new InvalidArgumentException(what + " contains an unpaired surrogate and cannot be encoded as UTF-8");
     }
     int bytes = ascii ? text.length() : text.getBytes(StandardCharsets.UTF_8).length;
     if (bytes > MAX_KEY_BYTES || tokens > MAX_KEY_TOKENS) {

@@ -37,13 +37,13 @@ public record Ttl(long nanos) {
   public static Ttl of(Duration duration) {
     if (duration.compareTo(Duration.ofMillis(1)) < 0) {
       throw new InvalidArgumentException(
-          "time to live must be at least 1 ms, got " + DurationText.of(duration));
+          "time to live must be at least 1 ms, got " + DurationText.display(duration));
     }
     try {
       return new Ttl(duration.toNanos());
     } catch (ArithmeticException e) {
       throw new InvalidArgumentException(
-          "time to live is longer than 292 years: " + DurationText.of(duration));
+          "time to live is longer than 292 years: " + DurationText.display(duration));
     }
   }
 

@@ -57,7 +57,7 @@ public final class Waiting {
     private static final long serialVersionUID = 1;
 
     CallerTrace() {
-      super("waited for here");
+      super("stack trace of the waiting caller");
     }
   }
 }

@@ -43,13 +43,7 @@ public final class WrongRevisionException extends HoldfastException {
  */
   public WrongRevisionException(String bucket, long expected, long actual) {
     super(
-        "bucket '"
-            + bucket
-            + "' is at revision "
-            + actual
-            + ", expected "
-            + expected
-            + ": look at what was written since, and try again");
+        "bucket '" + bucket + "' is at revision " + actual + ", expected " + expected + ": review the newer changes and try again");
     this.bucket = bucket;
     this.key = "";
     this.expected = expected;

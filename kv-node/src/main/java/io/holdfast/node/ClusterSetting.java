@@ -32,30 +32,30 @@ record ClusterSetting(ClusterOptions options) {
     if (name == null && nodes.isEmpty() && token == null) {
       if (tls != null) {
         throw new InvalidArgumentException(
-            "there are certificates for the other nodes of a cluster, and no cluster: name its nodes, or leave them out");
+            "peer certificates are configured without a cluster: list the cluster's nodes, " + "or remove the certificates");
       }
       if (electionTimeout != null) {
         throw new InvalidArgumentException(
-            "there is an election time-out, and no cluster: name its nodes, or leave it out");
+            "an election timeout is configured without a cluster: list the cluster's nodes," + " or remove the timeout");
       }
       return null;
     }
     if (name == null) {
       throw new InvalidArgumentException(
-          "%s: say which of them this node is"
+          "%s: specify this node's name"
               .formatted(
                   token == null
-                      ? "a cluster of the nodes " + String.join(", ", new TreeSet<>(nodes.keySet()))
-                      : "a node that joins the nodes of a cluster needs a name"));
+                      ? "the cluster has the nodes " + String.join(", ", new TreeSet<>(nodes.keySet()))
+                      : "joining a cluster requires a node name"));
     }
     if (nodes.isEmpty() && token == null) {
       throw new InvalidArgumentException(
-          "node '%s' needs a cluster to be one of: name its nodes with their addresses, or join one with a token"
+          ("node '%s' has no cluster: list the cluster's nodes and addresses, or provide a" + " join token")
               .formatted(name));
     }
     if (token != null && begins) {
       throw new InvalidArgumentException(
-          "node '%s' cannot begin a new cluster and join another one at once".formatted(name));
+          "node '%s' cannot both bootstrap a new cluster and join an existing one".formatted(name));
     }
     var options =
         token == null
@@ -79,12 +79,12 @@ record ClusterSetting(ClusterOptions options) {
     InetAddress host = own.getAddress();
     if (host == null) {
       throw new InvalidArgumentException(
-          "node '%s' is to listen at %s, whose address cannot be found: use a name or an address of this machine"
+          ("node '%s' cannot resolve its peer address %s: use a host name or address of " + "this machine")
               .formatted(options.self(), text(told)));
     }
     if (!host.isLoopbackAddress() && options.tls() == null && !insecure) {
       throw new InvalidArgumentException(
-          "nodes speak to each other in clear, and %s of node '%s' can be reached from other machines: give each node a certificate (--cluster-tls-cert), use loopback, or --insecure where the network is trusted"
+          ("peer traffic is unencrypted, and address %s of node '%s' can be reached from " + "other machines: give each node a certificate (--cluster-tls-cert), use " + "loopback, or pass --insecure on a trusted network")
               .formatted(text(own), options.self()));
     }
     new ListenAddress(" for the other nodes", host.getHostAddress(), own).check();
@@ -97,7 +97,7 @@ record ClusterSetting(ClusterOptions options) {
     InetSocketAddress own = options.own();
     if (own.getPort() == port && own.getHostString().equals(host)) {
       throw new InvalidArgumentException(
-          "node '%s' is to listen at %s for the other nodes and for %s: give each its own port"
+          "node '%s' uses %s for both peers and %s: give each its own port"
               .formatted(options.self(), text(own), whom));
     }
   }
@@ -108,7 +108,7 @@ record ClusterSetting(ClusterOptions options) {
   void warn() {
     if (options.nodes().size() == 2) {
       log.warn(
-          "A cluster of two nodes serves nobody as soon as one of them is gone: three go on without one");
+          "A cluster of two nodes is unavailable if either fails; use three to tolerate " + "one failure");
     }
   }
 

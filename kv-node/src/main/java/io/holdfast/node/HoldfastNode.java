@@ -135,7 +135,7 @@ public final class HoldfastNode implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    log.info("Holdfast stops: data {}", place);
+    log.info("Stopping Holdfast: data {}", place);
     long began = System.nanoTime();
     if (http != null) {
       http.closing();
@@ -148,7 +148,7 @@ public final class HoldfastNode implements AutoCloseable {
       http.close();
     }
     scheduler.close();
-    log.info("Stopped after {} ms", (System.nanoTime() - began) / 1_000_000);
+    log.info("Stopped after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - began)));
   }
 
   /**
@@ -315,9 +315,7 @@ public final class HoldfastNode implements AutoCloseable {
     public Builder scrubEvery(Duration period) {
       if (period.toMillis() < 1) {
         throw new InvalidArgumentException(
-            "a scrub every "
-                + DurationText.of(period)
-                + ": expected at least 1 ms between two passes");
+            "invalid scrub period " + DurationText.display(period) + ": expected at least 1 ms");
       }
       scrub = scrub.every(period);
       return this;
@@ -332,7 +330,7 @@ public final class HoldfastNode implements AutoCloseable {
     public Builder hungDiskAfter(Duration limit) {
       if (limit.toMillis() < 10) {
         throw new InvalidArgumentException(
-            "a disk that is hung after " + DurationText.of(limit) + ": expected at least 10 ms");
+            "invalid hung-disk limit " + DurationText.display(limit) + ": expected at least 10 ms");
       }
       diskLimits = DiskLimits.DEFAULT.hungAfter(limit);
       return this;
@@ -384,7 +382,7 @@ public final class HoldfastNode implements AutoCloseable {
  * @return this builder
  */
     public Builder clientAdvertise(String address) {
-      var unused = PeerAddress.parse("what clients are told to connect to", address); // validates it
+      var unused = PeerAddress.parse("the advertised client endpoint", address); // validates it
       advertise = address;
       return this;
     }
@@ -472,13 +470,13 @@ public final class HoldfastNode implements AutoCloseable {
       // Validate before logging the start.
       assembly.check();
       log.info(
-          "Holdfast {} starts: data {}, process {}, Java {}",
+          "Starting Holdfast {}: data {}, process {}, Java {}",
           version(),
           assembly.place(),
           ProcessHandle.current().pid(),
           Runtime.version().feature());
       HoldfastNode node = assembly.open();
-      log.info("Ready after {} ms", (System.nanoTime() - began) / 1_000_000);
+      log.info("Ready after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - began)));
       return node;
     }
   }

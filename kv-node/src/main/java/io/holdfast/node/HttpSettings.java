@@ -10,7 +10,7 @@ import java.net.UnknownHostException;
 record HttpSettings(String host, int port) {
   HttpSettings {
     if (host.isBlank()) {
-      throw new InvalidArgumentException("HTTP host is empty, name an address of this machine");
+      throw new InvalidArgumentException("HTTP host is empty; specify an address of this machine");
     }
     if (port < 0 || port > 65_535) {
       throw new InvalidArgumentException("HTTP port must be 0 to 65535, got " + port);
@@ -30,10 +30,7 @@ record HttpSettings(String host, int port) {
     }
     if (!address.isLoopbackAddress() && !insecure) {
       throw new InvalidArgumentException(
-          "HTTP host '"
-              + host
-              + "' can be reached from other machines, and nothing authenticates who reads there;"
-              + " listen on 127.0.0.1, or allow it with --insecure (in a program: insecure) if the network is trusted");
+          "HTTP host '" + host + "' can be reached from other machines, and the endpoints have no " + "authentication; listen on 127.0.0.1, or pass --insecure (Builder.insecure() in" + " code) on a trusted network");
     }
     return address;
   }

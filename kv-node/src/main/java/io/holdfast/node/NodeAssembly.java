@@ -67,18 +67,18 @@ final class NodeAssembly {
   private void check(ClusterSetting cluster) {
     if (settings.data() == null) {
       throw new InvalidArgumentException(
-          "a node of a cluster keeps its data in a directory: without one it forgets whom it voted for");
+          "a cluster node requires a data directory to persist its Raft log and vote");
     }
     if (settings.quota() != null) {
       throw new InvalidArgumentException(
-          "a quota is set by one write, and a node of a cluster starts before there is a leader to write: start it without");
+          "a quota cannot be set when a cluster node starts, because there is no leader " + "yet: start it without a quota");
     }
     if (settings.serving()) {
       cluster.checkApart(settings.host(), settings.port(), "clients");
     }
     HttpSettings http = settings.http();
     if (http != null) {
-      cluster.checkApart(http.host(), http.port(), "pages");
+      cluster.checkApart(http.host(), http.port(), "HTTP");
     }
     cluster.check(settings.insecure());
     cluster.warn();

@@ -52,7 +52,7 @@ final class OtherNodes {
             .whenComplete(
                 (told, failure) -> {
                   if (failure != null) {
-                    log.debug("Where the other nodes serve clients is not known", failure);
+                    log.debug("Could not discover the client addresses of other nodes", failure);
                   }
                   var unusedPause = scheduler.schedule(PAUSE, () -> look(server, own));
                 });

@@ -23,7 +23,7 @@ record QuotaSetting(long bytes) {
 
   static QuotaSetting of(long bytes) {
     if (bytes < 1) {
-      throw new InvalidArgumentException("a quota of " + bytes + " bytes: expected at least 1");
+      throw new InvalidArgumentException("invalid quota of " + bytes + " bytes: expected at least 1");
     }
     return new QuotaSetting(bytes);
   }
@@ -35,11 +35,11 @@ record QuotaSetting(long bytes) {
     StateUsage before = store.view().usage();
     if (before.quota() != bytes) {
       await(store);
-      log.info("The quota on the state is {} instead of {}", text(bytes), text(before.quota()));
+      log.info("Set the state quota to {} (was {})", text(bytes), text(before.quota()));
     }
     if (bytes != StateUsage.NO_QUOTA && before.bytes() >= bytes) {
       log.warn(
-          "The state takes {} bytes and its quota is {}: nothing may grow until keys are deleted",
+          "The state uses {} bytes and its quota is {}; growth is rejected until keys are" + " deleted",
           before.bytes(),
           bytes);
     }

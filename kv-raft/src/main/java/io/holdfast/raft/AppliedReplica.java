@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.CommandBatch;
@@ -243,8 +244,7 @@ final class AppliedReplica implements Replica {
     standing.learn(leader, term);
     writes.following(leader, term);
     onLeader.run();
-    logger.info("Follows {} in term {}", leader, term);
-  }
+    logger.info("Following leader {} in term {}", standing.nameOf(leader), term); }
 
   @Override
   public void notFollowing() {
@@ -273,10 +273,10 @@ final class AppliedReplica implements Replica {
   @Override
   public void snapshotTaken(long index, long bytes, Duration took) {
     logger.info(
-        "A snapshot of everything up to entry {} was taken: {} bytes in {} ms",
+        "Saved a snapshot at log index {}: {} bytes in {}",
         index,
         bytes,
-        took.toMillis());
+        DurationText.display(took));
     snapshots.taken(bytes);
     listener.snapshotTaken(new SnapshotReport(index, bytes, took));
   }
@@ -318,7 +318,7 @@ final class AppliedReplica implements Replica {
     writes.pause(cause);
     if (full.compareAndSet(false, true)) {
       logger.warn(
-          "The disk is full: writes are refused until there is space, reads go on: {}",
+          "The disk is full; rejecting writes until space is freed, but still serving " + "reads: {}",
           cause.getMessage());
       listener.diskFull(true);
     }
@@ -328,7 +328,7 @@ final class AppliedReplica implements Replica {
   public void diskHasRoom() {
     writes.resume();
     if (full.compareAndSet(true, false)) {
-      logger.info("The disk has space again: writes are taken as before");
+      logger.info("The disk has space again; accepting writes");
       listener.diskFull(false);
     }
   }

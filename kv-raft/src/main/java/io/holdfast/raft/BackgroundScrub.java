@@ -93,8 +93,8 @@ final class BackgroundScrub implements AutoCloseable {
  */
   private void giveUpPass(Throwable why) {
     logger.error(
-        "A scrub could not go on; the next one begins in {}",
-        DurationText.of(options.period()),
+        "Scrub aborted; the next pass starts in {}",
+        DurationText.display(options.period()),
         why);
     dropPass();
     later(options.period());
@@ -109,7 +109,7 @@ final class BackgroundScrub implements AutoCloseable {
     }
     int bytes = current.next();
     if (bytes > 0) {
-      later(options.restAfter(bytes));
+      later(Duration.ofNanos((long) (bytes * 1e9 / options.bytesPerSecond())));
       return;
     }
     pass = null;
@@ -120,11 +120,11 @@ final class BackgroundScrub implements AutoCloseable {
   private void report(ScrubPass over) {
     var took = Duration.ofNanos(scheduler.clock().nanos() - began);
     logger.info(
-        "Scrub: {} files with {} bytes are sound, in {} ms; the next one begins in {}",
+        "Scrub: verified {} files ({} bytes) in {}; the next pass starts in {}",
         over.files(),
         over.bytes(),
-        took.toMillis(),
-        DurationText.of(options.period()));
+        DurationText.display(took),
+        DurationText.display(options.period()));
     listener.scrubbed(new ScrubReport(over.files(), over.bytes(), took));
   }
 
@@ -155,7 +155,7 @@ final class BackgroundScrub implements AutoCloseable {
         end();
       } else {
         logger.warn(
-            "The scrub is still waiting for the disk after {}", DurationText.of(CLOSE_WAIT));
+            "The scrub is still waiting for the disk after {}", DurationText.display(CLOSE_WAIT));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -52,19 +52,19 @@ public record ClusterOptions(
     if (token == null ? !nodes.containsKey(self) : !token.self().name().equals(self)) {
       throw new InvalidArgumentException(
           token == null
-              ? "this node is '%s', and the cluster has the nodes %s: name it as one of them"
+              ? "node '%s' is not among the cluster's nodes (%s): use one of those names"
                   .formatted(self, String.join(", ", nodes.keySet()))
-              : "this node is '%s', and the join token is for '%s': use that name, or the token that is for this node"
+              : ("this node is '%s', but the join token is for '%s': use that name or this " + "node's own token")
                   .formatted(self, token.self().name()));
     }
     if (begins && nodes.size() > MOST_FOUNDERS) {
       throw new InvalidArgumentException(
-          "a cluster begins with at most %d nodes, got %d: add the others once it runs"
+          ("a new cluster can have at most %d nodes, got %d: add the others once it is " + "running")
               .formatted(MOST_FOUNDERS, nodes.size()));
     }
     if (electionTimeout.compareTo(SHORTEST) < 0 || electionTimeout.compareTo(LONGEST) > 0) {
       throw new InvalidArgumentException(
-          "election time-out must be 100ms to 1m, got " + DurationText.of(electionTimeout));
+          "election timeout must be between 100 ms and 1 min, got " + DurationText.display(electionTimeout));
     }
   }
 
@@ -124,16 +124,7 @@ public record ClusterOptions(
     return new ClusterOptions(self, nodes, begins, token, tls, time);
   }
 
-  /**
- * Derives the ID shared by the initial members' directories, which keep it when addresses change. {@link io.holdfast.raft.cluster.Birth} distinguishes clusters bootstrapped on the same addresses.
- */
-  String id() {
-    var text = new StringBuilder("holdfast cluster");
-    for (ClusterNode node : Roster.founding(nodes).nodes()) {
-      text.append(" %d=%s:%d".formatted(node.member().number(), node.host(), node.port()));
-    }
-    return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString();
-  }
+  
 
   /**
  * Returns this node's configured peer address, without resolving it.
@@ -144,7 +135,7 @@ public record ClusterOptions(
       return told;
     }
     if (token == null) {
-      throw new IllegalStateException("checked before: " + this);
+      throw new IllegalStateException("neither an address nor a join token is configured: " + this);
     }
     return token.self().unresolved();
   }

@@ -20,8 +20,8 @@ public record DiskLimits(Duration slow, Duration hung) {
   public DiskLimits {
     if (slow.compareTo(Duration.ofMillis(1)) < 0 || hung.compareTo(slow) <= 0) {
       throw new InvalidArgumentException(
-          "a disk that is slow after %s and hung after %s: expected at least 1 ms, and more than that"
-              .formatted(DurationText.of(slow), DurationText.of(hung)));
+          ("invalid disk limits (slow after %s, hung after %s): slow must be at least 1 ms" + " and less than hung")
+              .formatted(DurationText.display(slow), DurationText.display(hung)));
     }
   }
 
@@ -35,10 +35,5 @@ public record DiskLimits(Duration slow, Duration hung) {
     return new DiskLimits(slow.compareTo(half) < 0 ? slow : half, other);
   }
 
-  /**
- * Returns the polling interval, which detects a slow operation at most 25% late.
- */
-  Duration step() {
-    return slow.dividedBy(4);
-  }
+  
 }

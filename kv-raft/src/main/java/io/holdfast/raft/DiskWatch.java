@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.time.Repeating;
 import io.holdfast.kv.time.Scheduler;
@@ -44,7 +45,7 @@ final class DiskWatch implements AutoCloseable {
     this.disk = disk;
     this.listener = listener;
     this.onHung = onHung;
-    this.looks = new Repeating("look at the disk", scheduler, limits.step(), this::look);
+    this.looks = new Repeating("check for stalled disk operations", scheduler, pollInterval(limits), this::look);
     this.lastLook = scheduler.clock().nanos();
   }
 
@@ -54,7 +55,7 @@ final class DiskWatch implements AutoCloseable {
 
   private void look() {
     long now = scheduler.clock().nanos();
-    disk.pass(Duration.ofNanos(Math.min(now - lastLook, 2 * limits.step().toNanos())));
+    disk.pass(Duration.ofNanos(Math.min(now - lastLook, 2 * pollInterval(limits).toNanos())));
     lastLook = now;
     List<Call> underWay = disk.underWay();
     reported.removeIf(call -> !underWay.contains(call) && goesOn(call));
@@ -65,28 +66,28 @@ final class DiskWatch implements AutoCloseable {
 
   private boolean goesOn(Call call) {
     logger.info(
-        "The disk goes on: the {} of {} returned after about {} ms",
+        "The disk has recovered: the {} of {} returned after about {}",
         call.what(),
         call.file(),
-        disk.age(call).toMillis());
+        DurationText.display(disk.age(call)));
     return true;
   }
 
   private void judge(Call call, Duration age) {
     if (age.compareTo(limits.slow()) >= 0 && reported.add(call)) {
       logger.warn(
-          "The disk is slow: a {} of {} has not returned for {} ms; nothing is acknowledged meanwhile",
+          "The disk is slow: a {} of {} has not returned for {}; writes are delayed",
           call.what(),
           call.file(),
-          age.toMillis());
+          DurationText.display(age));
       listener.stalled(new StalledCall(call.what(), call.file(), age));
     }
     if (age.compareTo(limits.hung()) >= 0 && !hung) {
       hung = true;
       onHung.accept(
           new StorageFaultException(
-              "the disk hangs: the %s of %s has not returned for %d ms, the limit is %d ms; find out what holds the disk up, then restart"
-                  .formatted(call.what(), call.file(), age.toMillis(), limits.hung().toMillis())));
+              "the disk is not responding: the %s of %s has not returned for %s (limit %s); fix the disk, then restart"
+                  .formatted(call.what(), call.file(), DurationText.display(age), DurationText.display(limits.hung()))));
     }
   }
 
@@ -94,4 +95,6 @@ final class DiskWatch implements AutoCloseable {
   public void close() {
     looks.close();
   }
+
+/** Detects a slow operation at most 25% late. */ private static Duration pollInterval(DiskLimits limits) { return limits.slow().dividedBy(4); }
 }

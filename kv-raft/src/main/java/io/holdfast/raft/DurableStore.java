@@ -149,14 +149,14 @@ public final class DurableStore {
     logger.info(
         "Opened {}: {} of cluster {}, log entries {} to {}, {} buckets",
         options.dataDirectory(),
-        spec.group().self(),
+        spec.description(),
         storage.directory().identity().clusterId(),
         storage.log().firstIndex(),
         storage.log().lastIndex(),
         state.view().bucketNames().size());
     if (options.fsync() != Fsync.SYNC) {
       logger.warn(
-          "Writes to {} are acknowledged before they are on the disk: a power cut loses them",
+          "Writes to {} are acknowledged before they are synced to disk and can be lost " + "in a power failure",
           options.dataDirectory());
     }
     var store =

@@ -59,21 +59,21 @@ public record DurableStoreOptions(
   public DurableStoreOptions {
     if (snapshotBytes < 1 || snapshotEntries < 1) {
       throw new InvalidArgumentException(
-          "snapshots every %d bytes or %d entries: expected at least 1 of each"
+          ("invalid snapshot thresholds of %d bytes and %d entries: both must be at least " + "1")
               .formatted(snapshotBytes, snapshotEntries));
     }
     if (cluster != null && batches.batchesUnderWay() > 1) {
       throw new InvalidArgumentException(
-          "batches under way: %d, and a node of a cluster sends one after the other, so that each keeps its place when its leader goes"
+          ("batchesUnderWay is %d, but must be 1 in a cluster to preserve write order " + "across leader changes")
               .formatted(batches.batchesUnderWay()));
     }
     if (cluster != null && (long) maxCommandBytes + batches.batchBytes() > MOST_CLUSTER_BYTES) {
       throw new InvalidArgumentException(
-          "commands of up to %d bytes in batches of %d, and a node of a cluster sends at most %d bytes at once"
+          ("maxCommandBytes (%d) plus batchBytes (%d) must not exceed %d bytes in a " + "cluster")
               .formatted(maxCommandBytes, batches.batchBytes(), MOST_CLUSTER_BYTES));
     }
-    checkPositive("request time-out", requestTimeout);
-    checkPositive("wait for the opening", openWait);
+    checkPositive("request timeout", requestTimeout);
+    checkPositive("open timeout", openWait);
     CommandRules.checkMaxCommandBytes(maxCommandBytes);
   }
 

@@ -42,7 +42,7 @@ final class GroupSeat<G> {
     if (before instanceof GivenUp<G> givenUp) {
       closing.accept(group);
       throw new UnavailableException(
-          "the node stopped while it was opened: " + givenUp.why().getMessage(), givenUp.why());
+          "the node stopped during startup: " + givenUp.why().getMessage(), givenUp.why());
     }
   }
 

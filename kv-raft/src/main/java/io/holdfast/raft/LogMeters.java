@@ -78,23 +78,23 @@ final class LogMeters implements StorageListener {
       written.put(
           kind,
           Counter.builder("holdfast.disk.written")
-              .description("Written to files")
+              .description("Bytes written to files")
               .baseUnit("bytes")
               .tag("file", kind.tag())
               .register(registry));
       syncs.put(
           kind,
           Timer.builder("holdfast.disk.sync")
-              .description("Making durable what was written to a file")
+              .description("Duration of file syncs")
               .tag("file", kind.tag())
               .register(registry));
     }
-    stalls = counter("holdfast.disk.stalls", "Calls that the disk did not answer in good time");
-    snapshots = timer("holdfast.snapshot.write", "Writing a snapshot until it is durable");
-    snapshotPauses = timer("holdfast.snapshot.pause", "How long the state stood still for one");
-    snapshotBytes = summary("holdfast.snapshot.size", "State in one snapshot", "bytes");
-    scrubs = timer("holdfast.scrub.pass", "Passes over all files that found nothing wrong");
-    damages = counter("holdfast.scrub.findings", "Passes over all files that found damage");
+    stalls = counter("holdfast.disk.stalls", "Disk operations that exceeded the slow limit");
+    snapshots = timer("holdfast.snapshot.write", "Time to write and sync a snapshot");
+    snapshotPauses = timer("holdfast.snapshot.pause", "Write pause while capturing a snapshot");
+    snapshotBytes = summary("holdfast.snapshot.size", "Size of the state in a snapshot", "bytes");
+    scrubs = timer("holdfast.scrub.pass", "Duration of scrubs that found no corruption");
+    damages = counter("holdfast.scrub.findings", "Scrubs that found corruption");
     equalStates = compared("yes");
     divergedStates = compared("no");
   }
@@ -108,7 +108,7 @@ final class LogMeters implements StorageListener {
 
   private Counter compared(String equal) {
     return Counter.builder("holdfast.state.compared")
-        .description("Times that this node, leading, compared the states of all nodes")
+        .description("Comparisons of state hashes made by this node as leader")
         .tag("equal", equal)
         .register(registry);
   }
@@ -146,24 +146,24 @@ final class LogMeters implements StorageListener {
             .description("1 while the disk is full and writes are refused"));
     gauge(
         Gauge.builder("holdfast.log.waiting", view, StorageView::waiting)
-            .description("Commands that were taken in and have no answer yet")
+            .description("Accepted commands that have not completed")
             .baseUnit("commands"));
     gauge(
         Gauge.builder("holdfast.log.first", view, StorageView::firstIndex)
-            .description("First entry of the log"));
+            .description("First log index"));
     gauge(
         Gauge.builder("holdfast.log.last", view, StorageView::lastIndex)
-            .description("Last entry of the log"));
+            .description("Last log index"));
     gauge(
         Gauge.builder("holdfast.log.segments", view, StorageView::segments)
-            .description("Files that the log lies in"));
+            .description("Log segment files"));
     gauge(
         Gauge.builder("holdfast.log.size", view, StorageView::logBytes)
-            .description("What the files of the log take")
+            .description("Size of the log files")
             .baseUnit("bytes"));
     gauge(
         Gauge.builder("holdfast.disk.free", view, StorageView::usableBytes)
-            .description("What the file system has left for the process")
+            .description("Disk space available to the process")
             .baseUnit("bytes"));
   }
 

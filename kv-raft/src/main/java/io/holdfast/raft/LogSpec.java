@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.engine.Member;
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.raft.engine.ConsensusGroup;
@@ -34,4 +35,8 @@ record LogSpec(
   boolean hasPeers() {
     return place != null;
   }
+
+/** Returns a member's configured name, for messages. */ String nameOf(Member member) { return place == null ? member.toString() : place.book().nameOf(member.endpoint()); }
+
+/** Describes this node for messages. */ String description() { return place == null ? "standalone node" : "node " + nameOf(group.self()); }
 }

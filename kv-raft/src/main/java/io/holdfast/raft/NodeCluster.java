@@ -36,7 +36,7 @@ final class NodeCluster implements AutoCloseable {
             place.book(),
             log,
             place.own());
-    this.looks = new Repeating("look after the cluster", spec.scheduler(), LOOK, cluster::look);
+    this.looks = new Repeating("run cluster maintenance", spec.scheduler(), LOOK, cluster::look);
   }
 
   void start() {
@@ -61,7 +61,7 @@ final class NodeCluster implements AutoCloseable {
   void learn(MemberList members) {
     Roster roster = Roster.of(members);
     if (place.book().learn(roster)) {
-      logger.info("The cluster's list of nodes, version {}: {}", roster.version(), roster.names());
+      logger.info("Cluster member list is now version {}: {}", roster.version(), roster.names());
       spec.scheduler().execute(this::keep);
     }
   }
@@ -74,7 +74,7 @@ final class NodeCluster implements AutoCloseable {
     try {
       place.peers().write(new PeersFile.Peers(roster.version(), roster.text()));
     } catch (DiskFullException e) {
-      logger.warn("The list of nodes was not kept beside the log: {}", e.getMessage());
+      logger.warn("Could not cache the member list on disk: {}", e.getMessage());
     }
   }
 

@@ -72,4 +72,6 @@ record NodeLog(
   public Voters voters() {
     return group.get().voters().orElseThrow();
   }
+
+@Override public String nameOf(Member member) { return standing.nameOf(member); }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.raft;
 
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
@@ -80,7 +82,7 @@ final class NodeOpening {
                 birth,
                 text -> keepBirth(directory, text, faults),
                 why -> scheduler.execute(() -> faults.accept(why)));
-        link = link(cluster, place, founding);
+        link = link(cluster, place, new NamedMembers(founding, place.book()));
         JoinToken token = cluster.token();
         // Persist the cluster ID only after the cluster has admitted this directory.
         if (token != null && !directory.birth().equals(birth.text())) {
@@ -110,7 +112,7 @@ final class NodeOpening {
     if (ofCluster && storage.log().lastIndex() == 0 && storage.snapshots().latest().isEmpty()) {
       storage.close();
       throw new DirectoryRefusedException(
-          "%s was made for a node of a cluster, and has no data of it yet: start it as that node, or give this store a directory of its own"
+          ("%s was created for a cluster node and cannot be opened standalone: start it as" + " that node, or use another directory")
               .formatted(directory.folder()));
     }
   }
@@ -133,7 +135,7 @@ final class NodeOpening {
     var listen = new InetSocketAddress(own.getHostString(), own.getPort());
     if (listen.isUnresolved()) {
       throw new InvalidArgumentException(
-          "node '%s' is to listen at %s, whose address cannot be found: use a name or an address of this machine"
+          ("node '%s' cannot resolve its peer address %s: use a host name or address of " + "this machine")
               .formatted(cluster.self(), own));
     }
     LinkOptions options =
@@ -177,4 +179,6 @@ final class NodeOpening {
         listener,
         onFatal);
   }
+
+/** Adds the configured node names to the handshake check. */ private record NamedMembers(Belonging check, AddressBook book) implements Belonging { @Override public String told() { return check.told(); } @Override public Verdict hear(Endpoint peer, String identity) { return check.hear(peer, identity); } @Override public String nameOf(Endpoint node) { return book.nameOf(node); } }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import java.nio.charset.StandardCharsets;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.log.MemberList;
@@ -55,7 +56,7 @@ record NodePlace(
       var joining = new Identity(token.cluster(), NODE + self.number(), self.incarnation());
       if (found.isPresent() && !found.get().equals(joining)) {
         throw new DirectoryRefusedException(
-            "%s belongs to node '%s', incarnation %d, of cluster '%s', and the join token is for '%s', incarnation %d, of cluster '%s': a node joins with an empty directory; move this one away"
+            ("%s belongs to node '%s', incarnation %d, of cluster '%s', but the join token " + "is for '%s', incarnation %d, of cluster '%s': join with an empty directory")
                 .formatted(
                     directory,
                     found.get().nodeId(),
@@ -72,11 +73,11 @@ record NodePlace(
     }
     if (!options.begins()) {
       throw new InvalidArgumentException(
-          "%s holds no data of node '%s': a new cluster is begun by saying so at the first start of each of its nodes, and a node is added or healed by a join token; one that has lost its directory must not come back as it was, since it has forgotten for whom it voted"
+          ("%s holds no data of node '%s': to bootstrap a cluster, start each node once " + "with --new-cluster; to add a node or replace a lost one, use a join token from" + " 'cluster add' or 'cluster heal'. A node that lost its data cannot simply " + "restart, because it could vote twice")
               .formatted(directory, options.self()));
     }
     ClusterNode self = Roster.founding(options.nodes()).require(options.self());
-    return new Identity(options.id(), NODE + self.member().number(), 0);
+    return new Identity(initialClusterId(options), NODE + self.member().number(), 0);
   }
 
   /**
@@ -98,7 +99,7 @@ record NodePlace(
     Roster known = known(options, identity, met);
     if (known == null) {
       throw new DirectoryRefusedException(
-          "%s belongs to cluster '%s', and the nodes %s are another one's: check the data directory's path, and start the node with the addresses that its cluster began with"
+          ("%s belongs to cluster '%s', which does not match the configured nodes %s: " + "check the data directory's path, and use the cluster's original addresses")
               .formatted(
                   directory.folder(),
                   identity.clusterId(),
@@ -107,11 +108,11 @@ record NodePlace(
     String name = known.node(self.number()).map(ClusterNode::name).orElse(options.self());
     if (!name.equals(options.self())) {
       throw new DirectoryRefusedException(
-          "%s belongs to node '%s', and this node is '%s': check the data directory's path"
+          ("%s belongs to node '%s', but this node is '%s': check the data directory's " + "path")
               .formatted(directory.folder(), name, options.self()));
     }
     // If the configured list has changed, take the voters from the log, or the node could elect itself.
-    boolean first = known.version() == 0 && options.id().equals(identity.clusterId());
+    boolean first = known.version() == 0 && initialClusterId(options).equals(identity.clusterId());
     List<Member> founders = first ? List.copyOf(known.members()) : List.of();
     return new NodePlace(
         self,
@@ -131,7 +132,7 @@ record NodePlace(
       var joined = new Birth.Begun(token.birth());
       if (!directory.birth().isEmpty() && !directory.birth().equals(joined.text())) {
         throw new DirectoryRefusedException(
-            "%s was not let in by this join token, and was used since: a node joins with an empty directory; move this one away"
+            "%s has already been used without this join token: join with an empty directory"
                 .formatted(directory.folder()));
       }
       return joined;
@@ -143,7 +144,7 @@ record NodePlace(
     // With a shorter list, the node could elect itself and accept writes while its peers wait.
     if (known instanceof Birth.Agreed agreed && !agreed.claims().keySet().equals(book.numbers())) {
       throw new DirectoryRefusedException(
-          "%s is to begin a cluster of %d nodes, and the node was started with %d: start it with the list that it had at first"
+          ("%s is bootstrapping a cluster of %d nodes, but %d are configured: restart with" + " the original node list")
               .formatted(directory.folder(), agreed.claims().size(), book.numbers().size()));
     }
     return known;
@@ -166,7 +167,7 @@ record NodePlace(
     if (token != null) {
       return met != null && met.version() > token.roster().version() ? met : token.roster();
     }
-    boolean same = options.nodes().size() == 1 || options.id().equals(identity.clusterId());
+    boolean same = options.nodes().size() == 1 || initialClusterId(options).equals(identity.clusterId());
     if (met != null) {
       return same || agree(options, met) ? met : null;
     }
@@ -189,4 +190,7 @@ record NodePlace(
   private static int number(Identity identity) {
     return Integer.parseInt(identity.nodeId().substring(NODE.length()));
   }
+
+/** Derives the ID shared by the initial members' directories, which keep it when addresses change. {@link Birth} distinguishes clusters bootstrapped on the same addresses. */
+static String initialClusterId(ClusterOptions options) { var text = new StringBuilder("holdfast cluster"); for (ClusterNode node : Roster.founding(options.nodes()).nodes()) { text.append(" %d=%s:%d".formatted(node.member().number(), node.host(), node.port())); } return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString(); }
 }

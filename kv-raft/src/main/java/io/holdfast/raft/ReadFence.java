@@ -53,7 +53,7 @@ final class ReadFence {
       if (waiting.size() >= MOST_WAITING) {
         answer.completeExceptionally(
             new OverloadedException(
-                "%d reads wait to be confirmed, as many as may; try again".formatted(MOST_WAITING),
+                "too many pending reads (limit %d); try again".formatted(MOST_WAITING),
                 MOST_WAITING));
         return answer;
       }
@@ -82,7 +82,7 @@ final class ReadFence {
       rounds.accept(round);
     } catch (RuntimeException e) {
       // The group has not opened yet; a later round may succeed.
-      round.failed(() -> new UnavailableException("nothing was read: not ready yet; try again", e));
+      round.failed(() -> new UnavailableException("nothing was read: the node is still starting; try again", e));
     }
   }
 

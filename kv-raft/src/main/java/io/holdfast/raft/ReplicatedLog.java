@@ -68,7 +68,7 @@ final class ReplicatedLog implements CommandLog {
   private ReplicatedLog(LogSpec spec, AppliedState state) {
     this.spec = spec;
     var settings = spec.settings();
-    this.standing = new Standing(spec.group().self());
+    this.standing = new Standing(spec.group().self(), spec::nameOf);
     this.clock = new LeaseClock(spec.scheduler().clock(), ClockPolicy.LONGEST_STEP);
     this.rounds = new ReadRounds(this::confirm, spec.scheduler(), settings.hold());
     this.fence = new ReadFence(this::isAlone, rounds);
@@ -83,8 +83,7 @@ final class ReplicatedLog implements CommandLog {
         new SnapshotRule(settings.snapshotBytes(), settings.snapshotEntries(), this::takeSnapshot);
     var checkpoints = new StateCheckpoints(spec.scheduler());
     var comparison =
-        new StateComparison(
-            spec.group().self(),
+        new StateComparison(spec.group().self(), spec::nameOf,
             checkpoints,
             (peer, question, timeout, answer) -> group().ask(peer, question, timeout, answer),
             this::stop,
@@ -107,7 +106,7 @@ final class ReplicatedLog implements CommandLog {
     this.view = new StorageView(spec.storage(), writes);
     this.upkeep =
         new Upkeep(
-            spec, clock, writes, standing, replica, comparison, view, this::group, this::stop);
+            spec, clock, writes, standing, replica, comparison, view::sample, this::group, this::stop);
     NodePlace place = spec.place();
     this.cluster =
         place == null
@@ -197,7 +196,7 @@ final class ReplicatedLog implements CommandLog {
   }
 
   private ConsensusGroup group() {
-    return Objects.requireNonNull(seat.group(), "the log has not joined its group");
+    return Objects.requireNonNull(seat.group(), "the consensus group has not been opened");
   }
 
   private void awaitServing() {
@@ -206,18 +205,16 @@ final class ReplicatedLog implements CommandLog {
       replica.serving().get(wait.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new UnavailableException("interrupted while opening " + spec.group().self(), e);
+      throw new UnavailableException("interrupted while opening " + spec.description(), e);
     } catch (TimeoutException e) {
       throw new UnavailableException(
-          spec.group().self()
-              + " did not lead its group within "
-              + DurationText.of(wait)
-              + "; the log may need longer to be applied",
+          spec.description()
+              + " was not ready within " + DurationText.display(wait) + "; log replay may need a longer open timeout",
           e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof HoldfastException known
           ? known
-          : new UnavailableException("could not open " + spec.group().self(), e);
+          : new UnavailableException("could not open " + spec.description(), e);
     }
   }
 
@@ -313,7 +310,7 @@ final class ReplicatedLog implements CommandLog {
   private void stop(HoldfastException cause) {
     if (closed.get() && !(cause instanceof StorageFaultException)) {
       // A task that outlives close() fails on the closed files, which is not a storage fault.
-      logger.debug("{} while it was closed", spec.group().self(), cause);
+      logger.debug("Ignoring a failure of {} during shutdown", spec.description(), cause);
       return;
     }
     var reason = new StoreClosedException("the store has stopped: " + cause.getMessage(), cause);
@@ -328,7 +325,7 @@ final class ReplicatedLog implements CommandLog {
       }
       answers = writes.stop(reason);
     }
-    logger.error("{} stops: {}", spec.group().self(), cause.getMessage(), cause);
+    logger.error("Stopping {}: {}", spec.description(), cause.getMessage(), cause);
     // Run the fatal handler, which may exit the process, before failing the callers.
     try {
       spec.onFatal().accept(cause);

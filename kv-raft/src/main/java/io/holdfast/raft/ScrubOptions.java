@@ -19,8 +19,8 @@ public record ScrubOptions(Duration period, long bytesPerSecond) {
   public ScrubOptions {
     if (period.compareTo(Duration.ofMillis(1)) < 0 || bytesPerSecond < 4096) {
       throw new InvalidArgumentException(
-          "a scrub every %s at %d bytes per second: expected at least 1 ms and 4096 bytes"
-              .formatted(DurationText.of(period), bytesPerSecond));
+          ("invalid scrub period %s or rate of %d bytes per second: expected at least 1 ms" + " and 4096 bytes")
+              .formatted(DurationText.display(period), bytesPerSecond));
     }
   }
 
@@ -33,10 +33,5 @@ public record ScrubOptions(Duration period, long bytesPerSecond) {
     return new ScrubOptions(other, bytesPerSecond);
   }
 
-  /**
- * Returns the delay after reading {@code bytes} that keeps within the rate limit.
- */
-  Duration restAfter(int bytes) {
-    return Duration.ofNanos((long) (bytes * 1e9 / bytesPerSecond));
-  }
+  
 }

@@ -61,7 +61,7 @@ final class SnapshotRule {
       taker.take(() -> underWay.set(false));
     } catch (RuntimeException | Error e) {
       underWay.set(false);
-      logger.error("A snapshot could not be begun; the next one is tried when it is due", e);
+      logger.error("Could not start a snapshot; retrying when the next one is due", e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import java.util.function.Function;
 import io.holdfast.raft.engine.Member;
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +13,11 @@ final class Standing {
  */
   private record Known(@Nullable Member leader, long term) {}
 
-  private final Member self;
+  private final Member self; private final Function<Member, String> names;
   private volatile Known known = new Known(null, 0);
 
   
-  Standing(Member self) {
+  Standing(Member self, Function<Member, String> names) { this.names = names;
     this.self = self;
   }
 
@@ -66,4 +67,6 @@ final class Standing {
     Known now = known;
     return self.equals(now.leader()) ? now.term() : 0;
   }
+
+/** Returns a member's configured name, for messages. */ String nameOf(Member member) { return names.apply(member); }
 }

@@ -64,7 +64,7 @@ final class StateCheckpoints {
     } catch (RuntimeException | Error e) {
       // A failure must not affect the apply thread or later checkpoints.
       underWay.set(false);
-      logger.warn("The state could not be hashed; a later one is", e);
+      logger.warn("Could not hash the state; skipping this checkpoint", e);
     }
   }
 

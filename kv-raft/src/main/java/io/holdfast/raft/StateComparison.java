@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import java.util.function.Function;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.raft.StateCheckpoints.Checkpoint;
@@ -31,7 +32,7 @@ final class StateComparison {
     void ask(Member peer, byte[] question, Duration timeout, PeerAnswer answer);
   }
 
-  private final Member self;
+  private final Member self; private final Function<Member, String> names;
   private final StateCheckpoints checkpoints;
   private final Asking asking;
   private final Consumer<? super HoldfastException> stop;
@@ -46,13 +47,12 @@ final class StateComparison {
   /**
  * Creates a comparison that calls {@code stop} if this node has diverged.
  */
-  StateComparison(
-      Member self,
+  StateComparison(Member self, Function<Member, String> names,
       StateCheckpoints checkpoints,
       Asking asking,
       Consumer<? super HoldfastException> stop,
       StorageListener listener) {
-    this.self = self;
+    this.self = self; this.names = names;
     this.checkpoints = checkpoints;
     this.asking = asking;
     this.stop = stop;
@@ -108,7 +108,7 @@ final class StateComparison {
       try {
         answer = StateQuestion.Answer.read(bytes);
       } catch (DamagedException e) {
-        logger.debug("{} does not compare states", peer, e);
+        logger.debug("Node {} does not support state comparison", names.apply(peer), e);
         return; // An older release; skip it for this checkpoint.
       }
       note(peer, mine, answer, voters);
@@ -170,35 +170,34 @@ final class StateComparison {
     listener.statesCompared(about.index(), new HashSet<>(hashes.values()).size() == 1);
     if (majority.isEmpty()) {
       logger.error(
-          "The states of the nodes differ at entry {}, and no majority agrees: {}",
-          about.index(),
-          hashes);
+          "Replicas have diverged at log index {}, and no majority agrees: {}",
+          about.index(), hashes.entrySet().stream().map(each -> names.apply(each.getKey()) + "=" + each.getValue()).toList());
     }
   }
 
   private void tell(Member peer, Checkpoint about, long hash) {
     logger.error(
-        "The state of {} differs at entry {} from that of a majority", peer, about.index());
+        "Node {} has diverged from the majority at log index {}", names.apply(peer), about.index());
     var question = new StateQuestion.MajorityHas(about.index(), about.form(), hash);
     if (peer.equals(self)) {
       answer(question);
     } else {
-      asking.ask(peer, question.encode(), ASK_TIMEOUT, new Heard(peer));
+      asking.ask(peer, question.encode(), ASK_TIMEOUT, new Heard(names.apply(peer)));
     }
   }
 
-  private record Heard(Member peer) implements PeerAnswer {
+  private record Heard(String peer) implements PeerAnswer {
     @Override
     public void answered(byte[] answer) {}
 
     @Override
     public void notSent(String why) {
-      logger.warn("{} was not told that its state differs: {}", peer, why);
+      logger.warn("Could not notify node {} that its state has diverged: {}", peer, why);
     }
 
     @Override
     public void lost(String why) {
-      logger.warn("{} may not know that its state differs: {}", peer, why);
+      logger.warn("Node {} did not acknowledge that its state has diverged: {}", peer, why);
     }
   }
 
@@ -214,7 +213,7 @@ final class StateComparison {
         && majority.hash() != mine.get().hash()) {
       stop.accept(
           new DamagedException(
-              "the state of this node at log entry %d differs from that of a majority of the cluster: it stops, so that nobody reads it; keep its directory for whoever looks into it, and replace the node"
+              ("the state of this node at log entry %d differs from that of a majority of the " + "cluster; stopping to avoid serving wrong data. Keep its directory for " + "diagnosis and replace the node")
                   .formatted(question.index())));
     }
     return new StateQuestion.Answer(true, mine.get().hash());

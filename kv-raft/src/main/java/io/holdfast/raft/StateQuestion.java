@@ -54,7 +54,7 @@ sealed interface StateQuestion {
  * @throws io.holdfast.kv.DamagedException if it is malformed or unsupported
  */
     static Answer read(byte[] bytes) {
-      var in = new BinaryReader("answer about a state", ByteBuffer.wrap(bytes));
+      var in = new BinaryReader("state hash response", ByteBuffer.wrap(bytes));
       int mark = in.u8();
       if (mark != MARK) {
         throw in.unknown("mark", 1, mark, String.valueOf(MARK));
@@ -90,7 +90,7 @@ sealed interface StateQuestion {
  * @throws io.holdfast.kv.DamagedException if it is malformed or unsupported
  */
   static StateQuestion read(byte[] bytes) {
-    var in = new BinaryReader("question about a state", ByteBuffer.wrap(bytes));
+    var in = new BinaryReader("state hash request", ByteBuffer.wrap(bytes));
     in.u8();
     int kind = in.u8();
     StateQuestion question =

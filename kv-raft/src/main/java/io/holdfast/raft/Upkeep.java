@@ -45,7 +45,7 @@ final class Upkeep implements AutoCloseable {
       Standing standing,
       AppliedReplica replica,
       StateComparison comparison,
-      StorageView view,
+      Runnable sampleDisk,
       Supplier<ConsensusGroup> group,
       Consumer<HoldfastException> stop) {
     this.spec = spec;
@@ -58,14 +58,14 @@ final class Upkeep implements AutoCloseable {
     var scheduler = spec.scheduler();
     this.relief =
         new DiskRelief(scheduler.clock(), spec.storage().log()::hasRoomAhead, this::makeRoom);
-    this.ticks = new Repeating("let leases expire", scheduler, ClockPolicy.TICK, this::tick);
+    this.ticks = new Repeating("expire leases", scheduler, ClockPolicy.TICK, this::tick);
     this.scrub =
         new BackgroundScrub(
             scheduler, spec.settings().scrub(), spec.storage()::scrub, spec.listener(), stop);
     this.samples =
-        new Repeating("measure the log", scheduler, StorageView.SAMPLED_EVERY, view::sample);
+        new Repeating("measure disk usage", scheduler, StorageView.SAMPLED_EVERY, sampleDisk);
     this.comparisons =
-        new Repeating("compare the states", scheduler, COMPARED_EVERY, this::compareStates);
+        new Repeating("compare replica states", scheduler, COMPARED_EVERY, this::compareStates);
   }
 
   void start() {

@@ -53,7 +53,7 @@ class StateComparisonTest {
     Node(Member self) {
       comparison =
           new StateComparison(
-              self,
+              self, Member::toString,
               checkpoints,
               this::ask,
               cause -> stopped.add(self.number() + ": " + cause.getMessage()),

@@ -18,13 +18,7 @@ public final class ApplicationHeaders {
     var reserved = operation.headers().firstReserved();
     if (reserved.isPresent()) {
       throw new InvalidArgumentException(
-          "header '"
-              + reserved.get()
-              + "' of key '"
-              + operation.key()
-              + "' is reserved to the store, as are all that begin with 'Nats-' or 'Holdfast-' and"
-              + " 'KV-Operation': set what it stands for by the operation and its options, or leave"
-              + " it out by Headers.withoutReserved()");
+          "header '" + reserved.get() + "' of key '" + operation.key() + "' is reserved ('KV-Operation', 'Nats-*' and 'Holdfast-*'): use the " + "corresponding operation or write option, or remove it with " + "Headers.withoutReserved()");
     }
     return operation;
   }

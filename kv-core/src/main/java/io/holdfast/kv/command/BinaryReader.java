@@ -43,7 +43,7 @@ public final class BinaryReader {
   public boolean bool() {
     int found = u8();
     if (found > 1) {
-      throw damagedBefore(1, "found flag " + found + ", known are 0 and 1");
+      throw damagedBefore(1, "found flag " + found + ", expected 0 or 1");
     }
     return found == 1;
   }
@@ -75,7 +75,7 @@ public final class BinaryReader {
       if (next < 0x80) {
         if ((shift > 0 && next == 0) || (shift == 63 && next > 1)) {
           throw damagedBefore(
-              1, "found varint byte " + next + " where the shortest 64-bit form cannot end");
+              1, "found varint byte " + next + " in an overlong or overflowing encoding");
         }
         return value;
       }
@@ -176,13 +176,7 @@ public final class BinaryReader {
   public DamagedException unknown(String element, int width, long found, String known) {
     return damagedBefore(
         width,
-        "found "
-            + element
-            + " "
-            + found
-            + ", known are "
-            + known
-            + "; use a release that knows it, or restore the data if it is damaged");
+        "found " + element + " " + found + ", expected " + known + "; upgrade to a release that supports it, or restore the data if it is damaged");
   }
 
   /**
@@ -215,7 +209,7 @@ public final class BinaryReader {
     if (source.remaining() < bytes) {
       throw damagedAt(
           source.position(),
-          "found the end, expected " + bytes + " more bytes but " + source.remaining() + " remain");
+          "unexpected end of input, expected " + bytes + " more bytes but " + source.remaining() + " remain");
     }
   }
 

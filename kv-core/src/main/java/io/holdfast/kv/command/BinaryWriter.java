@@ -150,7 +150,7 @@ public class BinaryWriter {
             || i + 1 == text.length()
             || !Character.isLowSurrogate(text.charAt(i + 1))) {
           throw new InvalidArgumentException(
-              "text has half a surrogate pair at index " + i + ": it has no UTF-8 form");
+              "text contains an unpaired surrogate at index " + i + " and cannot be encoded as UTF-8");
         }
         i++;
       }

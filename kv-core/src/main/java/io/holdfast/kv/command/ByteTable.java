@@ -17,7 +17,7 @@ public record ByteTable<E extends Enum<E>>(String what, List<E> values) {
   public void write(BinaryWriter out, E value) {
     int place = values.indexOf(value);
     if (place < 0) {
-      throw new IllegalArgumentException(what + " " + value + " has no byte; known are " + values);
+      throw new IllegalArgumentException(what + " " + value + " cannot be encoded; supported values are " + values);
     }
     out.u8(place + 1);
   }

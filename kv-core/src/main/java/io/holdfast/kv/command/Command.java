@@ -81,7 +81,7 @@ public sealed interface Command {
     /** Checks the range. */
     public Expire {
       if (most < 1) {
-        throw new InvalidArgumentException("to expire " + most + " entries: expected at least 1");
+        throw new InvalidArgumentException("invalid expiry batch size " + most + ": expected at least 1");
       }
     }
 
@@ -127,7 +127,7 @@ public sealed interface Command {
     public SetQuota {
       if (bytes < 0 && bytes != StateUsage.NO_QUOTA) {
         throw new InvalidArgumentException(
-            "a quota of " + bytes + " bytes: expected 0 or more, or -1 for none");
+            "invalid quota of " + bytes + " bytes: expected 0 or more, or -1 for none");
       }
     }
   }

@@ -111,7 +111,7 @@ public final class CommandCodec {
       out.varint(set.expected());
       out.string(set.list());
     } else {
-      throw new IllegalArgumentException("command without a tag: " + command);
+      throw new IllegalArgumentException("cannot encode unknown command: " + command);
     }
   }
 

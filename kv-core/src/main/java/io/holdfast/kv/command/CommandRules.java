@@ -107,11 +107,7 @@ public record CommandRules(int maxCommandBytes) {
     long bytes = CommandSize.of(command);
     if (bytes > maxCommandBytes) {
       throw new LimitExceededException(
-          "a command of "
-              + bytes
-              + " bytes is larger than this store takes, "
-              + maxCommandBytes
-              + ": write less at once",
+          "a command of " + bytes + " bytes exceeds the store's limit of " + maxCommandBytes + ": split it into smaller writes",
           maxCommandBytes,
           bytes);
     }
@@ -166,11 +162,7 @@ public record CommandRules(int maxCommandBytes) {
       checkText("key prefix", handOver.queue(), Names.MAX_KEY_BYTES);
       if (handOver.key().startsWith(handOver.queue())) {
         throw new InvalidArgumentException(
-            "the hand-over of key '"
-                + handOver.key()
-                + "' has it in its own queue '"
-                + handOver.queue()
-                + "': a key cannot wait for itself");
+            "cannot hand over key '" + handOver.key() + "': it lies under its own queue prefix '" + handOver.queue() + "'");
       }
     }
     return operation;
@@ -206,11 +198,7 @@ public record CommandRules(int maxCommandBytes) {
   private static void checkCount(Condition.FewerUnder fewer) {
     if (fewer.count() < 1) {
       throw new InvalidArgumentException(
-          "fewer than "
-              + fewer.count()
-              + " live keys under '"
-              + fewer.prefix()
-              + "' can never be: the count must be at least 1");
+          "the condition 'fewer than " + fewer.count() + " live keys' under '" + fewer.prefix() + "' can never hold: the count must be at least 1");
     }
   }
 
@@ -220,11 +208,7 @@ public record CommandRules(int maxCommandBytes) {
   public static long checkRevision(String key, long revision) {
     if (revision < 1) {
       throw new InvalidArgumentException(
-          "revision "
-              + revision
-              + " expected of key '"
-              + key
-              + "' must be at least 1; to expect none, create the key");
+          "expected revision " + revision + " of key '" + key + "' must be at least 1; use create for a new key");
     }
     return revision;
   }
@@ -235,16 +219,16 @@ public record CommandRules(int maxCommandBytes) {
     checkText(bucket + "description", config.description(), MAX_DESCRIPTION_BYTES);
     long bytes = 0;
     for (var entry : config.metadata().entrySet()) {
-      bytes += checkText(bucket + "name of metadata", entry.getKey(), MAX_METADATA_BYTES);
-      bytes += checkText(bucket + "value of metadata", entry.getValue(), MAX_METADATA_BYTES);
+      bytes += checkText(bucket + "metadata name", entry.getKey(), MAX_METADATA_BYTES);
+      bytes += checkText(bucket + "metadata value", entry.getValue(), MAX_METADATA_BYTES);
     }
     if (bytes > MAX_METADATA_BYTES) {
       throw tooLong(bucket + "metadata", bytes, MAX_METADATA_BYTES);
     }
     Republish republish = config.republish();
     if (republish != null) {
-      checkText(bucket + "source of republish", republish.source(), MAX_SUBJECT_BYTES);
-      checkText(bucket + "destination of republish", republish.destination(), MAX_SUBJECT_BYTES);
+      checkText(bucket + "republish source", republish.source(), MAX_SUBJECT_BYTES);
+      checkText(bucket + "republish destination", republish.destination(), MAX_SUBJECT_BYTES);
       SubjectTransform.of(republish.source(), republish.destination());
     }
     check(bucket, config.sources());
@@ -265,16 +249,16 @@ public record CommandRules(int maxCommandBytes) {
       Names.checkBucket(source.bucket());
       if (source.mappings().isEmpty() || !ids.add(source.id())) {
         throw new InvalidArgumentException(
-            bucket + "source '" + source.bucket() + "' is there twice, or without a mapping");
+            bucket + "source '" + source.bucket() + "' is listed twice or has no mapping");
       }
       for (BucketSource.Mapping mapping : source.mappings()) {
-        checkText(bucket + "pattern of a source", mapping.source(), MAX_SUBJECT_BYTES);
-        checkText(bucket + "destination of a source", mapping.destination(), MAX_SUBJECT_BYTES);
+        checkText(bucket + "source pattern", mapping.source(), MAX_SUBJECT_BYTES);
+        checkText(bucket + "source destination", mapping.destination(), MAX_SUBJECT_BYTES);
         SubjectTransform.of(mapping.source(), mapping.destination());
       }
       if (ids.size() > MAX_SOURCES || source.mappings().size() > MAX_SOURCES) {
         throw new InvalidArgumentException(
-            bucket + "more than " + MAX_SOURCES + " sources, or mappings of one");
+            bucket + "more than " + MAX_SOURCES + " sources, or mappings per source, are not allowed");
       }
     }
   }
@@ -292,7 +276,7 @@ public record CommandRules(int maxCommandBytes) {
  */
   private static int checkText(String what, String text, int mostBytes) {
     if (!isAscii(text) && !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw new InvalidArgumentException(what + " has half a surrogate pair: it has no UTF-8 form");
+      throw new InvalidArgumentException(what + " contains an unpaired surrogate and cannot be encoded as UTF-8");
     }
     int bytes = Names.utf8Length(text);
     if (bytes > mostBytes) {

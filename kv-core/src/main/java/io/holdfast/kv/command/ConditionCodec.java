@@ -39,7 +39,7 @@ final class ConditionCodec {
       named(out, 11, fewer.prefix());
       out.varint(fewer.count());
     } else {
-      throw new IllegalArgumentException("condition without a tag: " + condition);
+      throw new IllegalArgumentException("cannot encode unknown condition: " + condition);
     }
   }
 

@@ -19,7 +19,7 @@ public final class MessageIdCodec {
       out.varint(request.sequence());
       out.varint(request.settledBelow());
     } else {
-      throw new IllegalArgumentException("message id without a tag: " + id);
+      throw new IllegalArgumentException("cannot encode unknown message id: " + id);
     }
   }
 

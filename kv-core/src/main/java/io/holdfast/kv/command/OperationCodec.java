@@ -36,7 +36,7 @@ final class OperationCodec {
       out.fixed64(handOver.ttl().nanos());
       out.fixed64(handOver.freedTtl().nanos());
     } else {
-      throw new IllegalArgumentException("operation without a tag: " + operation);
+      throw new IllegalArgumentException("cannot encode unknown operation: " + operation);
     }
   }
 

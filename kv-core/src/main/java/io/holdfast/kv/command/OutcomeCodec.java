@@ -58,7 +58,7 @@ public final class OutcomeCodec {
       out.u8(7);
       out.varint(set.version());
     } else {
-      throw new IllegalArgumentException("outcome without a tag: " + outcome);
+      throw new IllegalArgumentException("cannot encode unknown outcome: " + outcome);
     }
   }
 

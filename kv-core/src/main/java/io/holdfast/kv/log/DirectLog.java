@@ -67,7 +67,7 @@ public final class DirectLog implements CommandLog {
     if (applying.waiting() >= MAX_WAITING) {
       return CompletableFuture.failedFuture(
           new OverloadedException(
-              MAX_WAITING + " commands wait already, the most that may: try again after a pause",
+              MAX_WAITING + " commands are already pending, which is the limit: try again later",
               MAX_WAITING));
     }
     var result = new CompletableFuture<Outcome>();
@@ -200,7 +200,7 @@ public final class DirectLog implements CommandLog {
  * Stops all reads and writes, because the state may be partially updated.
  */
   private void stopAfter(Command command, Throwable broken) {
-    log.error("Applying {} as entry {} failed; the store stops", command, index, broken);
+    log.error("Applying {} as entry {} failed; stopping the store", command, index, broken);
     closed = true;
     stop = new Stop("the store has stopped: applying an earlier command failed", broken);
   }

@@ -132,7 +132,7 @@ final class AgeingQueue<T> {
         @Override
         public T next() {
           if (left == 0) {
-            throw new NoSuchElementException("all items were visited");
+            throw new NoSuchElementException("no more items");
           }
           if (at == chunks.get(chunk).length) {
             chunk++;

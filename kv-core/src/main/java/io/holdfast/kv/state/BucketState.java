@@ -184,7 +184,7 @@ final class BucketState {
     KeyTrace trace = table.trace(key);
     if (trace == null) {
       throw new IllegalStateException(
-          "revision " + stored.revision() + " of bucket '" + id.name() + "' has no key");
+          "revision " + stored.revision() + " of bucket '" + id.name() + "' is missing from the key index");
     }
     boolean newest = trace.newest().revision() == stored.revision();
     KeyTrace left = table.remove(trace, stored, lastRevision);

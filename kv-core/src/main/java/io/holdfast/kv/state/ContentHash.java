@@ -56,7 +56,7 @@ final class ContentHash {
     } else if (condition instanceof Condition.FewerUnder fewer) {
       add(15, fewer.prefix(), fewer.count());
     } else {
-      throw new IllegalStateException("no hash for " + condition);
+      throw new IllegalStateException("cannot hash unknown condition " + condition);
     }
   }
 

@@ -39,7 +39,7 @@ record NewEntry(
           put.rollup() == Rollup.KEY);
     }
     if (operation instanceof Operation.HandOver) {
-      throw new IllegalStateException("not resolved: " + operation);
+      throw new IllegalStateException("hand-over was not expanded before being applied: " + operation);
     }
     boolean purge = operation instanceof Operation.Purge;
     return new NewEntry(

@@ -154,7 +154,7 @@ final class SnapshotReader {
       return new RememberedIds.Accepted(id, leaseNanos, written);
     }
     throw new InvalidArgumentException(
-        "message id '" + id + "' has another outcome than an acceptance");
+        "the stored outcome of message id '" + id + "' is not a successful write");
   }
 
   private ClientAnswers.Captured readClient() {
@@ -172,13 +172,7 @@ final class SnapshotReader {
     for (StoredEntry next : stored) {
       if (next.revision() <= before || next.revision() > lastRevision) {
         throw new InvalidArgumentException(
-            "revision "
-                + next.revision()
-                + " of key '"
-                + next.key()
-                + "' follows "
-                + before
-                + " in a bucket whose last is "
+            "revision " + next.revision() + " of key '" + next.key() + "' is out of order: it follows " + before + ", and the bucket's last revision is "
                 + lastRevision);
       }
       before = next.revision();
@@ -194,17 +188,13 @@ final class SnapshotReader {
     int length = head.length < Integer.BYTES ? -1 : ByteBuffer.wrap(head).getInt();
     if (length < 0) {
       throw new DamagedException(
-          WHAT + " ends early, where the length of a block is due; use another snapshot");
+          WHAT + " is truncated before a block length; use another snapshot");
     }
     byte[] block = source.readNBytes(length);
     if (block.length < length) {
       throw new DamagedException(
           WHAT
-              + " ends early: a block of "
-              + length
-              + " bytes has only "
-              + block.length
-              + "; use another snapshot");
+              + " is truncated: a block of " + length + " bytes has only " + block.length + "; use another snapshot");
     }
     in = new BinaryReader(WHAT, ByteBuffer.wrap(block));
   }

@@ -252,7 +252,7 @@ public final class StateMachine implements AppliedState {
     if (command instanceof Command.SetMembers set) {
       return setMembers(set);
     }
-    throw new IllegalStateException("no way to apply " + command);
+    throw new IllegalStateException("cannot apply unknown command " + command);
   }
 
   private Outcome setMembers(Command.SetMembers set) {

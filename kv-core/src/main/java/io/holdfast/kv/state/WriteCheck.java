@@ -146,7 +146,7 @@ final class WriteCheck {
           ? null
           : failed(index, last.id(), 0, bucket.lastRevision());
     }
-    throw new IllegalStateException("no check for " + condition);
+    throw new IllegalStateException("cannot evaluate unknown condition " + condition);
   }
 
   private long revisionOf(String key) {

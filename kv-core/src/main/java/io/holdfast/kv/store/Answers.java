@@ -81,7 +81,7 @@ final class Answers {
     if (outcome instanceof Outcome.Refused refused) {
       return refused.refusal();
     }
-    throw new IllegalStateException("the log answered a command of another kind: " + outcome);
+    throw new IllegalStateException("unexpected outcome for this command: " + outcome);
   }
 
   private static HoldfastException unmet(Command.Write write, Refusal refusal) {
@@ -137,7 +137,7 @@ final class Answers {
               overQuota(bucket, refusal), refusal.expected(), refusal.actual());
       case TTL_DISABLED ->
           new InvalidArgumentException(
-              "the time to live of " + on + " is not allowed: the bucket has none per key");
+              "cannot set a time to live on " + on + ": per-key TTL is disabled for the bucket");
       case ROLLUP_DISABLED ->
           new InvalidArgumentException(
               "purging " + on + " is not allowed: the bucket denies roll-ups or purges");
@@ -147,32 +147,21 @@ final class Answers {
       case PURGE_DISABLED ->
           new InvalidArgumentException(
               "purging " + on + " is not allowed by the bucket's configuration");
-      case REVISION_NOT_FOUND -> new NotFoundException("revision " + on + " is not kept");
+      case REVISION_NOT_FOUND -> new NotFoundException("revision " + on + " does not exist or is no longer retained");
       case MEMBERS_CHANGED ->
           new UnavailableException(
-              "the cluster's members were changed by somebody else at the same time; nothing was"
-                  + " changed here: try again");
+              "the member list was modified concurrently; this change was not applied: try " + "again");
       case TOO_LATE ->
           new UnavailableException(
-              "the write to " + on + " came later than it allowed; it did not happen");
+              "the write to " + on + " missed its deadline and was not applied");
       case REQUEST_ID_REUSED ->
           new InvalidArgumentException(
-              "request id "
-                  + on
-                  + " was used for another write, or its outcome is forgotten: use a new one");
+              "request id " + on + " was used for another write, or has expired: use a new one");
     };
   }
 
   private static String overQuota(String bucket, Refusal refusal) {
     String key = refusal.subject().equals(bucket) ? "" : "key '" + refusal.subject() + "' in ";
-    return "no room for "
-        + key
-        + "bucket '"
-        + bucket
-        + "': the state of the store would take "
-        + refusal.actual()
-        + " bytes, its quota is "
-        + refusal.expected()
-        + ": delete or purge something, or raise the quota (holdfast server --quota)";
+    return "quota exceeded for " + key + "bucket '" + bucket + "': the store would use " + refusal.actual() + " bytes, but its quota is " + refusal.expected() + ": delete or purge keys, or raise the quota (holdfast server --quota)";
   }
 }

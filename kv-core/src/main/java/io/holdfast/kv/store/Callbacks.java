@@ -57,7 +57,7 @@ final class Callbacks implements Executor {
   private void drain() {
     for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
       if (!tasks.isEmpty() && !isStarted()) {
-        log.debug("The callback threads are closed; the rest runs here");
+        log.debug("The callback executor is closed; running the remaining callbacks inline");
       }
       run(task);
     }
@@ -67,7 +67,7 @@ final class Callbacks implements Executor {
     try {
       task.run();
     } catch (RuntimeException | Error e) {
-      log.error("A callback failed; the next one runs", e);
+      log.error("A callback failed; continuing with the next one", e);
     }
   }
 }

@@ -226,9 +226,7 @@ public final class LogBackedStore implements LocalStore {
             Requests.map(log.submit(command, rules.check(command)), translation),
             () ->
                 new IndeterminateException(
-                    "a write was not answered within "
-                        + DurationText.of(requests.timeout())
-                        + "; it may have happened or may yet: read back before deciding"));
+                    "the write timed out after " + DurationText.display(requests.timeout()) + " and may still take effect: read the key before retrying"));
     events.wrote(command, began, answer);
     return answer;
   }
@@ -266,7 +264,7 @@ public final class LogBackedStore implements LocalStore {
           } else {
             watch.end(
                 new UnavailableException(
-                    "the watch of bucket '" + bucket + "' could not begin", failure));
+                    "could not start a watch on bucket '" + bucket + "'", failure));
           }
         });
     return watch;
@@ -297,9 +295,7 @@ public final class LogBackedStore implements LocalStore {
 
   private UnavailableException fenceTooLate() {
     return new UnavailableException(
-        "the read fence was not passed within "
-            + DurationText.of(requests.timeout())
-            + ": there may be no leader");
+        "the read barrier timed out after " + DurationText.display(requests.timeout()) + ": there may be no leader");
   }
 
   private static StoreClosedException closedFailure() {

@@ -199,7 +199,7 @@ final class Reads {
         RequestKind.LIST,
         began,
         requests.bounded(
-            Requests.map(hopped, LiveEntries::listing), () -> late(() -> "list of a bucket")));
+            Requests.map(hopped, LiveEntries::listing), () -> late(() -> "bucket listing")));
   }
 
   private <T> CompletableFuture<T> fenced(
@@ -269,7 +269,7 @@ final class Reads {
                     + "' did not reach revision "
                     + read.revision()
                     + " within "
-                    + DurationText.of(requests.timeout())
+                    + DurationText.display(requests.timeout())
                     + ": read elsewhere, or try again"));
   }
 
@@ -337,8 +337,6 @@ final class Reads {
   private UnavailableException late(Supplier<String> what) {
     return new UnavailableException(
         what.get()
-            + " was not answered within "
-            + DurationText.of(requests.timeout())
-            + ": there may be no leader; try again");
+            + " timed out after " + DurationText.display(requests.timeout()) + ": there may be no leader; try again");
   }
 }

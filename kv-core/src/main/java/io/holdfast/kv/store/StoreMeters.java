@@ -47,13 +47,13 @@ final class StoreMeters implements StoreListener {
     }
     resyncs =
         Counter.builder("holdfast.watch.resyncs")
-            .description("Watches that fell behind what is kept and listed again")
+            .description("Watches that resynchronized after history was compacted")
             .register(registry);
   }
 
   private Timer requestTimer(RequestKind kind, RequestOutcome outcome) {
     return Timer.builder("holdfast.store.request")
-        .description("Requests to the store, from the call to the answer")
+        .description("Latency of store requests")
         .tag("operation", kind.tag())
         .tag("outcome", outcome.tag())
         .register(registry);
@@ -66,28 +66,28 @@ final class StoreMeters implements StoreListener {
             .description("Buckets"));
     gauge(
         Gauge.builder("holdfast.store.keys", view, all -> sum(all, BucketStatus::keys))
-            .description("Keys of which something is kept, markers included"));
+            .description("Keys with a retained value or marker"));
     gauge(
         Gauge.builder("holdfast.store.entries", view, all -> sum(all, BucketStatus::entries))
-            .description("Entries kept, history and markers included"));
+            .description("Retained entries, including history and markers"));
     gauge(
         Gauge.builder("holdfast.store.size", view, all -> sum(all, BucketStatus::bytes))
-            .description("Keys, headers and values kept")
+            .description("Size of retained keys, headers and values")
             .baseUnit("bytes"));
     gauge(
         Gauge.builder("holdfast.store.quota", view, all -> all.usage().quota())
-            .description("Most that the state may take; -1: no quota")
+            .description("State quota, or -1 if unlimited")
             .baseUnit("bytes"));
     gauge(
         Gauge.builder("holdfast.store.quota.used", view, all -> all.usage().bytes())
-            .description("What the state takes as the quota counts it, overhead included")
+            .description("Quota usage, including overhead")
             .baseUnit("bytes"));
     gauge(
         Gauge.builder("holdfast.watch.open", watches, Collection::size)
-            .description("Watches of this process that run"));
+            .description("Open in-process watches"));
     gauge(
         Gauge.builder("holdfast.watch.lag", watches, StoreMeters::furthestBehind)
-            .description("Revisions that the slowest of those watches is behind its bucket")
+            .description("Lag of the slowest in-process watch")
             .baseUnit("revisions"));
   }
 

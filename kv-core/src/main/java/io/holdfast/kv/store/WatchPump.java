@@ -170,18 +170,18 @@ final class WatchPump implements Watch {
   private void tellWhole(long position, long initialRevision) {
     if (!synced) {
       synced = true;
-      call("a whole state", () -> listener.onSynced(Math.max(initialRevision, position)));
+      call("a sync notification", () -> listener.onSynced(Math.max(initialRevision, position)));
     }
     if (halfTold) {
       halfTold = false;
-      call("a whole state", () -> listener.onCaughtUp(position));
+      call("a sync notification", () -> listener.onCaughtUp(position));
     }
   }
 
   private void resync(long oldestRevision) {
     var why = new CompactedException(bucket, oldestRevision);
     log.info(
-        "A watch of bucket '{}' at revision {} lists again: {}",
+        "Resynchronizing a watch of bucket '{}' at revision {}: {}",
         bucket,
         revision,
         why.getMessage());
@@ -190,14 +190,14 @@ final class WatchPump implements Watch {
     synced = false;
     halfTold = false;
     options = options.from(Start.LATEST);
-    call("lost history", () -> listener.onResync(why));
+    call("a resync notification", () -> listener.onResync(why));
     open();
   }
 
   private void endNow(HoldfastException why) {
     closeCursor();
     if (!ended) {
-      call("the end of its watch", () -> listener.onClosed(why));
+      call("the close notification", () -> listener.onClosed(why));
       ended = true;
       onEnd.accept(this);
     }

@@ -38,14 +38,14 @@ public final class ListenerCall {
     try {
       call.run();
     } catch (RuntimeException | Error e) {
-      log.error("A listener of {} failed on {}; it is told of what follows", whose, event, e);
+      log.error("A listener of {} failed on {}; later events will still be delivered", whose, event, e);
     }
     long took = clock.nanos() - began;
     if (took > SLOW.toNanos()) {
       log.warn(
-          "A listener of {} took {} ms for {} and holds up what follows",
+          "A listener of {} took {} to handle {}, delaying later events",
           whose,
-          took / 1_000_000,
+          DurationText.display(Duration.ofNanos(took)),
           event);
     }
   }

@@ -77,7 +77,7 @@ public final class Mailbox implements Executor {
     try {
       task.run();
     } catch (Throwable e) {
-      log.error("A task failed in its mailbox; the next one runs", e);
+      log.error("A mailbox task failed; continuing with the next one", e);
     }
   }
 }

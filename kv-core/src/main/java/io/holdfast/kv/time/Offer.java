@@ -34,7 +34,7 @@ public final class Offer {
     } catch (OutOfMemoryError shortage) {
       note(shortage);
       if (offered.getAndSet(null) != null) {
-        throw new RejectedExecutionException("there is no thread for a task", shortage);
+        throw new RejectedExecutionException("cannot run the task: out of threads or memory", shortage);
       }
     }
   }
@@ -51,8 +51,7 @@ public final class Offer {
     // Log only at powers of two to avoid flooding the log.
     if (Long.bitCount(times) == 1) {
       log.error(
-          "This process can make no thread, or has no memory left (time {}): what it does late may"
-              + " cost it its locks",
+          "Out of threads or memory (occurrence {}); delayed renewals may cause locks to " + "be lost",
           times,
           shortage);
     }

@@ -71,10 +71,10 @@ public final class Repeating implements AutoCloseable {
     // Log only at powers of two to avoid flooding the log.
     if (Long.bitCount(times) == 1) {
       log.error(
-          "Could not {} (failure {}); it is tried again in {}",
+          "Could not {} (failure {}); retrying in {}",
           what,
           times,
-          DurationText.of(interval),
+          DurationText.display(interval),
           why);
     }
   }

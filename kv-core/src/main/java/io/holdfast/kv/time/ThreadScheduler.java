@@ -1,5 +1,6 @@
 package io.holdfast.kv.time;
 
+import io.holdfast.kv.internal.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -36,7 +37,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
   private ThreadScheduler(String name, Executor callbacks, AutoCloseable ownedCallbacks) {
     this.callbacks = callbacks;
     this.ownedCallbacks = ownedCallbacks;
-    this.timer = new ScheduledThreadPoolExecutor(1, task -> daemon(task, name + "-timer"));
+    this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named(name + "-timer"));
     timer.setRemoveOnCancelPolicy(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     // Start eagerly, because thread creation may fail later.
@@ -49,10 +50,10 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
  * @return the scheduler
  */
   public static ThreadScheduler create(String name) {
-    var count = new AtomicInteger();
+    
     ExecutorService pool =
         Executors.newCachedThreadPool(
-            task -> daemon(task, name + "-callback-" + count.incrementAndGet()));
+            DaemonThreads.numbered(name + "-callback"));
     return new ThreadScheduler(name, pool, pool::shutdown);
   }
 
@@ -146,7 +147,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
     void again(RejectedExecutionException full) {
       Duration pause = full.getCause() instanceof OutOfMemoryError ? AGAIN_WITHOUT_THREAD : AGAIN;
-      log.debug("The executor of callbacks took no task; it is offered again in {}", pause, full);
+      log.debug("The callback executor rejected a task; retrying in {}", DurationText.display(pause), full);
       in(pause);
     }
 
@@ -160,9 +161,5 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     }
   }
 
-  private static Thread daemon(Runnable task, String name) {
-    var thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
-  }
+  
 }

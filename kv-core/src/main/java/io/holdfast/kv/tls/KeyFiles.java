@@ -60,10 +60,10 @@ public final class KeyFiles<T> {
   private T readOr(T before) {
     try {
       T read = reader.get();
-      log.info("Read again, since they have changed: {}", files);
+      log.info("Reloaded changed TLS files: {}", files);
       return read;
     } catch (InvalidArgumentException e) {
-      log.warn("Keys and certificates stay as they were: {}", e.getMessage());
+      log.warn("Could not reload TLS files; keeping the previous keys and certificates: {}", e.getMessage());
       return before;
     }
   }

@@ -25,7 +25,7 @@ public final class PemFiles {
               + " file "
               + file
               + (Files.exists(file) ? " cannot be read by this user" : " does not exist")
-              + ": name a file in PEM form");
+              + ": specify a readable PEM file");
     }
   }
 
@@ -39,10 +39,7 @@ public final class PemFiles {
                 .filter(Objects::nonNull)
                 .map(String::valueOf)
                 .collect(Collectors.joining(" and "))
-            + " cannot be used: "
-            + cause(failure)
-            + "; expected certificates and an unencrypted PKCS #8 key in PEM"
-            + " ('openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW' makes one of another key)",
+            + " cannot be used: " + cause(failure) + "; expected certificates and an unencrypted PKCS #8 key in PEM (convert a key " + "with 'openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW')",
         failure);
   }
 

@@ -48,7 +48,7 @@ final class CapturedEntries extends AbstractCollection<StoredEntry> {
     public StoredEntry next() {
       StoredEntry found = next;
       if (found == null) {
-        throw new NoSuchElementException("all entries were visited");
+        throw new NoSuchElementException("no more entries");
       }
       next = findFrom(found.revision() + 1);
       return found;

@@ -124,6 +124,6 @@ public final class KeyTrace {
       }
     }
     throw new IllegalStateException(
-        "revision " + wanted.revision() + " of key '" + wanted.key() + "' is not in its trace");
+        "revision " + wanted.revision() + " is missing from the history of key '" + wanted.key() + "'");
   }
 }

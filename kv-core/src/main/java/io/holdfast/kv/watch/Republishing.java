@@ -63,7 +63,7 @@ public final class Republishing {
       listener.republished(republication);
     } catch (RuntimeException e) {
       log.error(
-          "Revision {} of bucket '{}' was not republished; later ones are",
+          "Could not republish revision {} of bucket '{}'; continuing with later " + "revisions",
           republication.entry().revision(),
           republication.entry().bucket().name(),
           e);

@@ -157,7 +157,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
       ready.run();
     } catch (RuntimeException e) {
       log.error(
-          "A watcher of bucket '{}' failed when it was told of news; others go on",
+          "Could not notify a watcher of bucket '{}'; other watchers are unaffected",
           table.id().name(),
           e);
     }

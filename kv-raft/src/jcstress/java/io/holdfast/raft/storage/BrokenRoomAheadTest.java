@@ -20,7 +20,7 @@ import org.openjdk.jcstress.infra.results.Z_Result;
 @Outcome(id = "false", expect = FORBIDDEN, desc = "full for what has been given back")
 @State
 public class BrokenRoomAheadTest {
-  private static final int SEGMENT = RoomAheadTest.SEGMENT;
+  private static final int SEGMENT = RoomAheadStressTest.SEGMENT;
 
   private final AtomicLong inUse = new AtomicLong(SEGMENT);
   private volatile long usable = SEGMENT;

@@ -1,5 +1,6 @@
 package io.holdfast.raft.cluster;
 
+import java.util.stream.Stream;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.link.LinkSecurity;
@@ -138,4 +139,7 @@ public final class AddressBook implements LinkSecurity.Names {
   public boolean isTaken(String name) {
     return roster.nodes().stream().anyMatch(node -> node.name().equalsIgnoreCase(name));
   }
+
+/** Returns a peer's configured name for messages, with its incarnation if that is not the listed one. Unknown peers are described by their Raft identity. */
+public String nameOf(Endpoint peer) { return Stream.concat(roster.nodes().stream(), former.values().stream()).filter(node -> node.member().endpoint().getIp().equals(peer.getIp())).findFirst().map(node -> node.member().incarnation() == peer.getPort() ? node.name() : node.name() + " (incarnation " + peer.getPort() + ")").orElseGet(peer::toString); }
 }

@@ -102,8 +102,8 @@ public sealed interface Birth {
         return new Begun(parts[1]);
       }
     } catch (NumberFormatException e) {
-      throw new DamagedException("the beginning of a cluster is told as '" + text + "'", e);
+      throw new DamagedException("invalid cluster bootstrap state '" + text + "'", e);
     }
-    throw new DamagedException("the beginning of a cluster is told as '" + text + "'");
+    throw new DamagedException("invalid cluster bootstrap state '" + text + "'");
   }
 }

@@ -121,7 +121,7 @@ public final class Cluster implements ClusterControl {
               .edit(now -> now.with(name, at))
               .thenApply(
                   roster -> {
-                    logger.info("Node {} at {} is to join the cluster", name, address);
+                    logger.info("Adding node {} at {} to the cluster", name, address);
                     return token(roster, name);
                   });
         });
@@ -145,7 +145,7 @@ public final class Cluster implements ClusterControl {
  * Waits for the node to lose its vote, unless it is this node, which its peers stop responding to.
  */
   private CompletableFuture<Void> departure(Removal removal) {
-    logger.info("Node {} is to leave the cluster", removal.name());
+    logger.info("Removing node {} from the cluster", removal.name());
     return removal.number() == log.self().number()
         ? CompletableFuture.completedFuture(null)
         : departures.of(removal.number());
@@ -162,7 +162,7 @@ public final class Cluster implements ClusterControl {
                       Member to = roster.require(name).member();
                       Member leader = log.leader();
                       if (leader == null) {
-                        throw new UnavailableException("nobody leads at this moment: try again");
+                        throw new UnavailableException("the cluster has no leader: try again");
                       }
                       return leader.equals(log.self())
                           ? desk.letLead(to)
@@ -190,7 +190,7 @@ public final class Cluster implements ClusterControl {
                     })
                 .thenApply(
                     roster -> {
-                      logger.info("Node {} is to be replaced by a new one", name);
+                      logger.info("Replacing node {}", name);
                       return token(roster, name);
                     }));
   }
@@ -199,7 +199,7 @@ public final class Cluster implements ClusterControl {
     for (NodeStatus node : status.nodes()) {
       if (node.name().equals(name) && node.answers()) {
         throw new InvalidArgumentException(
-            "node '%s' answers, so that there is nothing to heal: stop it first to replace it"
+            "cannot heal node '%s' while it is running: stop it first to replace it"
                 .formatted(name));
       }
     }

@@ -48,7 +48,7 @@ public final class ClusterDesk {
     try {
       answer = answer(PeerQuestion.read(question));
     } catch (DamagedException e) {
-      logger.warn("A node asks what this release does not know: {}", e.getMessage());
+      logger.warn("Received an unsupported peer request: {}", e.getMessage());
       answer =
           CompletableFuture.completedFuture(
               new Answer.Refused(true, String.valueOf(e.getMessage())));
@@ -90,7 +90,7 @@ public final class ClusterDesk {
               ClusterNode node = roster.node(moved.member().number()).orElse(null);
               if (node == null || !node.member().equals(moved.member())) {
                 throw new InvalidArgumentException(
-                    "the cluster has no " + moved.member() + " that could have moved");
+                    "cannot update the address of " + log.nameOf(moved.member()) + ": it is not a cluster member");
               }
               return roster.moved(node.name(), to);
             })
@@ -117,22 +117,22 @@ public final class ClusterDesk {
 
   CompletableFuture<Answer> letLead(Member to) {
     if (!log.leads()) {
-      return refused(false, "the node that was asked leads no more: try again");
+      return refused(false, "the leader changed during the request: try again");
     }
     if (log.self().equals(to)) {
-      return refused(true, to + " leads already");
+      return refused(true, "node " + log.nameOf(to) + " is already the leader");
     }
     if (!log.voters().now().contains(to)) {
-      return refused(true, to + " has no vote yet, and cannot lead before");
+      return refused(true, "node " + log.nameOf(to) + " cannot become leader because it is not a voter yet");
     }
     if (!log.voters().reaches(to)) {
-      return refused(false, to + " cannot be reached, and would not lead");
+      return refused(false, "node " + log.nameOf(to) + " cannot become leader because it is unreachable");
     }
     String why = log.voters().transfer(to);
-    logger.info("Lets {} lead{}", to, why == null ? "" : ": not done, " + why);
+    logger.info("Transferring leadership to {}{}", log.nameOf(to), why == null ? "" : " failed: " + why);
     return why == null
         ? CompletableFuture.completedFuture(new Answer.Done())
-        : refused(false, "the lead was not handed to " + to + ": " + why);
+        : refused(false, "could not transfer leadership to " + log.nameOf(to) + ": " + why);
   }
 
   /**
@@ -146,14 +146,14 @@ public final class ClusterDesk {
               ClusterNode node = roster.node(member.number()).orElse(null);
               if (against != null || node == null || !node.member().equals(member)) {
                 throw new InvalidArgumentException(
-                    against != null ? against : "the cluster expects no " + member);
+                    against != null ? against : "the member list does not contain " + log.nameOf(member));
               }
               if (node.claim() == claim) {
                 return roster;
               }
               if (node.claim() != 0) {
                 throw new InvalidArgumentException(
-                    "another directory has joined as node '%s' with this token: if it is lost, have the node healed, which gives a new token"
+                    ("another directory has joined as node '%s' with this token: if it was lost, run" + " 'holdfast cluster heal' to get a new token")
                         .formatted(node.name()));
               }
               return roster.claimed(node, claim);

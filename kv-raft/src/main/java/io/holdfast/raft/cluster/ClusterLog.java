@@ -56,4 +56,6 @@ public interface ClusterLog {
   default boolean leads() {
     return self().equals(leader());
   }
+
+/** Returns a member's name for messages. The default is its Raft identity. */ default String nameOf(Member member) { return member.toString(); }
 }

@@ -30,7 +30,7 @@ public record ClusterNode(String name, Member member, String host, int port, lon
   public static void checkName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new InvalidArgumentException(
-          "node name '%s': expected 1 to 64 letters, digits, '-' and '_', the first not '-' or '_'"
+          ("invalid node name '%s': expected 1 to 64 letters, digits, '-' and '_', " + "starting with a letter or digit")
               .formatted(name));
     }
   }
@@ -38,11 +38,11 @@ public record ClusterNode(String name, Member member, String host, int port, lon
   private static void checkAddress(String name, String host, int port) {
     if (port == 0) {
       throw new InvalidArgumentException(
-          "node '%s' listens for the others at port 0: they need to know the port".formatted(name));
+          "node '%s' cannot use peer port 0: other nodes need a fixed port".formatted(name));
     }
     if (port < 0 || port > 0xffff || host.isBlank() || host.chars().anyMatch(c -> c <= ' ')) {
       throw new InvalidArgumentException(
-          "node '%s' listens for the others at '%s:%d': expected HOST:PORT"
+          "node '%s' has the invalid peer address '%s:%d': expected HOST:PORT"
               .formatted(name, host, port));
     }
   }

@@ -63,7 +63,7 @@ final class Departures {
 
   private void giveUp() {
     for (Departure each : awaited) {
-      fail(each, "this node was closed meanwhile");
+      fail(each, "this node was closed while waiting");
     }
   }
 
@@ -71,8 +71,8 @@ final class Departures {
     awaited.remove(departure);
     departure.over.completeExceptionally(
         new IndeterminateException(
-            "node %d is to leave the cluster, and may still have a vote, since %s: let it run until the cluster's status does not show it any more"
-                .formatted(departure.number, why)));
+            ("the node is being removed but may still be a voter (%s): keep it running until " + "it disappears from the cluster status")
+                .formatted(why)));
   }
 
   private void succeed(Departure departure) {
@@ -86,7 +86,7 @@ final class Departures {
   void look() {
     for (Departure each : awaited) {
       if (++each.looks > MOST_LOOKS) {
-        fail(each, "half a minute was not enough");
+        fail(each, "timed out after 30 s");
       }
     }
     Member leader = log.leader();

@@ -58,7 +58,7 @@ public final class Founding implements Belonging {
       bound.add(self);
     }
     if (!(birth instanceof Begun)) {
-      logger.info("A new cluster is to begin once all of its {} nodes are there", founders.size());
+      logger.info("Waiting for all {} nodes to bootstrap the cluster", founders.size());
     }
   }
 
@@ -110,7 +110,7 @@ public final class Founding implements Belonging {
     if (birth instanceof Awaited mine) {
       if (!mine.place().equals(theirs.place())) {
         return new Apart(
-            "it is to begin another cluster than this node: start both with the same list of nodes, and both with an empty directory or both with their data");
+            "the nodes are bootstrapping different clusters: start both with the same list " + "of nodes, and either both with empty directories or both with their data");
       }
       claims.put(number, theirs.claim());
       bindOnceAllAreHeard();
@@ -119,7 +119,7 @@ public final class Founding implements Belonging {
     return birth instanceof Agreed mine && mine.has(number, theirs.claim())
         ? NOT_BEGUN
         : new Apart(
-            "its directory is new, and this cluster has another one in its place: where that one is lost, have the node replaced by 'holdfast cluster heal'");
+            "the peer has a new data directory instead of its original one: if that was " + "lost, replace the node with 'holdfast cluster heal'");
   }
 
   private void bindOnceAllAreHeard() {
@@ -144,7 +144,7 @@ public final class Founding implements Belonging {
   private void begin(Begun begun) {
     keep.accept(begun.text());
     birth = begun;
-    logger.info("The cluster has begun, its id is {}", begun.id());
+    logger.info("Cluster bootstrapped with id {}", begun.id());
   }
 
   private static Begun idOf(Birth birth) {
@@ -153,7 +153,7 @@ public final class Founding implements Belonging {
 
   private Verdict apart(Begun theirs) {
     return new Apart(
-        "it belongs to cluster %s, this node to %s, begun apart: one of the two was started on another cluster's data directory, check both"
+        ("the peer belongs to cluster %s and this node to %s: one was started on another" + " cluster's data directory; check both")
             .formatted(theirs.id(), idOf(birth).id()));
   }
 
@@ -162,8 +162,8 @@ public final class Founding implements Belonging {
       replaced = true;
       onReplaced.accept(
           new DirectoryRefusedException(
-              "the cluster has begun with another directory in the place of this one, which is new: where that one is lost, have the node replaced by 'holdfast cluster heal', and start it with the token that this prints; where a new cluster is to begin, give every node of it an empty directory"));
+              "the cluster was bootstrapped with a different data directory for this node: if" + " that was lost, run 'holdfast cluster heal' and start with the token it " + "prints; to create a new cluster, give every node an empty directory"));
     }
-    return new Apart("it has begun its cluster with another directory than this node's");
+    return new Apart("the peer's cluster was bootstrapped with a different data directory for this " + "node");
   }
 }

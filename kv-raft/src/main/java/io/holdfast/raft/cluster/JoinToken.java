@@ -24,10 +24,10 @@ public record JoinToken(String cluster, String birth, int number, Roster roster)
   public JoinToken {
     if (birth.isEmpty()) {
       throw new InvalidArgumentException(
-          "the cluster has not begun, so that nobody can join it: start all of its nodes first");
+          "cannot join a cluster that has not bootstrapped: start all of its initial " + "nodes first");
     }
     if (roster.node(number).isEmpty()) {
-      throw new InvalidArgumentException("the token's list has no node " + number);
+      throw new InvalidArgumentException("the join token's member list has no node " + number);
     }
   }
 
@@ -61,9 +61,7 @@ public record JoinToken(String cluster, String birth, int number, Roster roster)
     String trimmed = text.strip();
     if (!trimmed.startsWith(MARK)) {
       throw new InvalidArgumentException(
-          "a join token begins with '"
-              + MARK
-              + "': use the one that 'cluster add' or 'cluster heal' has printed");
+          "invalid join token: expected one that starts with '" + MARK + "', as printed by 'cluster add' or 'cluster heal'");
     }
     try {
       var all = ByteBuffer.wrap(Base64.getUrlDecoder().decode(trimmed.substring(MARK.length())));
@@ -71,7 +69,7 @@ public record JoinToken(String cluster, String birth, int number, Roster roster)
       var content = new byte[all.remaining()];
       all.get(content);
       if (checksum != checksum(content)) {
-        throw new IllegalArgumentException("its checksum is wrong");
+        throw new IllegalArgumentException("checksum mismatch");
       }
       String[] parts = new String(content, StandardCharsets.UTF_8).split("\n", 5);
       return new JoinToken(
@@ -84,7 +82,7 @@ public record JoinToken(String cluster, String birth, int number, Roster roster)
         | ArrayIndexOutOfBoundsException
         | DamagedException e) {
       throw new InvalidArgumentException(
-          "the join token is not whole: " + e.getMessage() + "; copy it once more", e);
+          "the join token is truncated or corrupt: " + e.getMessage() + "; copy it again", e);
     }
   }
 

@@ -42,7 +42,7 @@ public final class Joining {
             return;
           }
           if (answer instanceof Answer.Refused refused) {
-            last = node.name() + " says: " + refused.why();
+            last = node.name() + ": " + refused.why();
             if (refused.forGood()) {
               throw new DirectoryRefusedException("this node may not join the cluster: " + last);
             }
@@ -55,7 +55,7 @@ public final class Joining {
       throw new UnavailableException("interrupted while joining the cluster", e);
     }
     throw new UnavailableException(
-        "nobody let this node join the cluster within " + wait.toSeconds() + " s: " + last);
+        "could not join the cluster within " + wait.toSeconds() + " s: " + last);
   }
 
   private static Answer ask(PeerLink link, Member whom, Member self, long claim)
@@ -87,6 +87,6 @@ public final class Joining {
           }
         });
     Answer answer = told.poll(2 * ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    return answer == null ? new Answer.Refused(false, whom + " did not answer") : answer;
+    return answer == null ? new Answer.Refused(false, "the request timed out") : answer;
   }
 }

@@ -70,12 +70,12 @@ final class LeadForRoom {
         .map(
             each -> {
               logger.warn(
-                  "The disk of this leader is full: {}, which has room, is to lead", each.getKey());
+                  "The leader's disk is full; transferring leadership to {}, which has free space", log.nameOf(each.getKey()));
               return desk.letLead(each.getKey());
             })
         .orElseGet(
             () ->
                 CompletableFuture.completedFuture(
-                    new Answer.Refused(false, "no other node has room")));
+                    new Answer.Refused(false, "no other node has free disk space")));
   }
 }

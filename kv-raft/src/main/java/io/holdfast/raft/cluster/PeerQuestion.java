@@ -118,7 +118,7 @@ public sealed interface PeerQuestion {
  * @throws DamagedException if it is malformed or unsupported
  */
   static PeerQuestion read(byte[] bytes) {
-    var in = new BinaryReader("question of a node", ByteBuffer.wrap(bytes));
+    var in = new BinaryReader("peer request", ByteBuffer.wrap(bytes));
     in.u8();
     int kind = in.u8();
     PeerQuestion question =
@@ -164,7 +164,7 @@ public sealed interface PeerQuestion {
  * @throws DamagedException if it is malformed or unsupported
  */
   static Answer answer(byte[] bytes) {
-    var in = new BinaryReader("answer of a node", ByteBuffer.wrap(bytes));
+    var in = new BinaryReader("peer response", ByteBuffer.wrap(bytes));
     int mark = in.u8();
     if (mark != MARK) {
       throw in.unknown("mark", 1, mark, String.valueOf(MARK));

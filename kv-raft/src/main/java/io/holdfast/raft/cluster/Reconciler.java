@@ -1,5 +1,6 @@
 package io.holdfast.raft.cluster;
 
+import java.util.List;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.raft.engine.Member;
@@ -104,7 +105,7 @@ final class Reconciler {
   }
 
   private boolean writeFirst(Roster founding) {
-    return until(log.submit(new Command.SetMembers(0, founding.text())), "write the first list");
+    return until(log.submit(new Command.SetMembers(0, founding.text())), "write the initial member list");
   }
 
   private boolean changeVoters(Roster roster) {
@@ -129,16 +130,16 @@ final class Reconciler {
       coming = Set.of();
       return false;
     }
-    logger.info("Changes the voters from {} to {}", Target.text(now), Target.text(next));
+    logger.info("Changing voters from {} to {}", names(now), names(next));
     before = now;
     voters.change(
         next,
         why -> {
           if (why == null) {
             lastTrouble = "";
-            logger.info("The voters are {}", Target.text(next));
+            logger.info("The voters are {}", names(next));
           } else {
-            trouble("change the voters to " + Target.text(next), why);
+            trouble("change the voters to " + names(next), why);
           }
           coming = Set.of();
           busy.set(false);
@@ -155,10 +156,10 @@ final class Reconciler {
         .min(Comparator.comparingInt(Member::number))
         .ifPresent(
             heir -> {
-              logger.info("Is to leave the cluster: lets {} lead", heir);
+              logger.info("Transferring leadership to {} before leaving the cluster", log.nameOf(heir));
               String why = voters.transfer(heir);
               if (why != null) {
-                trouble("let " + heir + " lead", why);
+                trouble("make " + log.nameOf(heir) + " the leader", why);
               }
             });
   }
@@ -178,7 +179,7 @@ final class Reconciler {
             ? edits.edit(now -> now.moved(moved.name(), own))
             : tellSomebody(
                 roster, new PeerQuestion.HaveMoved(log.self(), moved.host(), moved.port()));
-    return until(told, "tell the others of this node's address");
+    return until(told, "publish this node's new address");
   }
 
   /**
@@ -224,4 +225,6 @@ final class Reconciler {
       logger.warn("Could not {}; still trying", both);
     }
   }
+
+private List<String> names(Set<Member> members) { return members.stream().map(log::nameOf).sorted().toList(); }
 }

@@ -29,14 +29,14 @@ record Removal(ClusterStatus status, String name) {
   Roster from(Roster now) {
     Roster left = now.without(name);
     if (status.version() != now.version()) {
-      throw notNow("others are changing the list of nodes");
+      throw notNow("the member list is being modified concurrently");
     }
     if (status.leader().isEmpty()) {
-      throw notNow("nobody leads");
+      throw notNow("there is no leader");
     }
     for (NodeStatus node : status.nodes()) {
       if (node.role() == Role.LEAVING && !node.name().equals(name)) {
-        throw notNow(node.name() + " still has the vote that it is to lose");
+        throw notNow(node.name() + " is still being removed");
       }
     }
     requireRest();
@@ -45,7 +45,7 @@ record Removal(ClusterStatus status, String name) {
 
   private UnavailableException notNow(String why) {
     return new UnavailableException(
-        "'%s' is not removed now: %s; nothing was changed, try again in a moment"
+        "cannot remove '%s' now: %s; nothing was changed, try again in a moment"
             .formatted(name, why));
   }
 
@@ -60,13 +60,13 @@ record Removal(ClusterStatus status, String name) {
     List<NodeStatus> left = staying.stream().filter(node -> !node.name().equals(name)).toList();
     if (left.size() < staying.size() && staying.size() <= 2) {
       throw new InvalidArgumentException(
-          "'%s' is one of the last %d nodes with a vote: removing it would leave nobody to go on with; add another one first"
+          "cannot remove '%s': it is one of the last %d voters; add another node first"
               .formatted(name, staying.size()));
     }
     long answering = left.stream().filter(NodeStatus::answers).count();
     if (answering * 2 <= left.size()) {
       throw new UnavailableException(
-          "without '%s' the cluster has %d nodes with a vote, of which %d answer: no majority, and nothing was changed; bring the others back first"
+          ("removing '%s' would leave %d voters, of which only %d are reachable: no " + "majority; nothing was changed, restore the other nodes first")
               .formatted(name, left.size(), answering));
     }
   }

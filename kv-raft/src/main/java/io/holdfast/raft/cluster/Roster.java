@@ -48,7 +48,7 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
     }
     if (one.isAt(other)) {
       throw new InvalidArgumentException(
-          "nodes '%s' and '%s' both listen for the others at %s: give each its own address"
+          "nodes '%s' and '%s' have the same peer address %s: give each its own address"
               .formatted(one.name(), other.name(), one.address()));
     }
     if (one.member().number() == other.member().number()) {
@@ -81,7 +81,7 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
       String[] lines = list.text().split("\n", -1);
       String[] head = lines[0].split(" ", -1);
       if (head.length != 2 || !head[0].equals(FORM)) {
-        throw new InvalidArgumentException("the first line is '" + lines[0] + "'");
+        throw new InvalidArgumentException("invalid header '" + lines[0] + "'");
       }
       var nodes = new ArrayList<ClusterNode>();
       for (String line : List.of(lines).subList(1, lines.length)) {
@@ -90,11 +90,7 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
       return new Roster(list.version(), Integer.parseInt(head[1]), nodes);
     } catch (IllegalArgumentException | InvalidArgumentException e) {
       throw new DamagedException(
-          "the list of nodes, version "
-              + list.version()
-              + ", cannot be read: "
-              + e.getMessage()
-              + "; start the release that wrote it",
+          "cannot read version " + list.version() + " of the member list: " + e.getMessage() + "; start the release that wrote it",
           e);
     }
   }
@@ -102,7 +98,7 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
   private static ClusterNode node(String line) {
     String[] parts = line.split(" ", -1);
     if (parts.length != 6) {
-      throw new InvalidArgumentException("a node's line is '" + line + "'");
+      throw new InvalidArgumentException("invalid node line '" + line + "'");
     }
     return new ClusterNode(
         parts[0],
@@ -176,7 +172,7 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
   Roster with(String name, InetSocketAddress address) {
     if (named(name).isPresent()) {
       throw new InvalidArgumentException(
-          "the cluster has a node '%s' already: choose another name, or have it healed if it has lost its directory"
+          ("the cluster already has a node '%s': choose another name, or use 'holdfast " + "cluster heal' if it lost its data")
               .formatted(name));
     }
     var more = new ArrayList<>(nodes);
@@ -225,12 +221,12 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
     if (known.isEmpty()) {
       // A higher number may belong to a newer list that this node has not seen.
       return peer.number() < nextNumber
-          ? "node %d was removed from the cluster: to come back it has to be added anew, with an empty directory"
+          ? ("node %d was removed from the cluster: to rejoin, add it again with an empty " + "directory")
               .formatted(peer.number())
           : null;
     }
     return peer.incarnation() < known.get().member().incarnation()
-        ? "another one has taken the place of node '%s', which had been given up: move its directory away and have it healed"
+        ? ("this instance of node '%s' has been replaced: move its directory away and run " + "'holdfast cluster heal'")
             .formatted(known.get().name())
         : null;
   }

@@ -37,7 +37,7 @@ final class RosterEdits {
               Roster now = book.roster();
               if (now.version() == 0) {
                 throw new UnavailableException(
-                    "the cluster has not written the list of its nodes yet: try again when it has a leader");
+                    "the member list has not been written yet: try again when the cluster has a " + "leader");
               }
               return now;
             });
@@ -69,6 +69,6 @@ final class RosterEdits {
         ? edit(change, attempts - 1)
         : CompletableFuture.failedFuture(
             new UnavailableException(
-                "others keep changing the list of nodes; nothing was changed here: try again"));
+                "the member list keeps being modified concurrently; this change was not " + "applied: try again"));
   }
 }

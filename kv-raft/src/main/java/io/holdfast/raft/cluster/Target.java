@@ -62,10 +62,5 @@ final class Target {
         .anyMatch(each -> each.number() == voter.number() && !voters.contains(each));
   }
 
-  /**
- * Formats members for log messages.
- */
-  static String text(Set<Member> members) {
-    return new TreeSet<>(members.stream().map(Member::toString).toList()).toString();
-  }
+  
 }

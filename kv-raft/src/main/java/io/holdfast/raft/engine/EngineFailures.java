@@ -21,9 +21,7 @@ final class EngineFailures {
         ? new UnavailableException(
             "not written: " + reason(status) + "; try again, the commands had no effect")
         : new IndeterminateException(
-            "it is not known whether the commands took effect: "
-                + reason(status)
-                + "; read back before deciding");
+            "it is not known whether the commands took effect: " + reason(status) + "; read the key before retrying");
   }
 
   static UnavailableException ofRead(Status status) {
@@ -53,6 +51,6 @@ final class EngineFailures {
 
   private static String reason(Status status) {
     RaftError code = status.getRaftError();
-    return "consensus says " + code + " (" + status.getErrorMsg() + ")";
+    return "Raft error " + code + " (" + status.getErrorMsg() + ")";
   }
 }

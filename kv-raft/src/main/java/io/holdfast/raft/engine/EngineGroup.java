@@ -1,5 +1,6 @@
 package io.holdfast.raft.engine;
 
+import io.holdfast.kv.internal.DaemonThreads;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
@@ -103,7 +104,7 @@ public final class EngineGroup implements ConsensusGroup {
       QuietSignals.load(NODE_CLASS);
     } catch (ClassNotFoundException e) {
       throw new IllegalStateException(
-          "the consensus engine is not on the class path: " + NODE_CLASS, e);
+          "JRaft is not on the class path: " + NODE_CLASS, e);
     }
   }
 
@@ -114,7 +115,7 @@ public final class EngineGroup implements ConsensusGroup {
       node.apply(task);
     } catch (IllegalStateException e) {
       // JRaft also reports this failure to the closure.
-      logger.debug("The group is closing", e);
+      logger.debug("Proposal rejected because the Raft group is closing", e);
     }
   }
 
@@ -192,7 +193,7 @@ public final class EngineGroup implements ConsensusGroup {
             done.run();
           });
     } catch (RuntimeException | Error e) {
-      logger.error("No snapshot was taken: the engine could not begin", e);
+      logger.error("JRaft could not start a snapshot", e);
       done.run();
     }
   }
@@ -205,12 +206,12 @@ public final class EngineGroup implements ConsensusGroup {
             if (taken.isOk()) {
               cutToNewest(done);
             } else {
-              logger.info("The log was not cut: {}", taken);
+              logger.info("Could not compact the log: {}", taken);
               done.run();
             }
           });
     } catch (RuntimeException | Error e) {
-      logger.error("The log was not cut: the engine could not begin", e);
+      logger.error("Could not compact the log: JRaft could not start a snapshot", e);
       done.run();
     }
   }
@@ -241,8 +242,7 @@ public final class EngineGroup implements ConsensusGroup {
     var gone = new CompletableFuture<Void>();
     Closure shutdown = status -> gone.complete(null);
     node.shutdown(shutdown);
-    var joiner = new Thread(() -> join(gone), "holdfast-raft-close");
-    joiner.setDaemon(true);
+    var joiner = DaemonThreads.create("holdfast-raft-close", () -> join(gone));
     joiner.start();
     awaitEnd(joiner);
   }
@@ -254,7 +254,7 @@ public final class EngineGroup implements ConsensusGroup {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
-      logger.warn("Node {} has not shut down after {}", self, DurationText.of(CLOSE_WAIT));
+      logger.warn("JRaft has not shut down after {}", DurationText.display(CLOSE_WAIT));
     }
   }
 
@@ -265,9 +265,8 @@ public final class EngineGroup implements ConsensusGroup {
       long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
       if (left <= 0) {
         logger.warn(
-            "Threads of node {} are still busy after {}; they are daemons and are left behind",
-            self,
-            DurationText.of(CLOSE_WAIT));
+            "JRaft threads are still busy after {}; abandoning these daemon threads",
+            DurationText.display(CLOSE_WAIT));
         break;
       }
       try {

@@ -43,7 +43,7 @@ final class EngineReplica extends StateMachineAdapter {
       } catch (RuntimeException | Error e) {
         stop("entry " + entries.getIndex() + " could not be applied", e);
         entries.setErrorAndRollback(
-            1, new Status(RaftError.ESTATEMACHINE, "the node stops: %s", e.getMessage()));
+            1, new Status(RaftError.ESTATEMACHINE, "stopping the node: %s", e.getMessage()));
         return;
       }
       entries.next();
@@ -78,7 +78,7 @@ final class EngineReplica extends StateMachineAdapter {
   public void onError(RaftException error) {
     replica.stopped(
         new UnavailableException(
-            "consensus stopped on this node: " + error.getStatus() + "; restart the node", error));
+            "Raft stopped on this node: " + error.getStatus() + "; restart the node", error));
   }
 
   @Override
@@ -129,6 +129,6 @@ final class EngineReplica extends StateMachineAdapter {
     replica.stopped(
         cause instanceof HoldfastException known
             ? known
-            : new UnavailableException("the node stops, since " + what + ": " + cause, cause));
+            : new UnavailableException("stopping the node because " + what + ": " + cause, cause));
   }
 }

@@ -78,7 +78,7 @@ final class EngineRequests implements PeerRequests {
       return null;
     }
     throw new IllegalArgumentException(
-        request.getClass().getSimpleName() + " is not asked of a node");
+        request.getClass().getSimpleName() + " is not a supported peer request");
   }
 
   private static RpcRequestClosure later(Consumer<Message> answer, Message kind) {

@@ -1,5 +1,6 @@
 package io.holdfast.raft.engine;
 
+import io.holdfast.kv.internal.DaemonThreads;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.storage.SnapshotThrottle;
@@ -59,7 +60,7 @@ final class EngineSnapshots implements SnapshotStorage {
 
   @Override
   public SnapshotReader copyFrom(String source, SnapshotCopierOptions options) {
-    throw new UnsupportedOperationException("the engine copies with startToCopyFrom");
+    throw new UnsupportedOperationException("synchronous snapshot copy is not supported; use startToCopyFrom");
   }
 
   @Override
@@ -69,19 +70,15 @@ final class EngineSnapshots implements SnapshotStorage {
     try {
       wanted = SnapshotSource.of(source);
     } catch (IllegalArgumentException e) {
-      logger.error("The leader offers a snapshot that cannot be found: {}", source, e);
+      logger.error("The leader sent an invalid snapshot URI: {}", source, e);
       return null;
     }
     var copy =
         new SnapshotCopy(
-            folder, wanted, options.getRaftClientService(), this, EngineSnapshots::copying);
+            folder, wanted, options.getRaftClientService(), this, DaemonThreads.named("holdfast-raft-snapshot-copy"));
     copy.start();
     return copy;
   }
 
-  private static Thread copying(Runnable copy) {
-    var thread = new Thread(copy, "holdfast-raft-snapshot-copy");
-    thread.setDaemon(true);
-    return thread;
-  }
+  
 }

@@ -39,7 +39,7 @@ final class EngineVote implements RaftMetaStorage {
     String name = file.read().votedFor();
     var peer = new PeerId();
     if (!name.isEmpty() && !peer.parse(name)) {
-      throw new IllegalStateException("the vote names '" + name + "', expected host:port");
+      throw new IllegalStateException("invalid candidate '" + name + "' in the vote file, expected host:port");
     }
     return peer;
   }

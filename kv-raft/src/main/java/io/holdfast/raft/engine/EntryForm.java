@@ -43,7 +43,7 @@ final class EntryForm {
       case ENTRY_TYPE_NO_OP -> new LogRecord(id.getIndex(), id.getTerm(), EMPTY, new byte[0]);
       case ENTRY_TYPE_UNKNOWN ->
           throw new IllegalStateException(
-              "the engine made an entry of unknown type at index " + id.getIndex());
+              "JRaft created an entry of unknown type at index " + id.getIndex());
     };
   }
 
@@ -69,11 +69,7 @@ final class EntryForm {
           case CONFIGURATION -> withMembers(record);
           default ->
               throw new DamagedException(
-                  "log record "
-                      + record.index()
-                      + " is of kind "
-                      + record.kind()
-                      + ", this release knows 1 to 3; start the release that wrote it");
+                  "log record " + record.index() + " is of kind " + record.kind() + ", but this release supports 1 to 3; start the release that wrote it");
         };
     entry.setId(new LogId(record.index(), record.term()));
     return entry;

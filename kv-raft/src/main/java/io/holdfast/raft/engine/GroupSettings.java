@@ -1,5 +1,6 @@
 package io.holdfast.raft.engine;
 
+import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 import java.util.List;
 
@@ -22,10 +23,10 @@ public record GroupSettings(
     founders = List.copyOf(founders);
     if (electionTimeout.compareTo(Duration.ofMillis(50)) < 0) {
       throw new IllegalArgumentException(
-          "election timeout is " + electionTimeout + ", expected at least 50 ms");
+          "election timeout is " + DurationText.display(electionTimeout) + ", expected at least 50 ms");
     }
     if (mostEntryBytes < 1) {
-      throw new IllegalArgumentException("entries of at most " + mostEntryBytes + " bytes");
+      throw new IllegalArgumentException("the maximum entry size must be positive, got " + mostEntryBytes + " bytes");
     }
   }
 }

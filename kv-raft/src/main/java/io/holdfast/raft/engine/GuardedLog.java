@@ -54,7 +54,7 @@ final class GuardedLog {
     boolean cut = written(() -> log.truncateBefore(firstKept));
     if (cut && log.firstIndex() > firstBefore) {
       logger.info(
-          "The log was cut: it holds entries {} to {} from here on",
+          "Compacted the log; it now holds entries {} to {}",
           log.firstIndex(),
           log.lastIndex());
     }

@@ -15,11 +15,7 @@ public record Member(int number, int incarnation) {
   public Member {
     if (number < 1 || incarnation < 0) {
       throw new IllegalArgumentException(
-          "member "
-              + number
-              + "/"
-              + incarnation
-              + " needs a number from 1 and an incarnation from 0");
+          "invalid member " + number + "/" + incarnation + ": the number must be positive and the incarnation must not be negative");
     }
   }
 

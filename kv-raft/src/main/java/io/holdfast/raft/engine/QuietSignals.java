@@ -28,7 +28,7 @@ final class QuietSignals {
         | InstantiationException
         | IllegalAccessException
         | InvocationTargetException e) {
-      logger.debug("SIGUSR2 is not ours to keep on this JVM", e);
+      logger.debug("Cannot preserve the SIGUSR2 handler on this JVM", e);
       Class.forName(className, true, loader);
     }
   }

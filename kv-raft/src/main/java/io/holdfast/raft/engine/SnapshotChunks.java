@@ -58,11 +58,7 @@ final class SnapshotChunks {
     return ErrorResponse.newBuilder()
         .setErrorCode(RaftError.EAGAIN.getNumber())
         .setErrorMsg(
-            "byte "
-                + request.getOffset()
-                + " of the snapshot up to entry "
-                + request.getReaderId()
-                + " is not here, or no more")
+            "byte " + request.getOffset() + " of the snapshot up to entry " + request.getReaderId() + " is not available")
         .build();
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.raft.engine;
 
+import io.holdfast.kv.time.DurationText;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RaftClientService;
@@ -76,7 +77,7 @@ final class SnapshotCopy extends SnapshotCopier {
     cancelled = true;
     CompletableFuture<GetFileResponse> awaited = waiting;
     if (awaited != null) {
-      awaited.completeExceptionally(new IOException("the copy was given up"));
+      awaited.completeExceptionally(new IOException("the snapshot download was cancelled"));
     }
   }
 
@@ -115,21 +116,21 @@ final class SnapshotCopy extends SnapshotCopier {
         GetFileResponse piece = piece(copied);
         byte[] bytes = piece.getData().toByteArray();
         if (bytes.length == 0 && !piece.getEof()) {
-          throw new IOException(source + " gives nothing at byte " + copied);
+          throw new IOException(source + " returned no data at byte " + copied);
         }
         draft.sink().write(bytes);
         copied += bytes.length;
         whole = piece.getEof();
       }
       if (!whole) {
-        setError(RaftError.ECANCELED, "the copy of %s was given up", source);
+        setError(RaftError.ECANCELED, "the download of %s was cancelled", source);
         return;
       }
       draft.commit();
     }
     reader = snapshots.open();
     logger.info(
-        "Copied {}: {} bytes in {} ms", source, copied, (System.nanoTime() - began) / 1_000_000);
+        "Downloaded {}: {} bytes in {}", source, copied, DurationText.display(Duration.ofNanos(System.nanoTime() - began)));
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // the closure receives the result
@@ -185,7 +186,7 @@ final class SnapshotCopy extends SnapshotCopier {
   }
 
   private void failed(Throwable cause) {
-    logger.warn("{} could not be copied; the leader offers it again: {}", source, cause.toString());
+    logger.warn("Could not download {}; the leader will retry: {}", source, cause.toString());
     // EIO would make JRaft stop this node.
     setError(RaftError.EAGAIN, "the snapshot was not copied: %s", cause.toString());
   }

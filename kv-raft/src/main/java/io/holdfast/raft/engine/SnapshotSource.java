@@ -22,7 +22,7 @@ record SnapshotSource(Member leader, long index) {
   static SnapshotSource of(String uri) {
     Matcher parts = FORM.matcher(uri);
     if (!parts.matches()) {
-      throw new IllegalArgumentException("'" + uri + "' names no snapshot of a node");
+      throw new IllegalArgumentException("invalid snapshot URI '" + uri + "'");
     }
     return new SnapshotSource(
         new Member(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2))),
@@ -35,6 +35,6 @@ record SnapshotSource(Member leader, long index) {
 
   @Override
   public String toString() {
-    return "the snapshot up to entry " + index + " of " + leader;
+    return "the leader's snapshot up to entry " + index;
   }
 }

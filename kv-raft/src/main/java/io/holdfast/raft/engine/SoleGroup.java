@@ -1,5 +1,6 @@
 package io.holdfast.raft.engine;
 
+import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
@@ -37,7 +38,7 @@ final class SoleGroup implements ConsensusGroup {
   private final StartReport replica;
   private final SoleSnapshots snapshots;
   private final HandOver tasks = new HandOver();
-  private final Thread thread = new Thread(this::run, "holdfast-log");
+  private final Thread thread = DaemonThreads.create("holdfast-log", this::run);
 
   /** The last entry, which is durable and applied. */
   private long last;
@@ -71,7 +72,7 @@ final class SoleGroup implements ConsensusGroup {
                 SoleGroup.this.stop(what, cause);
               }
             });
-    thread.setDaemon(true);
+    
   }
 
   /**
@@ -88,14 +89,14 @@ final class SoleGroup implements ConsensusGroup {
     try {
       begin();
     } catch (RuntimeException | IOException | Error e) {
-      stop("it could not begin", e);
+      stop("startup failed", e);
     }
     for (Runnable task = tasks.take(); task != null; task = tasks.take()) {
       try {
         task.run();
       } catch (RuntimeException | Error e) {
         term = 0;
-        stop("a step failed unexpectedly", e);
+        stop("a log task failed unexpectedly", e);
       }
     }
   }
@@ -166,11 +167,7 @@ final class SoleGroup implements ConsensusGroup {
       proposal.failed(
           () ->
               new UnavailableException(
-                  "not written: "
-                      + self
-                      + " does not lead in term "
-                      + expectedTerm
-                      + "; try again"));
+                  "not written: " + self + " is not the leader in term " + expectedTerm + "; try again"));
       return;
     }
     try {
@@ -180,8 +177,8 @@ final class SoleGroup implements ConsensusGroup {
         return;
       }
     } catch (RuntimeException | Error e) {
-      stop("what would be refused could not be found out", e);
-      fail(proposal, "the node stops");
+      stop("the conditions of a write could not be evaluated", e);
+      fail(proposal, "the node is stopping");
       return;
     }
     if (!log.append(() -> List.of(new LogRecord(last + 1, term, EntryForm.DATA, entry)))) {
@@ -193,7 +190,7 @@ final class SoleGroup implements ConsensusGroup {
       replica.apply(last, term, ByteBuffer.wrap(entry), proposal);
     } catch (RuntimeException | Error e) {
       stop("entry " + last + " could not be applied", e);
-      fail(proposal, "it could not be applied");
+      fail(proposal, "the log entry could not be applied");
       return;
     }
     // Signal the commit last, so that more commands can join the next batch.
@@ -205,14 +202,12 @@ final class SoleGroup implements ConsensusGroup {
     proposal.failed(
         () ->
             new IndeterminateException(
-                "it is not known whether the commands took effect: "
-                    + why
-                    + "; read back before deciding"));
+                "it is not known whether the commands took effect: " + why + "; read the key before retrying"));
   }
 
   @Override
   public void ask(Member peer, byte[] request, Duration timeout, PeerAnswer answer) {
-    answer.notSent("this node is alone in its group");
+    answer.notSent("a standalone node has no peers");
   }
 
   @Override
@@ -272,7 +267,7 @@ final class SoleGroup implements ConsensusGroup {
     replica.stopped(
         cause instanceof HoldfastException known
             ? known
-            : new UnavailableException("the node stops, since " + what + ": " + cause, cause));
+            : new UnavailableException("stopping the node because " + what + ": " + cause, cause));
   }
 
   @Override
@@ -298,9 +293,9 @@ final class SoleGroup implements ConsensusGroup {
     }
     if (isBusy()) {
       logger.warn(
-          "The disk is still busy for {} after {}; daemon threads are left behind",
+          "Disk I/O of {} is still running after {}; abandoning its daemon threads",
           self,
-          DurationText.of(CLOSE_WAIT));
+          DurationText.display(CLOSE_WAIT));
     }
     if (interrupted) {
       Thread.currentThread().interrupt();

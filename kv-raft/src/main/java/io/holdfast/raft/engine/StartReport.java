@@ -33,11 +33,7 @@ final class StartReport implements Replica {
     return cause != null
         ? cause
         : new UnavailableException(
-            "the consensus engine did not start "
-                + settings.self()
-                + " of group '"
-                + settings.group()
-                + "'; is the same data directory open in this JVM? The log of com.alipay.sofa.jraft says more");
+            "JRaft could not start " + settings.self() + " of group '" + settings.group() + "'; check whether the data directory is already open in this JVM, and see the " + "com.alipay.sofa.jraft log");
   }
 
   @Override
@@ -102,7 +98,7 @@ final class StartReport implements Replica {
       replica.stopped(cause);
     } catch (RuntimeException e) {
       // A failing handler must not kill a thread that others are waiting for.
-      logger.error("Whoever was told that the node stops failed", e);
+      logger.error("The fatal error handler failed", e);
     }
   }
 

@@ -17,6 +17,8 @@ public interface Belonging {
  */
   Verdict hear(Endpoint peer, String told);
 
+/** Returns a node's name for messages. The default is its logical endpoint. */ default String nameOf(Endpoint node) { return node.toString(); }
+
   /**
  * The result of the check.
  */
@@ -43,7 +45,7 @@ public interface Belonging {
  */
   static Belonging to(String cluster) {
     if (cluster.isEmpty()) {
-      throw new InvalidArgumentException("the cluster's id is empty: nodes of others would get in");
+      throw new InvalidArgumentException("the cluster id must not be empty");
     }
     return new Belonging() {
       @Override
@@ -56,7 +58,7 @@ public interface Belonging {
         return told.equals(cluster)
             ? new Together()
             : new Apart(
-                "it belongs to cluster '%s', this node to '%s': check the addresses of both"
+                ("the peer belongs to cluster '%s', this node to '%s': check the addresses of " + "both")
                     .formatted(told, cluster));
       }
     };

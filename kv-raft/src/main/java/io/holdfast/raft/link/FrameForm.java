@@ -105,11 +105,11 @@ final class FrameForm {
       LinkFrame frame = readBody(in);
       if (in.isReadable()) {
         throw new MalformedFrameException(
-            "a frame goes on for " + in.readableBytes() + " bytes after its end");
+            "a frame has " + in.readableBytes() + " trailing bytes");
       }
       return frame;
     } catch (IndexOutOfBoundsException e) {
-      throw new MalformedFrameException("a frame ends within a field", e);
+      throw new MalformedFrameException("a frame is truncated", e);
     }
   }
 
@@ -182,7 +182,7 @@ final class FrameForm {
       in.skipBytes(in.readableBytes());
       return message;
     } catch (IOException e) {
-      throw new MalformedFrameException("a message of number " + number + " cannot be read", e);
+      throw new MalformedFrameException("cannot parse a message of type " + number, e);
     }
   }
 }

@@ -72,14 +72,14 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
     } else if (frame instanceof LinkFrame.Ping) {
       ctx.writeAndFlush(new LinkFrame.Pong());
     } else {
-      throw new MalformedFrameException("a " + frame.getClass().getSimpleName() + " is no request");
+      throw new MalformedFrameException("expected a request but received a " + frame.getClass().getSimpleName() + " frame");
     }
   }
 
   private void greet(ChannelHandlerContext ctx, LinkFrame frame) {
     if (!(frame instanceof LinkFrame.Hello hello)) {
       throw new MalformedFrameException(
-          "a " + frame.getClass().getSimpleName() + " came before the greeting");
+          "received a " + frame.getClass().getSimpleName() + " frame before the handshake");
     }
     String wrong = wrongWith(hello);
     LinkSecurity security = options.security();
@@ -103,26 +103,26 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
   }
 
   private void refuse(ChannelHandlerContext ctx, Endpoint peer, String why) {
-    refusals.refused(peer, ctx.channel().remoteAddress(), why);
+    refusals.refused(options.nameOf(peer), ctx.channel().remoteAddress(), why);
     ctx.writeAndFlush(new LinkFrame.Refusal(why)).addListener(ChannelFutureListener.CLOSE);
   }
 
   private @Nullable String wrongWith(LinkFrame.Hello hello) {
     if (hello.version() != FrameForm.VERSION) {
-      return "it speaks version %d of the link, this node version %d: upgrade the older one"
+      return "the peer uses protocol version %d, this node version %d: upgrade the older one"
           .formatted(hello.version(), FrameForm.VERSION);
     }
     if (hello.to().getIp().equals(options.self().getIp())
         && hello.to().getPort() < options.self().getPort()) {
-      return "%s was replaced by %s".formatted(hello.to(), options.self());
+      return "%s was replaced by %s".formatted(options.nameOf(hello.to()), options.ownName());
     }
     if (!hello.to().equals(options.self())) {
-      return "it looks for %s, and this is %s: check the address of %s"
-          .formatted(hello.to(), options.self(), hello.to());
+      return "the peer expected %s but reached %s: check the address of %s"
+          .formatted(options.nameOf(hello.to()), options.ownName(), options.nameOf(hello.to()));
     }
     return hello.from().equals(options.self())
-        ? "it calls itself %s, as this node does: give each node its own number"
-            .formatted(hello.from())
+        ? "both nodes identify as %s: give each node its own identity"
+            .formatted(options.ownName())
         : options.refusal().apply(hello.from());
   }
 
@@ -130,7 +130,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
     PeerRequests handler = requests.get();
     if (handler == null) {
       channel.writeAndFlush(
-          new LinkFrame.Failure(request.id(), "this node has not started yet, or closes"));
+          new LinkFrame.Failure(request.id(), "the node is starting or shutting down"));
       return;
     }
     Executor chosen = handler.takesLong(request.content()) ? threads : inOrder;
@@ -141,8 +141,8 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
     try {
       handler.handle(request.content(), answer -> respond(channel, request.id(), answer));
     } catch (RuntimeException | Error e) {
-      logger.error("A request of a peer failed: {}", request.content().getClass(), e);
-      channel.writeAndFlush(new LinkFrame.Failure(request.id(), "it failed there: " + e));
+      logger.error("Failed to handle a peer request: {}", request.content().getClass(), e);
+      channel.writeAndFlush(new LinkFrame.Failure(request.id(), "the request failed on the peer: " + e));
     }
   }
 
@@ -153,8 +153,8 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     logger.warn(
-        "The connection of {} at {} is closed: {}",
-        from == null ? "a stranger" : from,
+        "Closing the connection from {} at {}: {}",
+        from == null ? "an unidentified peer" : options.nameOf(from),
         ctx.channel().remoteAddress(),
         LinkSecurity.explain(cause));
     ctx.close();

@@ -37,9 +37,7 @@ public record LinkOptions(
   public LinkOptions {
     if (mostFrameBytes < FrameForm.MOST_BESIDE_MESSAGE) {
       throw new InvalidArgumentException(
-          "frames of at most "
-              + mostFrameBytes
-              + " bytes, expected at least "
+          "the maximum frame size is " + mostFrameBytes + " bytes, expected at least "
               + FrameForm.MOST_BESIDE_MESSAGE);
     }
   }
@@ -79,8 +77,7 @@ public record LinkOptions(
  * Returns a copy that closes a silent connection after {@code time}.
  */
   public LinkOptions stalledAfter(Duration time) {
-    return new LinkOptions(
-        cluster, self, listen, addresses, refusal, security, mostFrameBytes, connectTimeout, time);
+    return copy(refusal, security, time);
   }
 
   /**
@@ -94,32 +91,14 @@ public record LinkOptions(
  * Returns a copy that rejects peers for which {@code reason} is not null.
  */
   public LinkOptions refusing(Function<Endpoint, @Nullable String> reason) {
-    return new LinkOptions(
-        cluster,
-        self,
-        listen,
-        addresses,
-        reason,
-        security,
-        mostFrameBytes,
-        connectTimeout,
-        stalledAfter);
+    return copy(reason, security, stalledAfter);
   }
 
   /**
  * Returns a copy that uses mutual TLS.
  */
   public LinkOptions secured(LinkSecurity by) {
-    return new LinkOptions(
-        cluster,
-        self,
-        listen,
-        addresses,
-        refusal,
-        by,
-        mostFrameBytes,
-        connectTimeout,
-        stalledAfter);
+    return copy(refusal, by, stalledAfter);
   }
 
   /**
@@ -128,4 +107,10 @@ public record LinkOptions(
   Duration greetingTimeout() {
     return security == null ? connectTimeout : connectTimeout.plus(LinkTls.HANDSHAKE);
   }
+
+String nameOf(Endpoint node) { return cluster.nameOf(node); }
+
+String ownName() { return nameOf(self); }
+
+private LinkOptions copy(Function<Endpoint, @Nullable String> refusal, @Nullable LinkSecurity security, Duration stalledAfter) { return new LinkOptions(cluster, self, listen, addresses, refusal, security, mostFrameBytes, connectTimeout, stalledAfter); }
 }

@@ -25,8 +25,6 @@ public final class LinkRpcFactory implements RaftRpcFactory {
   @Override
   public RpcServer createRpcServer(Endpoint endpoint, @Nullable ConfigHelper<RpcServer> helper) {
     throw new IllegalStateException(
-        "asked for an RPC server for "
-            + endpoint
-            + "; a link listens by itself and gives requests to the engine's node");
+        "cannot create a JRaft RPC server for " + endpoint + ": the peer transport accepts connections itself");
   }
 }

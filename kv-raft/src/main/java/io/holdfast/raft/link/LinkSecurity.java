@@ -47,12 +47,12 @@ public record LinkSecurity(LinkTls tls, Names names) {
     if (name == null) {
       return !shown.isEmpty() && shown.stream().noneMatch(names::isTaken)
           ? null
-          : "%s is not in this node's list, and its certificate is for %s"
+          : ("cannot authenticate %s: it is not in the member list, and its certificate is " + "for %s")
               .formatted(peer, shown.isEmpty() ? "no DNS name" : String.join(", ", shown));
     }
     return shown.stream().anyMatch(name::equalsIgnoreCase)
         ? null
-        : "%s is node '%s', and its certificate is for %s: give it one that has DNS:%s among its subject alternative names"
+        : ("%s is node '%s', but its certificate is for %s: issue one with DNS:%s among " + "its subject alternative names")
             .formatted(
                 peer, name, shown.isEmpty() ? "no DNS name" : String.join(", ", shown), name);
   }
@@ -66,10 +66,10 @@ public record LinkSecurity(LinkTls tls, Names names) {
       cause = cause.getCause();
     }
     if (cause instanceof NotSslRecordException) {
-      return "the other end does not encrypt, and this node does: give every node a certificate, or none";
+      return "this node uses TLS but the peer does not: give every node a certificate, or " + "none";
     }
     return cause instanceof TooLongFrameException
-        ? "what came is no frame of this link, as where only the other end encrypts: give every node a certificate, or none"
+        ? "received an invalid frame, possibly because only the peer uses TLS: give every" + " node a certificate, or none"
         : cause.toString();
   }
 

@@ -90,10 +90,10 @@ public final class LinkTls {
         pass(one, other);
       }
       if (!server.handshakeFuture().isSuccess() || !client.handshakeFuture().isSuccess()) {
-        throw new SSLException("the certificate does not stand up to the authorities");
+        throw new SSLException("the certificate is not trusted by the configured CAs");
       }
     } catch (RuntimeException e) {
-      throw new SSLException("the certificate, its key and the authorities do not go together", e);
+      throw new SSLException("the certificate, key and CA certificates do not match", e);
     } finally {
       one.finishAndReleaseAll();
       other.finishAndReleaseAll();

@@ -50,7 +50,7 @@ final class MessageTypes {
     Integer number = NUMBERS.get(message.getClass());
     if (number == null) {
       throw new IllegalArgumentException(
-          message.getClass().getSimpleName() + " has no number on the link");
+          message.getClass().getSimpleName() + " is not a registered peer message type");
     }
     return number;
   }

@@ -115,11 +115,7 @@ public final class NettyLink implements PeerLink {
     if (!bound.isSuccess()) {
       shutDown();
       throw new UnavailableException(
-          "cannot listen for peers at "
-              + options.listen()
-              + ": "
-              + bound.cause().getMessage()
-              + "; end what has the port, or choose another one",
+          "cannot listen for peers at " + options.listen() + ": " + bound.cause().getMessage() + "; stop the process that uses the port, or choose another one",
           bound.cause());
     }
     return bound.channel();
@@ -148,12 +144,12 @@ public final class NettyLink implements PeerLink {
       throws RemotingException {
     OutboundPeer way = way(peer);
     if (way == null) {
-      throw new RemotingException("this node closes its connections");
+      throw new RemotingException("the peer transport is closing");
     }
     try {
       way.send(request, callback, timeout);
     } catch (RejectedExecutionException closing) {
-      throw new RemotingException("this node has just closed its connections", closing);
+      throw new RemotingException("the peer transport is closed", closing);
     }
   }
 

@@ -18,7 +18,7 @@ public final class NoPeers implements PeerLink {
   @Override
   public void send(Endpoint peer, Message request, InvokeCallback callback, Duration timeout)
       throws RemotingException {
-    throw new RemotingException("this node runs alone and has no link to " + peer);
+    throw new RemotingException("a standalone node cannot send to " + peer);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.holdfast.raft.link;
 
+import io.holdfast.kv.time.DurationText;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
@@ -111,10 +112,10 @@ final class OutboundConnection {
   void send(Message request, InvokeCallback callback, Duration timeout) throws RemotingException {
     Channel on = ready;
     if (on == null) {
-      throw new RemotingException("no connection to " + peer + " at this moment");
+      throw new RemotingException("no connection to " + options.nameOf(peer) + " at this moment");
     }
     if (!on.isWritable()) {
-      throw new RemotingException("the connection to " + peer + " takes no more at this moment");
+      throw new RemotingException("the send buffer for " + options.nameOf(peer) + " is full");
     }
     Executor chosen = callback.executor() == null ? callbacks : callback.executor();
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -141,7 +142,7 @@ final class OutboundConnection {
         .addListener(
             (ChannelFuture sent) -> {
               if (!sent.isSuccess()) {
-                end(id, null, new RemotingException("to " + peer + ": " + sent.cause()));
+                end(id, null, new RemotingException("could not send to " + options.nameOf(peer) + ": " + sent.cause()));
               }
             });
   }
@@ -166,7 +167,7 @@ final class OutboundConnection {
   }
 
   private RemotingException lost() {
-    return new RemotingException("the connection to " + peer + " was lost");
+    return new RemotingException("the connection to " + options.nameOf(peer) + " was lost");
   }
 
   private void connected(ChannelFuture connecting) {
@@ -214,9 +215,9 @@ final class OutboundConnection {
     long silent = now - heard;
     long longest = options.stalledAfter().toNanos() + patience();
     late.forEach(
-        id -> end(id, null, new InvokeTimeoutException("no answer from " + peer + " in time")));
+        id -> end(id, null, new InvokeTimeoutException("the request to " + options.nameOf(peer) + " timed out")));
     if (silent > longest) {
-      why = "it has been silent for " + TimeUnit.NANOSECONDS.toMillis(silent) + " ms";
+      why = "no response for " + DurationText.display(Duration.ofNanos(silent));
       close();
       return;
     }
@@ -249,17 +250,17 @@ final class OutboundConnection {
       if (frame instanceof LinkFrame.Response response) {
         end(response.id(), response.content(), null);
       } else if (frame instanceof LinkFrame.Failure failure) {
-        end(failure.id(), null, new RemotingException(peer + ": " + failure.reason()));
+        end(failure.id(), null, new RemotingException(options.nameOf(peer) + ": " + failure.reason()));
       } else if (frame instanceof LinkFrame.Welcome) {
         welcomed(ctx);
       } else if (frame instanceof LinkFrame.NotYet) {
         ctx.executor()
             .schedule(() -> greet(ctx.channel()), GREET_AGAIN.toMillis(), TimeUnit.MILLISECONDS);
       } else if (frame instanceof LinkFrame.Refusal refusal) {
-        giveUp("%s refuses %s: %s".formatted(peer, options.self(), refusal.reason()));
+        giveUp("%s rejected %s: %s".formatted(options.nameOf(peer), options.ownName(), refusal.reason()));
       } else if (!(frame instanceof LinkFrame.Pong)) {
         throw new MalformedFrameException(
-            "a " + frame.getClass().getSimpleName() + " is no answer");
+            "expected a response but received a " + frame.getClass().getSimpleName() + " frame");
       }
     }
 
@@ -270,7 +271,7 @@ final class OutboundConnection {
         ready = ctx.channel();
         owner.welcomed(OutboundConnection.this);
       } else {
-        giveUp("%s is not believed: %s".formatted(peer, wrong));
+        giveUp("could not authenticate %s: %s".formatted(options.nameOf(peer), wrong));
       }
     }
 

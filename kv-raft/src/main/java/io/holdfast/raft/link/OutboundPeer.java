@@ -1,5 +1,7 @@
 package io.holdfast.raft.link;
 
+import java.util.Random;
+import io.holdfast.kv.time.Backoff;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -31,8 +33,9 @@ final class OutboundPeer implements OutboundConnection.Owner {
     AWAY
   }
 
-  private static final long FIRST_PAUSE_MILLIS = 50;
-  private static final long LONGEST_PAUSE_MILLIS = 1000;
+  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(50);
+
+/** With jitter, attempts are at most one second apart. */ private static final Duration MAX_BACKOFF = Duration.ofMillis(666);
 
   private final Endpoint peer;
   private final LinkOptions options;
@@ -50,7 +53,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
   private boolean closed;
   private boolean bulkWelcomed;
   private boolean pausing;
-  private long pauseMillis = FIRST_PAUSE_MILLIS;
+  private Backoff backoff = newBackoff();
   private Standing standing = Standing.NEW;
   private String told = "";
 
@@ -83,7 +86,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
     OutboundConnection chosen = Urgency.of(request) ? urgent : bulk;
     if (chosen == null || !chosen.isReady()) {
       loop.execute(this::connect);
-      throw new RemotingException("no connection to " + peer + " at this moment");
+      throw new RemotingException("no connection to " + options.nameOf(peer) + " at this moment");
     }
     chosen.send(request, callback, timeout);
   }
@@ -120,7 +123,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
     }
     InetSocketAddress address = options.addresses().apply(peer);
     if (address == null) {
-      tellAway("where it is to be found is not known");
+      tellAway("its address is unknown");
       again();
     } else {
       var first = new OutboundConnection(peer, address, options, callbacks, this);
@@ -147,16 +150,16 @@ final class OutboundPeer implements OutboundConnection.Owner {
       urgent = second;
       second.open(bootstrap);
     } else {
-      pauseMillis = FIRST_PAUSE_MILLIS;
-      logger.info("The connection for entries from {} to {} was made anew", options.self(), peer);
+      backoff = newBackoff();
+      logger.info("Restored the replication connection from {} to {}", options.ownName(), options.nameOf(peer));
     }
   }
 
   private void reached() {
-    pauseMillis = FIRST_PAUSE_MILLIS;
+    backoff = newBackoff();
     told = "";
     standing = Standing.REACHED;
-    logger.info("Connected from {} to {}", options.self(), peer);
+    logger.info("Connected from {} to {}", options.ownName(), options.nameOf(peer));
   }
 
   @Override
@@ -181,10 +184,10 @@ final class OutboundPeer implements OutboundConnection.Owner {
 
   private void tellAway(String why) {
     if (standing == Standing.NEW) {
-      logger.info("No connection from {} to {} yet: {}; still trying", options.self(), peer, why);
+      logger.info("No connection from {} to {} yet: {}; still trying", options.ownName(), options.nameOf(peer), why);
     } else if (standing == Standing.REACHED) {
       logger.warn(
-          "No connection from {} to {} any more: {}; still trying", options.self(), peer, why);
+          "Lost the connection from {} to {}: {}; reconnecting", options.ownName(), options.nameOf(peer), why);
     }
     standing = Standing.AWAY;
   }
@@ -195,7 +198,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
   private void tellTrouble(String why) {
     if (!why.equals(told)) {
       told = why;
-      logger.error("No connection from {} to {}: {}", options.self(), peer, why);
+      logger.error("No connection from {} to {}: {}", options.ownName(), options.nameOf(peer), why);
     }
     standing = Standing.AWAY;
   }
@@ -213,8 +216,8 @@ final class OutboundPeer implements OutboundConnection.Owner {
           pausing = false;
           connect();
         },
-        pauseMillis,
-        TimeUnit.MILLISECONDS);
-    pauseMillis = Math.min(LONGEST_PAUSE_MILLIS, pauseMillis * 2);
+        backoff.next().toNanos(), TimeUnit.NANOSECONDS);
   }
+
+private static Backoff newBackoff() { return new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, new Random()); }
 }

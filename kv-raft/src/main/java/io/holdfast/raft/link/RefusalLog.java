@@ -22,9 +22,9 @@ final class RefusalLog {
 
   private final ConcurrentMap<String, Long> told = new ConcurrentHashMap<>();
 
-  void refused(Endpoint peer, SocketAddress at, String why) {
+  void refused(String peer, SocketAddress at, String why) {
     if (isNews(peer + ": " + why, System.nanoTime())) {
-      logger.warn("{} at {} is refused: {}", peer, at, why);
+      logger.warn("Rejected peer {} at {}: {}", peer, at, why);
     }
   }
 

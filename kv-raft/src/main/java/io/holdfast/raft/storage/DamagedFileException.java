@@ -9,9 +9,7 @@ import java.nio.file.Path;
 public final class DamagedFileException extends DamagedException {
   private static final long serialVersionUID = 1;
   private static final String REMEDY =
-      "; nothing was changed: set the data directory aside; a node of a cluster is then replaced by the others"
-          + " ('cluster heal'), and never gets a copy back; a store that is alone goes on from a copy of the"
-          + " whole directory, or from an empty one without what it held";
+      "; nothing was changed: set the data directory aside. Replace a cluster node " + "with 'cluster heal', never from a backup. Restore a standalone store from a " + "backup of the whole directory, or start with an empty one and lose its data";
 
   private final String file;
   private final long offset;

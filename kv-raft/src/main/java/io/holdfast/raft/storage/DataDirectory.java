@@ -61,7 +61,7 @@ public final class DataDirectory implements AutoCloseable {
     public Identity {
       if (clusterId.isEmpty() || nodeId.isEmpty() || incarnation < 0) {
         throw new IllegalArgumentException(
-            "identity with cluster id '%s', node id '%s' and incarnation %d: expected two names and a number from 0"
+            ("invalid identity with cluster id '%s', node id '%s' and incarnation %d: ids " + "must not be empty and the incarnation must not be negative")
                 .formatted(clusterId, nodeId, incarnation));
       }
     }
@@ -85,7 +85,7 @@ public final class DataDirectory implements AutoCloseable {
       disk.createFolder(root);
     } catch (IOException e) {
       throw new DirectoryRefusedException(
-          "cannot make the data directory %s: %s; check the path and its permissions"
+          "cannot create the data directory %s: %s; check the path and its permissions"
               .formatted(root, PlainReason.of(e)),
           e);
     }
@@ -111,7 +111,7 @@ public final class DataDirectory implements AutoCloseable {
           : Optional.empty();
     } catch (IOException e) {
       throw new DirectoryRefusedException(
-          "cannot look into the data directory %s: %s; check its permissions"
+          "cannot access the data directory %s: %s; check its permissions"
               .formatted(root, PlainReason.of(e)),
           e);
     }
@@ -126,7 +126,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     if (holdsData(names)) {
       throw new DamagedFileException(
-          root.resolve(IdentityFile.NAME), 0, "the identity is missing beside data");
+          root.resolve(IdentityFile.NAME), 0, "the directory has data but the identity is missing");
     }
     return new DataDirectory(root, disk, lock, file, file.create(expected));
   }
@@ -139,7 +139,7 @@ public final class DataDirectory implements AutoCloseable {
     var foreign = foreign(names);
     if (!foreign.isEmpty()) {
       throw new DirectoryRefusedException(
-          "%s holds %s, which is not of a Holdfast node: give the node a directory of its own"
+          "%s contains unrelated files %s: give the node a directory of its own"
               .formatted(root, foreign));
     }
     return names;

@@ -108,7 +108,7 @@ final class DirectoryLock implements AutoCloseable {
   private static DirectoryRefusedException inUse(
       Path root, String holder, @Nullable Throwable cause) {
     var message =
-        "the data directory %s is in use by process %s: stop that one, or give this node a directory of its own"
+        ("the data directory %s is in use by process %s: stop that process, or give this" + " node a directory of its own")
             .formatted(root, holder.isEmpty() ? "(unknown)" : holder);
     return cause == null
         ? new DirectoryRefusedException(message)
@@ -133,7 +133,7 @@ final class DirectoryLock implements AutoCloseable {
         Files.deleteIfExists(holder);
         lock.release();
       } catch (IOException e) {
-        LOG.warn("releasing {} failed; the end of the process releases it", holder, e);
+        LOG.warn("Could not release {}; it will be released when the process exits", holder, e);
       }
     }
   }

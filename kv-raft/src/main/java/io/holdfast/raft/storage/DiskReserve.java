@@ -46,7 +46,7 @@ final class DiskReserve {
         disk.delete(path);
       }
     } catch (IOException e) {
-      throw latch.failed("keeping some space", path, e);
+      throw latch.failed("reserving disk space", path, e);
     }
   }
 
@@ -70,7 +70,7 @@ final class DiskReserve {
       disk.delete(path);
       kept = false;
     } catch (IOException e) {
-      throw latch.failed("giving space back", path, e);
+      throw latch.failed("releasing reserved disk space", path, e);
     }
   }
 }

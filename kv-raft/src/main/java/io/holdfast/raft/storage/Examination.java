@@ -51,7 +51,7 @@ public final class Examination {
       findings.add(
           Finding.refused(
               root,
-              "holds nothing of a Holdfast node, but %d other files and folders, such as %s: name the"
+              ("contains no Holdfast data, only %d other files and folders, such as %s: " + "specify the")
                       .formatted(foreign.size(), foreign.get(0))
                   + " directory of a node, or an empty one"));
       return;
@@ -59,7 +59,7 @@ public final class Examination {
     for (var name : foreign) {
       findings.add(
           Finding.refused(
-              root.resolve(name), "not of a Holdfast node: give the node a directory of its own"));
+              root.resolve(name), "not a Holdfast file: give the node a directory of its own"));
     }
   }
 
@@ -104,7 +104,7 @@ public final class Examination {
             Finding.damage(
                 root.resolve(IdentityFile.NAME),
                 0,
-                "the identity is missing beside data, which cannot be verified without it"));
+                "the identity is missing, so the data cannot be verified"));
       }
       return null;
     }
@@ -128,7 +128,7 @@ public final class Examination {
       var path = folder.resolve(names.get(i));
       if (i < names.size() - 1) {
         findings.add(
-            Finding.harmless(path, 0, "replaced by a newer one; the next start deletes it"));
+            Finding.harmless(path, 0, "obsolete snapshot; the next start deletes it"));
       } else {
         sound(() -> snapshots.add(snapshot(path, scope)), path);
       }
@@ -192,7 +192,7 @@ public final class Examination {
 
   private static Finding leftOver(Path file) {
     return Finding.harmless(
-        file, 0, "left of a write that a crash cut short; it counts for nothing");
+        file, 0, "temporary file left by a crash; it is ignored");
   }
 
   private interface Look<T> {

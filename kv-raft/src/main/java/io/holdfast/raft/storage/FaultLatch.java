@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import java.io.IOException;
 import io.holdfast.kv.HoldfastException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
@@ -22,11 +23,11 @@ final class FaultLatch {
     var first = fault.get();
     if (first instanceof DamagedFileException damaged) {
       throw new DamagedFileException(
-          damaged.file(), damaged.offset(), "found damaged earlier", damaged);
+          damaged.file(), damaged.offset(), "an earlier operation found this file damaged", damaged);
     }
     if (first != null) {
       throw new StorageFaultException(
-          "refused after an earlier fault; restart once the disk is sound", first);
+          "storage is disabled after an earlier fault; " + remedy(first.getCause()), first);
     }
   }
 
@@ -45,7 +46,7 @@ final class FaultLatch {
                 + file
                 + ": "
                 + cause
-                + "; nothing more is accepted, restart once the disk is sound",
+                + "; no further writes are accepted; " + remedy(cause),
             cause);
     trip(exception);
     return exception;
@@ -64,4 +65,6 @@ final class FaultLatch {
       listener.accept(exception);
     }
   }
+
+private static String remedy(@Nullable Throwable cause) { if (cause instanceof OutOfMemoryError) { return "the JVM ran out of memory: raise -Xmx or -XX:MaxDirectMemorySize, then restart"; } return cause instanceof IOException ? "fix the disk, then restart" : "restart the node"; }
 }

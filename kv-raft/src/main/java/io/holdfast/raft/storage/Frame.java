@@ -34,7 +34,7 @@ record Frame(FrameKind kind, int sectors, int records, ByteBuffer body) {
         || bytes < 0
         || bytes > plain.limit() - FrameEncoder.HEADER_BYTES) {
       throw new DamagedFileException(
-          file, offset, "a valid sector starts no frame of a known form");
+          file, offset, "invalid frame header in a sector with a valid checksum");
     }
     int records = plain.getInt(12);
     return new Frame(kind, sectors, records, plain.slice(FrameEncoder.HEADER_BYTES, bytes));
@@ -55,7 +55,7 @@ record Frame(FrameKind kind, int sectors, int records, ByteBuffer body) {
   static LogRecord record(ByteBuffer plain, Path file, long offset) {
     int start = plain.position();
     if (plain.remaining() < FrameEncoder.RECORD_HEADER_BYTES) {
-      throw new DamagedFileException(file, offset, "a record is cut off");
+      throw new DamagedFileException(file, offset, "a record is truncated");
     }
     int expected = plain.getInt();
     int length = plain.getInt();

@@ -51,7 +51,7 @@ final class IdentityFile {
         return ByteBuffer.wrap(digest.digest(identity.clusterId().getBytes(StandardCharsets.UTF_8)))
             .getLong();
       } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException("every Java platform has SHA-256", e);
+        throw new IllegalStateException("SHA-256 is not available", e);
       }
     }
   }
@@ -136,7 +136,7 @@ final class IdentityFile {
 
   private Content decode(ByteBuffer body) {
     if (body.remaining() < 25) {
-      throw new DamagedFileException(path, 24, "an identity of " + body.remaining() + " bytes");
+      throw new DamagedFileException(path, 24, "the identity is too short (" + body.remaining() + " bytes)");
     }
     long stamp = body.getLong();
     boolean member = body.get() != 0;
@@ -148,7 +148,7 @@ final class IdentityFile {
   private String string(ByteBuffer body) {
     int length = body.remaining() < Integer.BYTES ? -1 : body.getInt();
     if (length < 1 || length > body.remaining()) {
-      throw new DamagedFileException(path, 24 + body.position(), "a name of " + length + " bytes");
+      throw new DamagedFileException(path, 24 + body.position(), "invalid name length of " + length + " bytes");
     }
     var bytes = new byte[length];
     body.get(bytes);

@@ -37,7 +37,7 @@ final class LogExamination {
   @Nullable LogRange run() throws IOException {
     if (!scope.disk().exists(folder)) {
       if (scope.presence() == Presence.REQUIRED) {
-        findings.add(Finding.damage(folder, 0, "the log of a member is missing"));
+        findings.add(Finding.damage(folder, 0, "the log is missing from an initialized directory"));
       }
       return null;
     }
@@ -79,7 +79,7 @@ final class LogExamination {
             Finding.harmless(
                 segment.path(),
                 offset,
-                "a torn tail of %d bytes, never acknowledged; the next start cuts it"
+                "a torn tail of %d bytes, never acknowledged; the next start removes it"
                     .formatted(sectors * Sector.BYTES)));
       }
       if (i < scanned.size() - 1 && !end.sealed()) {
@@ -87,7 +87,7 @@ final class LogExamination {
             Finding.harmless(
                 segment.path(),
                 offset,
-                "a crash came between this segment and the next; the next start finishes that"));
+                "a crash interrupted the switch to the next segment; the next start completes " + "it"));
       }
     }
   }
@@ -165,7 +165,7 @@ final class LogExamination {
     if (places > MAX_PLACES) {
       findings.add(
           Finding.damage(
-              path, 0, "and %d more places in this segment".formatted(places - MAX_PLACES)));
+              path, 0, "and %d more damaged ranges in this segment".formatted(places - MAX_PLACES)));
     }
     if (findings.size() == before) {
       new SegmentScan(path, file, header).run((frame, at) -> {});

@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.HoldfastException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -27,8 +28,7 @@ final class LogKeeper implements Runnable {
     this.log = log;
     this.writes = writes;
     this.tickNanos = tick.toNanos();
-    this.thread = new Thread(this, "holdfast-log-keeper");
-    thread.setDaemon(true);
+    this.thread = DaemonThreads.create("holdfast-log-keeper", this);
   }
 
   void start() {
@@ -73,11 +73,11 @@ final class LogKeeper implements Runnable {
         settle(quiet);
         rest(prepared && quiet, seen);
       } catch (HoldfastException e) {
-        LOG.error("the log has failed", e);
+        LOG.error("Log maintenance failed", e);
         return;
       } catch (RuntimeException | Error e) {
         if (!stopped) {
-          LOG.error("the log has failed", log.broken(e));
+          LOG.error("Log maintenance failed", log.broken(e));
         }
         return;
       }
@@ -93,14 +93,14 @@ final class LogKeeper implements Runnable {
       log.prepareSegment();
       if (!roomAhead) {
         roomAhead = true;
-        LOG.info("there is space for the next log segment again: all writes are taken");
+        LOG.info("There is space for the next log segment again; accepting all writes");
       }
       return true;
     } catch (DiskFullException e) {
       if (roomAhead) {
         roomAhead = false;
         LOG.warn(
-            "the disk is nearly full: writes that ask for more are refused until the next log segment has its space: {}",
+            "The disk is nearly full; accepting only deletes, releases and renewals until " + "space is freed: {}",
             e.getMessage());
       }
       ticksUntilAttempt = TICKS_BETWEEN_ATTEMPTS;

@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.InvalidArgumentException;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -30,7 +31,7 @@ public record LogOptions(
     }
     if (markAfterIdle.isNegative()) {
       throw new InvalidArgumentException(
-          "markAfterIdle is " + markAfterIdle + ", expected zero or more");
+          "markAfterIdle is " + DurationText.display(markAfterIdle) + ", expected zero or more");
     }
   }
 

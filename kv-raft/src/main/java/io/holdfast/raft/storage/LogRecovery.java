@@ -61,7 +61,7 @@ final class LogRecovery implements AutoCloseable {
     var names = disk.list(folder).stream().filter(SegmentHeader::isSegment).toList();
     if (names.isEmpty()) {
       if (scope.presence() == Presence.REQUIRED) {
-        throw new DamagedFileException(folder, 0, "no segment file is left of the log of a member");
+        throw new DamagedFileException(folder, 0, "all log segments are missing from an initialized directory");
       }
       return new LogIndex(1, 1);
     }
@@ -128,15 +128,15 @@ final class LogRecovery implements AutoCloseable {
         throw new DamagedFileException(
             folder.resolve(SegmentHeader.fileName(each.segment.header().sequence() + 1)),
             0,
-            "this segment is missing: " + path.getFileName() + " says that the log goes on there");
+            "this segment is missing: " + path.getFileName() + " names it as its successor");
       }
       if (!newest && each.end.torn()) {
         throw new DamagedFileException(
-            path, offset, "a torn frame in a segment that was left durable");
+            path, offset, "incomplete frame in a segment that was already synced");
       }
       if (!newest && !each.end.sealed() && !rolling(i)) {
         throw new DamagedFileException(
-            path, offset, "no seal, although the next segment has been written to");
+            path, offset, "the segment is not sealed, although the next segment has been written to");
       }
     }
   }
@@ -178,7 +178,7 @@ final class LogRecovery implements AutoCloseable {
     int first = scanned.end.nextSector();
     int count = scanned.end.lastWritten() - first + 1;
     LOG.warn(
-        "cut a torn frame that was never acknowledged: {} at offset {}, {} bytes; the log ends with record {}",
+        "Discarded a torn frame that was never acknowledged: {} at offset {}, {} bytes;" + " the log ends with record {}",
         path,
         Segment.position(first),
         count * Sector.BYTES,
@@ -212,7 +212,7 @@ final class LogRecovery implements AutoCloseable {
       try {
         each.close();
       } catch (IOException e) {
-        LOG.warn("closing {} failed", each.path(), e);
+        LOG.warn("Could not close {}", each.path(), e);
       }
     }
   }

@@ -64,7 +64,7 @@ final class LogReplay implements SegmentScan.Visitor {
       throw new DamagedFileException(
           segment.path(),
           offset,
-          "%d bytes behind the last record of a batch".formatted(body.remaining()));
+          "%d trailing bytes after the last record of a batch".formatted(body.remaining()));
     }
   }
 
@@ -82,7 +82,7 @@ final class LogReplay implements SegmentScan.Visitor {
       throw new DamagedFileException(
           segment.path(),
           Segment.position(sector),
-          "%s to %d in a log of records %d to %d"
+          "invalid %s to %d in a log of records %d to %d"
               .formatted(frame.kind(), argument, index.first(), index.next() - 1));
     }
     switch (frame.kind()) {

@@ -46,7 +46,7 @@ public final class PeersFile {
       return Optional.of(new Peers(version, StandardCharsets.UTF_8.decode(body).toString()));
     } catch (DamagedFileException | java.nio.BufferUnderflowException e) {
       logger.warn(
-          "The list of the other nodes is damaged and is not used: {}; the log has it, too",
+          "Ignoring the damaged member list cache: {}; the list will be recovered from " + "the log",
           e.getMessage());
       return Optional.empty();
     }

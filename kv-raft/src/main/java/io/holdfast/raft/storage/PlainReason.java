@@ -28,7 +28,7 @@ public final class PlainReason {
       return "not a directory";
     }
     if (failure instanceof FileAlreadyExistsException) {
-      return "a file is there already";
+      return "file already exists";
     }
     if (failure instanceof DirectoryNotEmptyException) {
       return "the directory is not empty";
@@ -37,6 +37,6 @@ public final class PlainReason {
         failure instanceof FileSystemException file && file.getReason() != null
             ? file.getReason()
             : failure.getMessage();
-    return words == null ? "input or output failed" : words;
+    return words == null ? "I/O error" : words;
   }
 }

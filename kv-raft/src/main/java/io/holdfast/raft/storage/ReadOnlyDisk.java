@@ -59,7 +59,7 @@ final class ReadOnlyDisk implements Disk {
   }
 
   private static UnsupportedOperationException refused(String what, Path file) {
-    return new UnsupportedOperationException(what + " " + file + " while only looking");
+    return new UnsupportedOperationException(what + " " + file + " is not allowed during read-only inspection");
   }
 
   private record ReadOnlyFile(Path path, FileChannel channel) implements DiskFile {

@@ -45,7 +45,7 @@ final class RoomAhead {
     var found = judge(() -> {});
     if (found.lacks()) {
       throw new DiskFullException(
-          "%d bytes are left at %s, expected %d for the next log segment and snapshot: free space, or delete keys"
+          ("only %d bytes are free at %s, but the next log segment and snapshot need %d: " + "free space, or delete keys")
               .formatted(found.usable(), folder, found.needed()));
     }
   }

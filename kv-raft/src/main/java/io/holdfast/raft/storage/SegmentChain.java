@@ -118,7 +118,7 @@ final class SegmentChain {
       try {
         each.close();
       } catch (IOException e) {
-        LOG.warn("closing {} failed", each.path(), e);
+        LOG.warn("Could not close {}", each.path(), e);
       }
     }
     segments.clear();

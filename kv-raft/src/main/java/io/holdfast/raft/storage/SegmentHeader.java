@@ -84,17 +84,17 @@ record SegmentHeader(long owner, long sequence, int bytes, long firstIndex, long
             sector.getLong());
     if (header.owner != owner) {
       throw new DamagedFileException(
-          file, 12, "segment of data directory %x, expected %x".formatted(header.owner, owner));
+          file, 12, "the segment belongs to data directory %x, expected %x".formatted(header.owner, owner));
     }
     if (!file.endsWith(fileName(header.sequence))) {
       throw new DamagedFileException(
-          file, 20, "segment number %d is not the one of its file name".formatted(header.sequence));
+          file, 20, "segment number %d does not match the file name".formatted(header.sequence));
     }
     if (header.bytes < 2 * Sector.BYTES
         || header.bytes % Sector.BYTES != 0
         || header.firstIndex < 1
         || header.nextIndex < header.firstIndex) {
-      throw new DamagedFileException(file, 28, "numbers out of range: " + header);
+      throw new DamagedFileException(file, 28, "header fields are out of range: " + header);
     }
     return header;
   }

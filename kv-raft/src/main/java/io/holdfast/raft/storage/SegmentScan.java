@@ -67,7 +67,7 @@ final class SegmentScan {
       }
       int length = Frame.sectors(buffer, 0);
       if (length == 0 || length > frameOf.length - sector) {
-        throw damaged(sector, "a valid sector starts no frame of a known form");
+        throw damaged(sector, "invalid frame header in a sector with a valid checksum");
       }
       if (!whole(sector, length)) {
         break;
@@ -110,7 +110,7 @@ final class SegmentScan {
     proven = Math.max(proven, Sector.proven(block, at));
     lastWritten = sector;
     if (frameOf[sector] < 1) {
-      throw damaged(sector, "frame number " + frameOf[sector] + ", expected one from 1");
+      throw damaged(sector, "invalid frame number " + frameOf[sector] + ", expected at least 1");
     }
   }
 
@@ -127,13 +127,13 @@ final class SegmentScan {
     if (frames < proven) {
       throw damaged(
           sector,
-          "frame %d is not whole, yet frame %d is known to have been durable"
+          "frame %d is incomplete, although frame %d is known to have been durable"
               .formatted(frames + 1, proven));
     }
     for (int i = sector; i <= lastWritten; i++) {
       if (sealed || (frameOf[i] != 0 && frameOf[i] <= frames)) {
         throw damaged(
-            i, "a sector of frame %d behind the end of frame %d".formatted(frameOf[i], frames));
+            i, "unexpected sector of frame %d after the end of frame %d".formatted(frameOf[i], frames));
       }
     }
     boolean torn = lastWritten >= sector + (mark ? 1 : 0);

@@ -144,7 +144,7 @@ final class SegmentScrub implements FileScrub {
       try {
         opened.close();
       } catch (IOException e) {
-        LOG.warn("closing {} after its scrub failed", segment.path(), e);
+        LOG.warn("Could not close {} after scrubbing it", segment.path(), e);
       }
     }
   }

@@ -116,7 +116,7 @@ final class SegmentSupply {
       disk.syncFolder(folder);
       return new Segment(path, disk.open(path), header);
     } catch (IOException e) {
-      throw latch.failed("beginning a segment", path, e);
+      throw latch.failed("creating a segment", path, e);
     }
   }
 
@@ -131,7 +131,7 @@ final class SegmentSupply {
       room.refused(freedBefore);
       giveUp(path, e);
       throw new DiskFullException(
-          "no space for a log segment of %d bytes at %s: nothing was written; free space, then writes go on"
+          ("no space for a log segment of %d bytes at %s: nothing was written; free space " + "to resume writes")
               .formatted(bytes, folder),
           e);
     } catch (IOException e) {

@@ -132,7 +132,7 @@ public final class SegmentedLog implements AutoCloseable {
     for (var each : batch) {
       if (each.index() != expected) {
         throw new IllegalArgumentException(
-            "record %d appended to %s, expected %d".formatted(each.index(), folder, expected));
+            "cannot append record %d to %s, expected %d".formatted(each.index(), folder, expected));
       }
       expected++;
     }
@@ -173,7 +173,7 @@ public final class SegmentedLog implements AutoCloseable {
         () -> {
           if (lastKept < index.first() - 1) {
             throw new IllegalArgumentException(
-                "truncation of %s after record %d, expected %d or more"
+                "cannot truncate %s after record %d, expected %d or more"
                     .formatted(folder, lastKept, index.first() - 1));
           }
           if (lastKept < index.next() - 1) {
@@ -189,7 +189,7 @@ public final class SegmentedLog implements AutoCloseable {
   public void reset(long nextIndex) {
     if (nextIndex < 1) {
       throw new IllegalArgumentException(
-          "reset of %s to record %d, expected 1 or more".formatted(folder, nextIndex));
+          "cannot reset %s to record %d, expected 1 or more".formatted(folder, nextIndex));
     }
     change(() -> resetLocked(nextIndex));
   }
@@ -260,7 +260,7 @@ public final class SegmentedLog implements AutoCloseable {
         chain.current().sync();
       }
     } catch (IOException e) {
-      LOG.error("closing the log failed", latch.failed("closing", folder, e));
+      LOG.error("Could not close the log", latch.failed("closing", folder, e));
     } finally {
       chain.close();
       writing.unlock();
@@ -286,7 +286,7 @@ public final class SegmentedLog implements AutoCloseable {
  * Treats an unexpected failure as fatal, since it may have interrupted a write.
  */
   HoldfastException broken(Throwable unforeseen) {
-    return latch.failed("keeping the log", folder, unforeseen);
+    return latch.failed("log maintenance", folder, unforeseen);
   }
 
   /**

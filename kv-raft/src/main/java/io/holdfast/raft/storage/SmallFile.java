@@ -33,7 +33,7 @@ final class SmallFile {
     try {
       return disk.exists(path);
     } catch (IOException e) {
-      throw latch.failed("looking for a file", path, e);
+      throw latch.failed("checking whether a file exists", path, e);
     }
   }
 
@@ -67,7 +67,7 @@ final class SmallFile {
     }
     if (bytes.getLong(12) != owner) {
       throw new DamagedFileException(
-          path, 12, "file of data directory %x, expected %x".formatted(bytes.getLong(12), owner));
+          path, 12, "the file belongs to data directory %x, expected %x".formatted(bytes.getLong(12), owner));
     }
     if (bytes.getInt(20) != crcAt - HEADER_BYTES) {
       throw new DamagedFileException(
@@ -83,7 +83,7 @@ final class SmallFile {
       long size = file.size();
       if (size > MAX_BYTES) {
         throw new DamagedFileException(
-            path, MAX_BYTES, "%d bytes, expected at most %d".formatted(size, MAX_BYTES));
+            path, MAX_BYTES, "the file has %d bytes, expected at most %d".formatted(size, MAX_BYTES));
       }
       var bytes = ByteBuffer.allocate((int) size);
       file.read(bytes, 0);
@@ -117,9 +117,7 @@ final class SmallFile {
       } catch (NoSpaceException e) {
         disk.delete(temporary);
         throw new DiskFullException(
-            "no space to replace "
-                + path
-                + ": its content stands as before; free space, then writes go on",
+            "no space to replace " + path + ": the file is unchanged; free space to resume writes",
             e);
       }
     } catch (IOException e) {

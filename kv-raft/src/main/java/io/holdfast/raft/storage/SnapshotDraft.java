@@ -114,9 +114,7 @@ final class SnapshotDraft extends OutputStream implements Draft {
     } catch (NoSpaceException e) {
       close();
       throw new DiskFullException(
-          "no space for a snapshot at "
-              + path
-              + ": the one before stands; free space, then try again",
+          "no space for a snapshot at " + path + ": the previous one is kept; free space, then try again",
           e);
     } catch (IOException e) {
       throw folder.failed("writing a snapshot", path, e);
@@ -128,7 +126,7 @@ final class SnapshotDraft extends OutputStream implements Draft {
     folder.check();
     if (done) {
       throw new IllegalStateException(
-          "the snapshot draft " + path + " is committed or thrown away");
+          "the snapshot draft " + path + " is already committed or discarded");
     }
   }
 

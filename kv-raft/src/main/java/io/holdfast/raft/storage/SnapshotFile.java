@@ -48,7 +48,7 @@ final class SnapshotFile implements Snapshot {
       var name = SnapshotFormat.fileName(opened.meta());
       if (!path.endsWith(name)) {
         opened.retire();
-        throw new DamagedFileException(path, 20, "snapshot " + name + " under another name");
+        throw new DamagedFileException(path, 20, "snapshot " + name + " has the wrong file name");
       }
       return opened;
     } catch (IOException e) {

@@ -150,7 +150,7 @@ public final class SnapshotFolder implements AutoCloseable {
       check();
       if (drafting) {
         throw new IllegalStateException(
-            "a snapshot is being written at " + folder + ": one at a time");
+            "another snapshot is already being written at " + folder);
       }
       var path = folder.resolve(DRAFT);
       disk.delete(path);
@@ -161,7 +161,7 @@ public final class SnapshotFolder implements AutoCloseable {
       throw new DiskFullException(
           "no space for a snapshot at " + folder + ": free space, then try again", e);
     } catch (IOException e) {
-      throw failed("beginning a snapshot", folder, e);
+      throw failed("creating a snapshot", folder, e);
     } finally {
       lock.unlock();
     }
@@ -180,7 +180,7 @@ public final class SnapshotFolder implements AutoCloseable {
       if (before != null && before.meta().lastIncludedIndex() > meta.lastIncludedIndex()) {
         disk.delete(draft);
         throw new IllegalArgumentException(
-            "snapshot up to record %d at %s, but there is one up to %d"
+            "cannot install a snapshot up to record %d at %s: a newer one reaches %d"
                 .formatted(meta.lastIncludedIndex(), folder, before.meta().lastIncludedIndex()));
       }
       var path = folder.resolve(SnapshotFormat.fileName(meta));
@@ -196,7 +196,7 @@ public final class SnapshotFolder implements AutoCloseable {
       }
       return published;
     } catch (IOException e) {
-      throw failed("putting a snapshot in place", draft, e);
+      throw failed("installing a snapshot", draft, e);
     } finally {
       lock.unlock();
     }
@@ -259,7 +259,7 @@ public final class SnapshotFolder implements AutoCloseable {
         disk.delete(draft);
       }
     } catch (IOException e) {
-      LOG.warn("deleting the unfinished snapshot {} failed; the next start deletes it", draft, e);
+      LOG.warn("Could not delete the unfinished snapshot {}; the next start deletes it", draft, e);
     } finally {
       lock.unlock();
     }
@@ -289,7 +289,7 @@ public final class SnapshotFolder implements AutoCloseable {
         open.retire();
       }
     } catch (IOException e) {
-      LOG.warn("closing {} failed", folder, e);
+      LOG.warn("Could not close {}", folder, e);
     } finally {
       lock.unlock();
     }

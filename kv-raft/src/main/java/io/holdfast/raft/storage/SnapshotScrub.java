@@ -73,7 +73,7 @@ final class SnapshotScrub implements FileScrub {
       try {
         openedFile.close();
       } catch (IOException e) {
-        LOG.warn("closing {} after its scrub failed", snapshot.file(), e);
+        LOG.warn("Could not close {} after scrubbing it", snapshot.file(), e);
       }
     }
   }

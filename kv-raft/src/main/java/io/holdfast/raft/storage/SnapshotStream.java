@@ -87,7 +87,7 @@ final class SnapshotStream extends InputStream {
     long at = position;
     int length = peek(Integer.BYTES).getInt(0);
     if (length < 0 || length > SnapshotFormat.CHUNK_BYTES) {
-      throw new DamagedFileException(path, at, "a chunk of %d bytes".formatted(length));
+      throw new DamagedFileException(path, at, "invalid chunk length of %d bytes".formatted(length));
     }
     if (length == 0) {
       end();

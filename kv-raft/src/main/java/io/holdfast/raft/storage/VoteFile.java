@@ -63,7 +63,7 @@ public final class VoteFile implements AutoCloseable {
     try {
       scope.disk().createFolder(folder);
     } catch (IOException e) {
-      throw latch.failed("making a folder", folder, e);
+      throw latch.failed("creating a directory", folder, e);
     }
     var file = new SmallFile(path, MAGIC, VERSION, scope, latch);
     var vote = Vote.NONE;
@@ -96,7 +96,7 @@ public final class VoteFile implements AutoCloseable {
   }
 
   private static DamagedFileException missing(Path path) {
-    return new DamagedFileException(path, 0, "the vote of a member is missing");
+    return new DamagedFileException(path, 0, "the vote file is missing from an initialized directory");
   }
 
   /**
@@ -113,7 +113,7 @@ public final class VoteFile implements AutoCloseable {
       throw new DamagedFileException(
           folder.resolve(NAME),
           24,
-          "a vote of term %d, expected one of term %d or later, of which there are records: an older copy was put back"
+          ("the vote file has term %d, but stored records have term %d: an older copy of " + "the file was restored")
               .formatted(vote.term(), storedTerm));
     }
   }
@@ -136,7 +136,7 @@ public final class VoteFile implements AutoCloseable {
     try {
       latch.check();
       if (closed) {
-        throw new StoreClosedException("the vote is not written: this node was closed");
+        throw new StoreClosedException("cannot write the vote: this node was closed");
       }
       try {
         file.write(encode(vote));
@@ -199,7 +199,7 @@ public final class VoteFile implements AutoCloseable {
 
   private static Vote decode(Path path, ByteBuffer body) {
     if (body.remaining() < Long.BYTES || body.getLong(0) < 0) {
-      throw new DamagedFileException(path, 24, "no term from 0 on");
+      throw new DamagedFileException(path, 24, "the term is missing or negative");
     }
     long term = body.getLong();
     return new Vote(term, StandardCharsets.UTF_8.decode(body).toString());

@@ -25,7 +25,7 @@ final class Admission {
     boolean tooLarge = commands > 0 && bytes + submission.bytes() > mostBytes;
     if (commands >= mostCommands || tooLarge) {
       return new OverloadedException(
-          "%d commands with %d bytes wait for their answers, at most %d and %d may; nothing was written, try again"
+          ("too many pending writes: %d commands with %d bytes (limits: %d and %d); " + "nothing was written, try again")
               .formatted(commands, bytes, mostCommands, mostBytes),
           mostCommands);
     }

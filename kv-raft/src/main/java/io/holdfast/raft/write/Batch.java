@@ -86,9 +86,7 @@ final class Batch {
     fail(
         () ->
             new IndeterminateException(
-                "it is not known whether the write took effect: "
-                    + cause.getMessage()
-                    + "; read back before deciding",
+                "it is not known whether the write took effect: " + cause.getMessage() + "; read the key before retrying",
                 cause));
   }
 

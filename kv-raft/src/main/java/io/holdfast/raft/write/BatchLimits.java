@@ -41,18 +41,18 @@ public record BatchLimits(
   public BatchLimits {
     if (batchCommands < 1 || batchBytes < 1 || commandsInFlight < 1 || bytesInFlight < 1) {
       throw new InvalidArgumentException(
-          "limits of batches and of work in flight must be at least 1");
+          "batch and in-flight limits must be at least 1");
     }
     if (batchBytes > MOST_BATCH_BYTES) {
       throw new InvalidArgumentException(
-          "bytes of a batch: " + batchBytes + ", expected at most " + MOST_BATCH_BYTES);
+          "batchBytes is " + batchBytes + ", expected at most " + MOST_BATCH_BYTES);
     }
     if (batchesUnderWay < 1 || batchesUnderWay > MOST_BATCHES_UNDER_WAY) {
       throw new InvalidArgumentException(
-          "batches under way: " + batchesUnderWay + ", expected 1 to " + MOST_BATCHES_UNDER_WAY);
+          "batchesUnderWay is " + batchesUnderWay + ", expected 1 to " + MOST_BATCHES_UNDER_WAY);
     }
     if (reservedCommands < 0 || reservedBytes < 0) {
-      throw new InvalidArgumentException("reserves must not be negative");
+      throw new InvalidArgumentException("reservedCommands and reservedBytes must not be negative");
     }
   }
 }

@@ -129,14 +129,12 @@ final class Batcher {
     try {
       outlet.accept(batch);
     } catch (RuntimeException | Error e) {
-      logger.error("A batch of {} commands could not be handed over", batch.size(), e);
+      logger.error("Could not dispatch a batch of {} commands", batch.size(), e);
       failed(
           batch,
           () ->
               new IndeterminateException(
-                  "it is not known whether the write took effect: handing it over failed ("
-                      + e
-                      + "); read back before deciding",
+                  "it is not known whether the write took effect: dispatching it failed (" + e + "); read the key before retrying",
                   e));
     }
   }
@@ -275,8 +273,7 @@ final class Batcher {
     overdue.fail(
         () ->
             new UnavailableException(
-                "nothing was written: no leader took it within the time it may be held; try"
-                    + " again"));
+                "nothing was written: timed out waiting for a leader; try again"));
   }
 
   /**

@@ -90,7 +90,7 @@ final class ForwardDesk {
     try {
       read = ForwardForm.request(request);
     } catch (DamagedException newer) {
-      logger.warn("A node asks what this release does not know: {}", newer.getMessage());
+      logger.warn("Received an unsupported peer request: {}", newer.getMessage());
       answer.accept(
           ForwardForm.encode(new Reply.Refused("nothing was written: " + newer.getMessage())));
       return;
@@ -118,7 +118,7 @@ final class ForwardDesk {
     if (newest != null && newest.number() > number) {
       // Appending now would reorder the follower's writes, and any earlier outcome is no longer known.
       batch.failed(
-          () -> new IndeterminateException("a later batch of the node has come before it"));
+          () -> new IndeterminateException("a later batch from the same node arrived first"));
       return batch;
     }
     HoldfastException refusal = refusal(request.commands());

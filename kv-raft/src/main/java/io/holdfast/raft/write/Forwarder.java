@@ -238,7 +238,7 @@ final class Forwarder {
     synchronized (this) {
       all = take(each -> true);
     }
-    tellUnknown(all, "this node was behind and took over a snapshot");
+    tellUnknown(all, "this node fell behind and installed a snapshot");
   }
 
   /**
@@ -249,7 +249,7 @@ final class Forwarder {
     synchronized (this) {
       unknown = take(each -> !each.isUnwritten() && waitLimit.isOver(each.soughtUntil));
     }
-    tellUnknown(unknown, "its entry has not been met in " + DurationText.of(waitLimit.longest()));
+    tellUnknown(unknown, "the forwarded write was not applied on this node within " + DurationText.display(waitLimit.longest()));
   }
 
   private List<Sent> take(Predicate<Sent> which) {
@@ -265,9 +265,7 @@ final class Forwarder {
                 each.batch,
                 () ->
                     new IndeterminateException(
-                        "it is not known whether the write took effect: "
-                            + why
-                            + "; read back before deciding")));
+                        "it is not known whether the write took effect: " + why + "; read the key before retrying")));
   }
 
   /**
@@ -277,7 +275,7 @@ final class Forwarder {
     if (take(what)) {
       Batch vital =
           batcher.refuseGrowth(
-              what.batch, () -> new UnavailableException("the leader refused it: " + why));
+              what.batch, () -> new UnavailableException("the leader rejected the write: " + why));
       if (vital != null) {
         send(vital);
       }

@@ -44,7 +44,7 @@ final class Intake {
     }
     if (!vital && !roomToGrow.getAsBoolean()) {
       return new UnavailableException(
-          "nothing was written: the disk has no space for more log; free some. Deletes, releases and renewals still work");
+          "nothing was written: the disk has no space for the log to grow; free some " + "space. Deletes, releases and renewals still work");
     }
     return null;
   }
@@ -55,7 +55,7 @@ final class Intake {
   @Nullable HoldfastException leaderless() {
     return term == 0
         ? new UnavailableException(
-            "nothing was written: the group has no leader at the moment; try again")
+            "nothing was written: the cluster has no leader at the moment; try again")
         : null;
   }
 

@@ -60,9 +60,9 @@ final class Proposer {
     } catch (RuntimeException | Error e) {
       // Probably out of memory. The batch was never proposed, so the failure is definite.
       int commands = content.commands().size();
-      logger.error("A batch of {} commands was not written: no log entry of it", commands, e);
+      logger.error("Could not encode a batch of {} commands; it was not written", commands, e);
       proposal.failed(
-          () -> new UnavailableException("nothing was written: no log entry could be made", e));
+          () -> new UnavailableException("nothing was written: the log entry could not be encoded", e));
       return;
     }
     group.get().propose(term, entry, proposal);

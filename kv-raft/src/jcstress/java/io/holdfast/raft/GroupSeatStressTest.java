@@ -18,7 +18,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
 @Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "closed as it opened, as its opener is told")
 @Outcome(expect = FORBIDDEN, desc = "a node that has stopped stays in its group")
 @State
-public class GroupSeatTest {
+public class GroupSeatStressTest {
   private static final UnavailableException STOPPED = new UnavailableException("stopped");
 
   private final GroupSeat<AtomicInteger> seat = new GroupSeat<>(AtomicInteger::incrementAndGet);

@@ -19,7 +19,7 @@ import org.openjdk.jcstress.infra.results.I_Result;
 @Outcome(id = "3", expect = ACCEPTABLE, desc = "every task ran, one after the other")
 @Outcome(expect = FORBIDDEN, desc = "a task was lost, or two overlapped")
 @State
-public class MailboxTest {
+public class MailboxStressTest {
   private final Mailbox mailbox = new Mailbox(Runnable::run);
   private int ran;
 

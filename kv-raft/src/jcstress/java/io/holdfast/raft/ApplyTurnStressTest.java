@@ -22,7 +22,7 @@ import org.openjdk.jcstress.infra.results.IZ_Result;
     desc = "looked between two steps")
 @Outcome(expect = FORBIDDEN, desc = "never answered, or looked into the middle of a step")
 @State
-public class ApplyTurnTest {
+public class ApplyTurnStressTest {
   private final ApplyTurn turn = new ApplyTurn();
   private int value;
   private volatile CompletableFuture<Integer> look;

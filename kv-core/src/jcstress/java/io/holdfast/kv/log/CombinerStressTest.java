@@ -21,7 +21,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
     desc = "every task ran, one after the other, in its thread's order")
 @Outcome(expect = FORBIDDEN, desc = "a task was lost, two overlapped, or they changed places")
 @State
-public class CombinerTest {
+public class CombinerStressTest {
   private final Combiner combiner = new Combiner(Runnable::run);
   private int ran;
   private int order;

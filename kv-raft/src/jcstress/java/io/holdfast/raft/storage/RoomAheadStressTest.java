@@ -20,7 +20,7 @@ import org.openjdk.jcstress.infra.results.Z_Result;
 @Outcome(id = "true", expect = ACCEPTABLE, desc = "there is room")
 @Outcome(id = "false", expect = FORBIDDEN, desc = "full for what has been given back")
 @State
-public class RoomAheadTest {
+public class RoomAheadStressTest {
   static final int SEGMENT = 8 << 10;
 
   private static final Path FOLDER = Path.of("log");

@@ -49,12 +49,12 @@ public record BucketConfig(
  */
   public static final int MAX_HISTORY = 64;
 
-  private static final Duration SHORTEST_TTL = Duration.ofMillis(100);
+  private static final Duration MIN_TTL = Duration.ofMillis(100);
 
   /**
  * The longest duration that fits in a long of nanoseconds.
  */
-  private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE);
+  private static final Duration MAX_DURATION = Duration.ofNanos(Long.MAX_VALUE);
 
   /**
  * Settings of the JetStream stream behind a bucket (NATS ADR-8). The defaults match the official Java client, with per-key TTL enabled.
@@ -112,7 +112,7 @@ public record BucketConfig(
         name,
         "history must be 1 to " + MAX_HISTORY + ", got " + history);
     check(
-        ttl.isZero() || ttl.compareTo(SHORTEST_TTL) >= 0,
+        ttl.isZero() || ttl.compareTo(MIN_TTL) >= 0,
         name,
         "ttl must be zero or at least 100 ms, got " + DurationText.display(ttl));
     check(
@@ -128,14 +128,14 @@ public record BucketConfig(
     check(replicas >= 1 && replicas <= 5, name, "replicas must be 1 to 5, got " + replicas);
     check(description.length() <= 4096, name, "description is longer than 4096 characters");
     check(
-        duplicateWindow.compareTo(SHORTEST_TTL) >= 0
+        duplicateWindow.compareTo(MIN_TTL) >= 0
             && (ttl.isZero() || duplicateWindow.compareTo(ttl) <= 0),
         name,
         "duplicate window must be at least 100 ms and no longer than the ttl, got "
             + DurationText.display(duplicateWindow));
     for (Duration duration : List.of(ttl, limitMarkerTtl, duplicateWindow)) {
       check(
-          duration.compareTo(LONGEST) <= 0,
+          duration.compareTo(MAX_DURATION) <= 0,
           name,
           "no duration may be longer than 292 years, got " + DurationText.display(duration));
     }
@@ -176,7 +176,7 @@ public record BucketConfig(
     builder.replicas = replicas;
     builder.limitMarkerTtl = limitMarkerTtl;
     // A default window follows later TTL changes; an explicit one is preserved.
-    boolean filledIn = duplicateWindow.equals(Builder.usualWindow(ttl));
+    boolean filledIn = duplicateWindow.equals(Builder.defaultWindow(ttl));
     builder.duplicateWindow = filledIn ? Duration.ZERO : duplicateWindow;
     builder.compressed = compressed;
     builder.metadata = metadata;
@@ -186,9 +186,9 @@ public record BucketConfig(
     return builder;
   }
 
-  private static void check(boolean holds, String bucket, String complaint) {
+  private static void check(boolean holds, String bucket, String problem) {
     if (!holds) {
-      throw new InvalidArgumentException("bucket '" + bucket + "': " + complaint);
+      throw new InvalidArgumentException("bucket '" + bucket + "': " + problem);
     }
   }
 
@@ -358,7 +358,7 @@ public record BucketConfig(
       return this;
     }
 
-    private static Duration usualWindow(Duration ttl) {
+    private static Duration defaultWindow(Duration ttl) {
       return !ttl.isZero() && ttl.compareTo(DEFAULT_WINDOW) < 0 ? ttl : DEFAULT_WINDOW;
     }
 
@@ -368,7 +368,7 @@ public record BucketConfig(
  * @throws InvalidArgumentException if a value is out of range
  */
     public BucketConfig build() {
-      Duration window = duplicateWindow.isZero() ? usualWindow(ttl) : duplicateWindow;
+      Duration window = duplicateWindow.isZero() ? defaultWindow(ttl) : duplicateWindow;
       return new BucketConfig(
           name,
           description,

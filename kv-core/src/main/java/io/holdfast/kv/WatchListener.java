@@ -25,13 +25,13 @@ public interface WatchListener {
 
   /**
  * Signals that undelivered history was compacted (guarantee G22). Discard any state derived from this watch. The newest entry of each matching key follows, then {@link #onSynced}.
- * @param why describes the missing history
+ * @param reason describes the missing history
  */
-  default void onResync(CompactedException why) {}
+  default void onResync(CompactedException reason) {}
 
   /**
  * Signals that the watch has failed permanently. Not called after {@link Watch#close}.
- * @param why the failure
+ * @param reason the failure
  */
-  default void onClosed(HoldfastException why) {}
+  default void onClosed(HoldfastException reason) {}
 }

@@ -43,7 +43,7 @@ public final class HoldfastNode implements AutoCloseable {
   private final LocalStore store;
   private final @Nullable ClusterControl cluster;
   private final @Nullable NatsServer server;
-  private final @Nullable HttpPages http;
+  private final @Nullable MonitoringServer http;
   private final Runnable cutOff;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -52,7 +52,7 @@ public final class HoldfastNode implements AutoCloseable {
       ThreadScheduler scheduler,
       DurableNode node,
       @Nullable NatsServer server,
-      @Nullable HttpPages http) {
+      @Nullable MonitoringServer http) {
     this.place = place;
     this.scheduler = scheduler;
     this.store = node.store();
@@ -107,7 +107,7 @@ public final class HoldfastNode implements AutoCloseable {
  * Returns the HTTP listen address, or empty if HTTP is disabled.
  */
   public Optional<InetSocketAddress> httpAddress() {
-    return Optional.ofNullable(http).map(HttpPages::address);
+    return Optional.ofNullable(http).map(MonitoringServer::address);
   }
 
   /**
@@ -136,7 +136,7 @@ public final class HoldfastNode implements AutoCloseable {
       return;
     }
     log.info("Stopping Holdfast: data {}", place);
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     if (http != null) {
       http.closing();
     }
@@ -148,7 +148,7 @@ public final class HoldfastNode implements AutoCloseable {
       http.close();
     }
     scheduler.close();
-    log.info("Stopped after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - began)));
+    log.info("Stopped after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
   }
 
   /**
@@ -447,7 +447,7 @@ public final class HoldfastNode implements AutoCloseable {
         throw new InvalidArgumentException(
             "a node keeps its data either in a directory or in memory: choose one");
       }
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       var assembly =
           new NodeAssembly(
               new NodeSettings(
@@ -476,7 +476,7 @@ public final class HoldfastNode implements AutoCloseable {
           ProcessHandle.current().pid(),
           Runtime.version().feature());
       HoldfastNode node = assembly.open();
-      log.info("Ready after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - began)));
+      log.info("Ready after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
       return node;
     }
   }

@@ -113,7 +113,7 @@ final class NodeAssembly {
     if (server != null) {
       opened.push(server);
     }
-    HttpPages pages = shown == null ? null : pages(store, server, shown);
+    MonitoringServer pages = shown == null ? null : pages(store, server, shown);
     return new HoldfastNode(place(), scheduler, node, server, pages);
   }
 
@@ -141,32 +141,32 @@ final class NodeAssembly {
     ServerOptions options = settings.server(registry);
     var services = new ArrayList<RequestService>();
     node.cluster().map(ClusterService::new).ifPresent(services::add);
-    Optional<OtherNodes> others = node.cluster().map(cluster -> new OtherNodes(cluster, scheduler));
+    Optional<PeerAdvertiser> others = node.cluster().map(cluster -> new PeerAdvertiser(cluster, scheduler));
     services.add(
         new ExtensionService(
             node.store(),
             scheduler,
             options.maxPayload(),
-            () -> others.map(OtherNodes::leader).orElse("")));
+            () -> others.map(PeerAdvertiser::leader).orElse("")));
     NatsServer server =
         NatsServer.start(
             options, node.store(), node.clusterSize(), services.toArray(RequestService[]::new));
     String own = settings.advertised(server.address());
     node.announce().accept(own);
-    others.ifPresent(nodes -> nodes.tellClientsOf(server, own));
+    others.ifPresent(nodes -> nodes.start(server, own));
     return server;
   }
 
-  private @Nullable HttpPages pages(
+  private @Nullable MonitoringServer pages(
       LocalStore store, @Nullable NatsServer server, NodeMeters shown) {
     HttpSettings http = settings.http();
     InetAddress httpHost = settings.httpHost();
     return http == null || httpHost == null
         ? null
-        : HttpPages.start(
+        : MonitoringServer.start(
             httpHost,
             http.port(),
-            new NodePages(store, storage.view(), server, shown.page()),
+            new MonitoringEndpoints(store, storage.view(), server, shown.page()),
             shown.ours());
   }
 

@@ -53,8 +53,8 @@ class ReadinessTest {
             .build());
   }
 
-  private NodePages pages(LocalStore store) {
-    return new NodePages(store, storage, null, () -> "");
+  private MonitoringEndpoints pages(LocalStore store) {
+    return new MonitoringEndpoints(store, storage, null, () -> "");
   }
 
   private double diskFull() {
@@ -112,7 +112,7 @@ class ReadinessTest {
     }
   }
 
-  private static void awaitReady(NodePages pages) {
+  private static void awaitReady(MonitoringEndpoints pages) {
     long deadline = System.nanoTime() + BOUND.toNanos();
     while (ready(pages).status() != 200) {
       assertTrue(System.nanoTime() < deadline, "not ready within " + BOUND + " of space");
@@ -120,15 +120,15 @@ class ReadinessTest {
     }
   }
 
-  private static String status(NodePages pages) {
+  private static String status(MonitoringEndpoints pages) {
     return answer(pages, "/status").body().utf8();
   }
 
-  private static Answer ready(NodePages pages) {
+  private static Answer ready(MonitoringEndpoints pages) {
     return answer(pages, "/readyz");
   }
 
-  private static Answer answer(NodePages pages, String path) {
+  private static Answer answer(MonitoringEndpoints pages, String path) {
     return Eventually.within(BOUND, Objects.requireNonNull(pages.byPath().get(path)).answer());
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.internal.node.LogSettings;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.cluster.ClusterNode;
@@ -36,10 +37,10 @@ public record ClusterOptions(
   /**
  * The directory IDs of all initial members must fit in the handshake.
  */
-  private static final int MOST_FOUNDERS = 9;
+  private static final int MAX_FOUNDERS = 9;
 
-  private static final Duration SHORTEST = Duration.ofMillis(100);
-  private static final Duration LONGEST = Duration.ofMinutes(1);
+  private static final Duration MIN_DURATION = Duration.ofMillis(100);
+  private static final Duration MAX_DURATION = Duration.ofMinutes(1);
 
   /**
  * Validates the options.
@@ -57,12 +58,12 @@ public record ClusterOptions(
               : ("this node is '%s', but the join token is for '%s': use that name or this " + "node's own token")
                   .formatted(self, token.self().name()));
     }
-    if (begins && nodes.size() > MOST_FOUNDERS) {
+    if (begins && nodes.size() > MAX_FOUNDERS) {
       throw new InvalidArgumentException(
           ("a new cluster can have at most %d nodes, got %d: add the others once it is " + "running")
-              .formatted(MOST_FOUNDERS, nodes.size()));
+              .formatted(MAX_FOUNDERS, nodes.size()));
     }
-    if (electionTimeout.compareTo(SHORTEST) < 0 || electionTimeout.compareTo(LONGEST) > 0) {
+    if (electionTimeout.compareTo(MIN_DURATION) < 0 || electionTimeout.compareTo(MAX_DURATION) > 0) {
       throw new InvalidArgumentException(
           "election timeout must be between 100 ms and 1 min, got " + DurationText.display(electionTimeout));
     }

@@ -1,5 +1,10 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.internal.disk.DiskWatchdog;
+import io.holdfast.raft.internal.disk.MeteredDisk;
+import io.holdfast.raft.internal.disk.FaultRelay;
+import io.holdfast.raft.internal.disk.LogMeters;
+import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.kv.state.StateMachine;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.store.LogBackedStore;
@@ -78,7 +83,7 @@ public final class DurableStore {
         new WatchedDisk(
             options.meters() == null ? options.disk() : new MeteredDisk(options.disk(), listener));
     var watch =
-        new DiskWatch(
+        new DiskWatchdog(
             scheduler,
             options.diskLimits(),
             disk,
@@ -89,7 +94,7 @@ public final class DurableStore {
             });
     watch.start();
     try {
-      var node = NodeOpening.of(options, disk, faults, scheduler);
+      var node = NodeBootstrap.of(options, disk, faults, scheduler);
       var spec = node.spec(opener, scheduler, listener, onFatal);
       return open(options, spec, () -> close(watch, afterClose));
     } catch (RuntimeException e) {
@@ -104,7 +109,7 @@ public final class DurableStore {
         : StorageListener.all(List.of(new LogMeters(options.meters()), options.listener()));
   }
 
-  private static void close(DiskWatch watch, Runnable afterClose) {
+  private static void close(DiskWatchdog watch, Runnable afterClose) {
     watch.close();
     afterClose.run();
   }
@@ -113,22 +118,22 @@ public final class DurableStore {
  * Forwards only the first failure, as {@link DurableStoreOptions#onFatal} requires.
  */
   private static final class FirstOnly implements Consumer<Throwable> {
-    private final Consumer<? super Throwable> told;
+    private final Consumer<? super Throwable> delegate;
     private final AtomicBoolean done = new AtomicBoolean();
 
-    FirstOnly(Consumer<? super Throwable> told) {
-      this.told = told;
+    FirstOnly(Consumer<? super Throwable> delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public void accept(Throwable cause) {
       if (done.compareAndSet(false, true)) {
-        told.accept(cause);
+        delegate.accept(cause);
       }
     }
   }
 
-  private static DurableNode open(DurableStoreOptions options, LogSpec spec, Runnable afterClose) {
+  private static DurableNode open(DurableStoreOptions options, LogContext spec, Runnable afterClose) {
     var state = new StateMachine();
     var log = ReplicatedLog.open(spec, state);
     try {
@@ -141,7 +146,7 @@ public final class DurableStore {
 
   private static DurableNode opened(
       DurableStoreOptions options,
-      LogSpec spec,
+      LogContext spec,
       Runnable afterClose,
       StateMachine state,
       ReplicatedLog log) {

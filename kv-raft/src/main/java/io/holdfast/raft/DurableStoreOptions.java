@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.internal.node.LogSettings;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.command.CommandRules;
 import io.holdfast.kv.store.LogBackedStore;
@@ -53,7 +54,7 @@ public record DurableStoreOptions(
   /**
  * The maximum peer frame size minus headroom for entry and frame overhead.
  */
-  private static final int MOST_CLUSTER_BYTES = 48 << 20;
+  private static final int MAX_CLUSTER_BYTES = 48 << 20;
 
   /** Checks the ranges. */
   public DurableStoreOptions {
@@ -67,10 +68,10 @@ public record DurableStoreOptions(
           ("batchesUnderWay is %d, but must be 1 in a cluster to preserve write order " + "across leader changes")
               .formatted(batches.batchesUnderWay()));
     }
-    if (cluster != null && (long) maxCommandBytes + batches.batchBytes() > MOST_CLUSTER_BYTES) {
+    if (cluster != null && (long) maxCommandBytes + batches.batchBytes() > MAX_CLUSTER_BYTES) {
       throw new InvalidArgumentException(
           ("maxCommandBytes (%d) plus batchBytes (%d) must not exceed %d bytes in a " + "cluster")
-              .formatted(maxCommandBytes, batches.batchBytes(), MOST_CLUSTER_BYTES));
+              .formatted(maxCommandBytes, batches.batchBytes(), MAX_CLUSTER_BYTES));
     }
     checkPositive("request timeout", requestTimeout);
     checkPositive("open timeout", openWait);

@@ -1,5 +1,20 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.internal.read.ReadIndexRetrier;
+import io.holdfast.raft.internal.node.WritePathAdapter;
+import io.holdfast.raft.internal.node.NodeIdentity;
+import io.holdfast.raft.internal.node.MaintenanceTasks;
+import io.holdfast.raft.internal.node.MembershipService;
+import io.holdfast.raft.internal.node.GroupHandle;
+import io.holdfast.raft.internal.node.ClusterLogAdapter;
+import io.holdfast.raft.internal.read.ReadBarrier;
+import io.holdfast.raft.internal.apply.StateCheckpoints;
+import io.holdfast.raft.internal.apply.AppliedReplica;
+import io.holdfast.raft.internal.node.PeerRequestDispatcher;
+import io.holdfast.raft.internal.apply.SnapshotTrigger;
+import io.holdfast.raft.internal.node.LogContext;
+import io.holdfast.raft.internal.apply.LeaderState;
+import io.holdfast.raft.internal.apply.StateComparison;
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
@@ -42,97 +57,97 @@ import org.slf4j.LoggerFactory;
 final class ReplicatedLog implements CommandLog {
   private static final Logger logger = LoggerFactory.getLogger(ReplicatedLog.class);
 
-  private final LogSpec spec;
-  private final Standing standing;
+  private final LogContext context;
+  private final LeaderState leaderState;
   private final LeaseClock clock;
-  private final ReadRounds rounds;
-  private final ReadFence fence;
+  private final ReadIndexRetrier rounds;
+  private final ReadBarrier barrier;
   private final WritePath writes;
   private final AppliedReplica replica;
-  private final PeerDesk peerDesk;
+  private final PeerRequestDispatcher dispatcher;
   private final StorageView view;
-  private final Upkeep upkeep;
+  private final MaintenanceTasks maintenance;
 
   /**
  * Null for a standalone node.
  */
-  private final @Nullable NodeCluster cluster;
+  private final @Nullable MembershipService cluster;
 
   /**
  * Set by {@link #join}, before any proposal, read or snapshot.
  */
-  private final GroupSeat<ConsensusGroup> seat = new GroupSeat<>(ConsensusGroup::close);
+  private final GroupHandle<ConsensusGroup> groupHandle = new GroupHandle<>(ConsensusGroup::close);
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private ReplicatedLog(LogSpec spec, AppliedState state) {
-    this.spec = spec;
-    var settings = spec.settings();
-    this.standing = new Standing(spec.group().self(), spec::nameOf);
-    this.clock = new LeaseClock(spec.scheduler().clock(), ClockPolicy.LONGEST_STEP);
-    this.rounds = new ReadRounds(this::confirm, spec.scheduler(), settings.hold());
-    this.fence = new ReadFence(this::isAlone, rounds);
+  private ReplicatedLog(LogContext context, AppliedState state) {
+    this.context = context;
+    var settings = context.settings();
+    this.leaderState = new LeaderState(context.group().self(), context::nameOf);
+    this.clock = new LeaseClock(context.scheduler().clock(), ClockPolicy.LONGEST_STEP);
+    this.rounds = new ReadIndexRetrier(this::confirm, context.scheduler(), settings.leaderWait());
+    this.barrier = new ReadBarrier(this::isSoleLeader, rounds);
     this.writes =
         new WritePath(
             settings.batches(),
-            settings.hold(),
-            spec.scheduler(),
+            settings.leaderWait(),
+            context.scheduler(),
             clock,
-            new WritingNode(spec, standing, fence, this::group));
+            new WritePathAdapter(context, leaderState, barrier, this::group));
     var snapshots =
-        new SnapshotRule(settings.snapshotBytes(), settings.snapshotEntries(), this::takeSnapshot);
-    var checkpoints = new StateCheckpoints(spec.scheduler());
+        new SnapshotTrigger(settings.snapshotBytes(), settings.snapshotEntries(), this::takeSnapshot);
+    var checkpoints = new StateCheckpoints(context.scheduler());
     var comparison =
-        new StateComparison(spec.group().self(), spec::nameOf,
+        new StateComparison(context.group().self(), context::nameOf,
             checkpoints,
             (peer, question, timeout, answer) -> group().ask(peer, question, timeout, answer),
             this::stop,
-            spec.listener());
+            context.listener());
     this.replica =
         new AppliedReplica(
-            standing,
+            leaderState,
             state,
             clock,
             writes,
-            spec.hasPeers(),
+            context.hasPeers(),
             this::asked,
             snapshots,
             checkpoints,
-            spec.listener(),
+            context.listener(),
             this::stop,
             this::learn,
             this::learnVoters,
             rounds::leaderChanged);
-    this.view = new StorageView(spec.storage(), writes);
-    this.upkeep =
-        new Upkeep(
-            spec, clock, writes, standing, replica, comparison, view::sample, this::group, this::stop);
-    NodePlace place = spec.place();
+    this.view = new StorageView(context.storage(), writes);
+    this.maintenance =
+        new MaintenanceTasks(
+            context, clock, writes, leaderState, replica, comparison, view::sample, this::group, this::stop);
+    NodeIdentity identity = context.identity();
     this.cluster =
-        place == null
+        identity == null
             ? null
-            : new NodeCluster(
-                spec,
-                place,
-                new NodeLog(
+            : new MembershipService(
+                context,
+                identity,
+                new ClusterLogAdapter(
                     this,
-                    standing,
+                    leaderState,
                     replica::appliedIndex,
-                    spec.storage().log()::hasRoomAhead,
+                    context.storage().log()::hasRoomAhead,
                     this::group));
-    this.peerDesk = new PeerDesk(writes, comparison, cluster);
+    this.dispatcher = new PeerRequestDispatcher(writes, comparison, cluster);
   }
 
   private void learn(MemberList members) {
     if (cluster != null) {
-      cluster.learn(members);
+      cluster.onMembers(members);
     }
   }
 
   private void learnVoters(Set<Member> voters) {
-    NodePlace place = spec.place();
-    if (place != null) {
-      place.book().voting(voters);
+    NodeIdentity identity = context.identity();
+    if (identity != null) {
+      identity.book().voting(voters);
     }
   }
 
@@ -149,35 +164,35 @@ final class ReplicatedLog implements CommandLog {
  * Returns the cluster controls, or empty for a standalone node.
  */
   Optional<ClusterControl> cluster() {
-    return Optional.ofNullable(cluster).map(NodeCluster::control);
+    return Optional.ofNullable(cluster).map(MembershipService::control);
   }
 
   int clusterSize() {
-    return Optional.ofNullable(cluster).map(NodeCluster::size).orElse(1);
+    return Optional.ofNullable(cluster).map(MembershipService::size).orElse(1);
   }
 
   /**
  * Opens the log. A standalone node returns after replay. A cluster node does not wait for a leader, since its peers may start later.
  * @throws HoldfastException if startup fails or times out, after closing all resources
  */
-  static ReplicatedLog open(LogSpec spec, AppliedState state) {
-    var log = new ReplicatedLog(spec, state);
+  static ReplicatedLog open(LogContext context, AppliedState state) {
+    var log = new ReplicatedLog(context, state);
     try {
       log.join();
     } catch (RuntimeException e) {
-      spec.link().close();
-      spec.storage().close();
+      context.link().close();
+      context.storage().close();
       throw e;
     }
     try {
-      if (!spec.hasPeers()) {
+      if (!context.hasPeers()) {
         log.awaitServing();
       }
-      log.upkeep.start();
+      log.maintenance.start();
       if (log.cluster != null) {
         log.cluster.start();
       }
-      spec.listener().opened(log.view);
+      context.listener().opened(log.view);
       return log;
     } catch (RuntimeException e) {
       log.close();
@@ -189,56 +204,56 @@ final class ReplicatedLog implements CommandLog {
  * Opens the group. Callbacks start here, so construction must be complete.
  */
   private void join() {
-    spec.faults().to(this::stop);
-    seat.take(
-        spec.opener()
-            .open(spec.group(), spec.storage().forGroup(), spec.link(), spec.scheduler(), replica));
+    context.faults().setListener(this::stop);
+    groupHandle.set(
+        context.opener()
+            .open(context.group(), context.storage().forGroup(), context.link(), context.scheduler(), replica));
   }
 
   private ConsensusGroup group() {
-    return Objects.requireNonNull(seat.group(), "the consensus group has not been opened");
+    return Objects.requireNonNull(groupHandle.group(), "the consensus group has not been opened");
   }
 
   private void awaitServing() {
-    Duration wait = spec.settings().openWait();
+    Duration wait = context.settings().openWait();
     try {
       replica.serving().get(wait.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new UnavailableException("interrupted while opening " + spec.description(), e);
+      throw new UnavailableException("interrupted while opening " + context.description(), e);
     } catch (TimeoutException e) {
       throw new UnavailableException(
-          spec.description()
+          context.description()
               + " was not ready within " + DurationText.display(wait) + "; log replay may need a longer open timeout",
           e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof HoldfastException known
           ? known
-          : new UnavailableException("could not open " + spec.description(), e);
+          : new UnavailableException("could not open " + context.description(), e);
     }
   }
 
   @Override
   public CompletableFuture<Outcome> submit(Command command) {
-    return told(writes.submit(command));
+    return reportRejection(writes.submit(command));
   }
 
   @Override
   public CompletableFuture<Outcome> submit(Command command, long bytes) {
-    return told(writes.submit(command, bytes));
+    return reportRejection(writes.submit(command, bytes));
   }
 
   /**
  * Notifies the listener if the command was rejected immediately.
  */
-  private CompletableFuture<Outcome> told(CompletableFuture<Outcome> answer) {
+  private CompletableFuture<Outcome> reportRejection(CompletableFuture<Outcome> answer) {
     if (answer.isCompletedExceptionally()) {
       CompletionStage<Outcome> refused = answer;
       refused.whenComplete(
           (none, why) -> {
             if (why instanceof HoldfastException known
                 && !(known instanceof IndeterminateException)) {
-              spec.listener().refused(known);
+              context.listener().refused(known);
             }
           });
     }
@@ -254,19 +269,19 @@ final class ReplicatedLog implements CommandLog {
  * Handles a peer request. Never called before the group opens.
  */
   private void asked(byte[] request, Consumer<byte[]> answer) {
-    peerDesk.asked(request, answer);
+    dispatcher.asked(request, answer);
   }
 
   @Override
   public CompletableFuture<Void> readBarrier() {
-    return fence.pass();
+    return barrier.await();
   }
 
   /**
  * Returns whether this node is leader and has always been the only voter. It applies writes before acknowledging them, so its state is then current.
  */
-  private boolean isAlone() {
-    return standing.leads() && group().isSoleVoter();
+  private boolean isSoleLeader() {
+    return leaderState.isLeader() && group().isSoleVoter();
   }
 
   private void confirm(ReadConfirmation confirmation) {
@@ -274,11 +289,11 @@ final class ReplicatedLog implements CommandLog {
   }
 
   /**
- * Runs a query between two entries; see {@link ApplyTurn}.
+ * Runs a query between two entries; see {@code ApplyLock}.
  */
   @Override
   public <T> CompletableFuture<T> atOneRevision(Supplier<T> look) {
-    return replica.look(look);
+    return replica.query(look);
   }
 
   @Override
@@ -288,17 +303,17 @@ final class ReplicatedLog implements CommandLog {
 
   @Override
   public Durability durability() {
-    return spec.durability();
+    return context.durability();
   }
 
   /**
  * Requests a snapshot off the apply thread, which JRaft needs to start one. Skipped during startup replay; another will be due soon.
  */
   private void takeSnapshot(Runnable over) {
-    spec.scheduler()
+    context.scheduler()
         .execute(
             () -> {
-              ConsensusGroup joined = seat.group();
+              ConsensusGroup joined = groupHandle.group();
               if (joined == null) {
                 over.run();
               } else {
@@ -310,30 +325,30 @@ final class ReplicatedLog implements CommandLog {
   private void stop(HoldfastException cause) {
     if (closed.get() && !(cause instanceof StorageFaultException)) {
       // A task that outlives close() fails on the closed files, which is not a storage fault.
-      logger.debug("Ignoring a failure of {} during shutdown", spec.description(), cause);
+      logger.debug("Ignoring a failure of {} during shutdown", context.description(), cause);
       return;
     }
     var reason = new StoreClosedException("the store has stopped: " + cause.getMessage(), cause);
     rounds.close();
     // Stop reads first, so that a caller whose write is rejected cannot still read.
-    fence.close(reason);
+    barrier.close(reason);
     Runnable answers;
     // If two threads fail at once, neither may continue until acknowledgements are blocked.
     synchronized (this) {
-      if (!seat.giveUp(cause)) {
+      if (!groupHandle.stop(cause)) {
         return;
       }
       answers = writes.stop(reason);
     }
-    logger.error("Stopping {}: {}", spec.description(), cause.getMessage(), cause);
+    logger.error("Stopping {}: {}", context.description(), cause.getMessage(), cause);
     // Run the fatal handler, which may exit the process, before failing the callers.
     try {
-      spec.onFatal().accept(cause);
+      context.onFatal().accept(cause);
     } finally {
       answers.run();
-      if (spec.hasPeers()) {
+      if (context.hasPeers()) {
         // Leave the group so that a working node can become leader.
-        spec.scheduler().execute(seat::leave);
+        context.scheduler().execute(groupHandle::closeGroup);
       }
     }
   }
@@ -347,23 +362,23 @@ final class ReplicatedLog implements CommandLog {
       return;
     }
     var reason = new StoreClosedException("the store is closed; open it again");
-    upkeep.close();
+    maintenance.close();
     if (cluster != null) {
       cluster.close();
     }
     drain(reason);
     writes.stop(reason).run();
     rounds.close();
-    fence.close(reason);
-    seat.leave();
-    spec.link().close();
-    spec.storage().close();
-    spec.listener().closed();
+    barrier.close(reason);
+    groupHandle.closeGroup();
+    context.link().close();
+    context.storage().close();
+    context.listener().closed();
   }
 
   private void drain(UnavailableException reason) {
     try {
-      writes.drain(reason, spec.settings().closeWait());
+      writes.drain(reason, context.settings().closeWait());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

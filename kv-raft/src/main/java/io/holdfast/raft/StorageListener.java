@@ -20,7 +20,7 @@ public interface StorageListener {
  * @return a listener that notifies them all
  */
   static StorageListener all(List<StorageListener> listeners) {
-    return listeners.size() == 1 ? listeners.get(0) : new StorageListeners(List.copyOf(listeners));
+    return listeners.size() == 1 ? listeners.get(0) : new CompositeStorageListener(List.copyOf(listeners));
   }
 
   /**
@@ -43,9 +43,9 @@ public interface StorageListener {
 
   /**
  * Called when a command is rejected before being written.
- * @param why the reason
+ * @param reason the reason
  */
-  default void refused(HoldfastException why) {}
+  default void refused(HoldfastException reason) {}
 
   /**
  * Called after a file write.

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.cluster.Birth;
 import io.holdfast.raft.storage.DataDirectory;
 import io.holdfast.raft.write.WritePath;
@@ -27,7 +28,7 @@ public final class StorageView {
   StorageView(NodeStorage storage, WritePath writes) {
     this.storage = storage;
     this.writes = writes;
-    this.sample = look();
+    this.sample = measure();
   }
 
   
@@ -37,10 +38,10 @@ public final class StorageView {
  * Refreshes the file system figures. May block on the disk.
  */
   void sample() {
-    sample = look();
+    sample = measure();
   }
 
-  private Sample look() {
+  private Sample measure() {
     List<Path> files = logFiles();
     long segments = files.stream().filter(file -> file.toString().endsWith(SEGMENT)).count();
     long bytes = files.stream().mapToLong(file -> Math.max(0, file.toFile().length())).sum();

@@ -35,7 +35,7 @@ class BoundedDiskTest {
    * Two spans between snapshots, with what is written meanwhile, lie in up to three segments; one
    * more is prepared.
    */
-  private static final long MOST_LOG = 5 * (16L << 20);
+  private static final long MAX_LOG = 5 * (16L << 20);
 
   private final Path data;
 
@@ -54,7 +54,7 @@ class BoundedDiskTest {
         mostLog = Math.max(mostLog, size("log"));
       }
     }
-    assertTrue(mostLog <= MOST_LOG, mostLog + " bytes of log, expected at most " + MOST_LOG);
+    assertTrue(mostLog <= MAX_LOG, mostLog + " bytes of log, expected at most " + MAX_LOG);
     long snapshots = size("snapshots");
     assertTrue(snapshots <= 2L * KEYS * VALUE_BYTES, snapshots + " bytes of snapshots");
 

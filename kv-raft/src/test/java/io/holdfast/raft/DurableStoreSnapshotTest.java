@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.internal.disk.NodeStorage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.internal.disk.DiskWatchdog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -195,7 +196,7 @@ class HungDiskTest {
     file = folder.resolve("file");
     var watched = new WatchedDisk(disk);
     opened = watched.create(file);
-    new DiskWatch(scheduler, new DiskLimits(SLOW, HUNG), watched, hearing(), fatal::add).start();
+    new DiskWatchdog(scheduler, new DiskLimits(SLOW, HUNG), watched, hearing(), fatal::add).start();
   }
 
   private StorageListener hearing() {

@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.raft.internal.disk.NodeStorage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -46,7 +47,7 @@ final class LinkedGroup implements AutoCloseable {
   /** Long enough that a busy machine elects nobody anew. */
   private static final Duration ELECTION = Duration.ofSeconds(1);
 
-  private static final long MOST_ENTRY_BYTES = 16 << 20;
+  private static final long MAX_ENTRY_BYTES = 16 << 20;
 
   /** Many elections long. */
   static final long LONG_SECONDS = 30;
@@ -155,7 +156,7 @@ final class LinkedGroup implements AutoCloseable {
               members.get(number - 1),
               members,
               ELECTION,
-              MOST_ENTRY_BYTES);
+              MAX_ENTRY_BYTES);
       group = EngineGroup.open(settings, storage.forGroup(), link, Runnable::run, this);
     }
 

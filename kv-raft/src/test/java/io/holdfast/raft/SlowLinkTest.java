@@ -25,7 +25,7 @@ class SlowLinkTest {
   private static final int BYTES_PER_SECOND = 10_000_000;
   private static final String LARGE = "x".repeat(10_000_000);
 
-  private final List<SlowWay> ways = new ArrayList<>();
+  private final List<ThrottlingProxy> ways = new ArrayList<>();
   private final LinkedGroup group;
 
   SlowLinkTest(@TempDir Path folder) {
@@ -34,7 +34,7 @@ class SlowLinkTest {
 
   private InetSocketAddress slowly(InetSocketAddress to) {
     try {
-      var way = new SlowWay(to, BYTES_PER_SECOND);
+      var way = new ThrottlingProxy(to, BYTES_PER_SECOND);
       ways.add(way);
       return way.address();
     } catch (IOException e) {
@@ -45,7 +45,7 @@ class SlowLinkTest {
   @AfterEach
   void stop() {
     group.close();
-    ways.forEach(SlowWay::close);
+    ways.forEach(ThrottlingProxy::close);
   }
 
   @Test

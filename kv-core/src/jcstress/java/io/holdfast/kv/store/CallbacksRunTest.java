@@ -20,7 +20,7 @@ import org.openjdk.jcstress.infra.results.I_Result;
 @Outcome(expect = FORBIDDEN, desc = "a task was left behind or ran twice")
 @State
 public class CallbacksRunTest {
-  private final Callbacks callbacks = new Callbacks(Runnable::run);
+  private final CallbackExecutor callbacks = new CallbackExecutor(Runnable::run);
   private final AtomicInteger ran = new AtomicInteger();
 
   @Actor

@@ -34,7 +34,7 @@ public class RequestSweepTest implements Scheduler, Clock {
 
   public RequestSweepTest() {
     var settled = new CompletableFuture<Integer>();
-    requests.bounded(settled, () -> new UnavailableException("late"));
+    requests.withTimeout(settled, () -> new UnavailableException("late"));
     settled.complete(1);
   }
 
@@ -45,7 +45,7 @@ public class RequestSweepTest implements Scheduler, Clock {
 
   @Actor
   public void begin() {
-    requests.bounded(answer, () -> new UnavailableException("late"));
+    requests.withTimeout(answer, () -> new UnavailableException("late"));
   }
 
   @Arbiter

@@ -30,14 +30,14 @@ import org.openjdk.jcstress.infra.results.III_Result;
 public class WatchLagTest {
   private final InlineScheduler threads = new InlineScheduler();
   private final LocalStore store = InMemoryStore.open(threads);
-  private final LateThread callbacks = new LateThread();
-  private final WatchPump pump;
+  private final DeferredExecutor callbacks = new DeferredExecutor();
+  private final WatchDispatcher pump;
   private volatile int heard;
 
   public WatchLagTest() {
     store.submit(new Command.CreateBucket(BucketConfig.of("b"))).join();
     pump =
-        new WatchPump(
+        new WatchDispatcher(
             "b",
             WatchOptions.all(),
             entry -> heard++,

@@ -213,11 +213,11 @@ public final class BinaryReader {
     }
   }
 
-  private DamagedException damagedBefore(int width, String complaint) {
-    return damagedAt(source.position() - width, complaint);
+  private DamagedException damagedBefore(int width, String problem) {
+    return damagedAt(source.position() - width, problem);
   }
 
-  private DamagedException damagedAt(int offset, String complaint) {
-    return new DamagedException(what + " at offset " + (start + offset) + ": " + complaint);
+  private DamagedException damagedAt(int offset, String problem) {
+    return new DamagedException(what + " at offset " + (start + offset) + ": " + problem);
   }
 }

@@ -18,7 +18,7 @@ public final class CommandCodec {
  */
   private static final int WITHOUT_ORIGIN = 1;
 
-  private static final int USUAL_COMMAND_BYTES = 128;
+  private static final int TYPICAL_COMMAND_BYTES = 128;
 
   private CommandCodec() {}
 
@@ -26,7 +26,7 @@ public final class CommandCodec {
  * Encodes {@code batch} into a new array.
  */
   public static byte[] encode(CommandBatch batch) {
-    var out = new BinaryWriter(32 + USUAL_COMMAND_BYTES * batch.commands().size());
+    var out = new BinaryWriter(32 + TYPICAL_COMMAND_BYTES * batch.commands().size());
     Origin origin = batch.origin();
     out.u8(origin == null ? WITHOUT_ORIGIN : VERSION);
     if (origin != null) {

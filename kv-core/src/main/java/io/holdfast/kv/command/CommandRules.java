@@ -58,7 +58,7 @@ public record CommandRules(int maxCommandBytes) {
  */
   public static final int MOST_COMMAND_BYTES = 256 << 20;
 
-  private static final int LEAST_COMMAND_BYTES = 1 << 10;
+  private static final int MIN_COMMAND_BYTES = 1 << 10;
 
   /**
  * Allows commands of up to 16 MiB.
@@ -74,10 +74,10 @@ public record CommandRules(int maxCommandBytes) {
  * Checks that a command size limit is within the supported range.
  */
   public static void checkMaxCommandBytes(int maxCommandBytes) {
-    if (maxCommandBytes < LEAST_COMMAND_BYTES || maxCommandBytes > MOST_COMMAND_BYTES) {
+    if (maxCommandBytes < MIN_COMMAND_BYTES || maxCommandBytes > MOST_COMMAND_BYTES) {
       throw new InvalidArgumentException(
           "max command bytes must be "
-              + LEAST_COMMAND_BYTES
+              + MIN_COMMAND_BYTES
               + " to "
               + MOST_COMMAND_BYTES
               + ", got "
@@ -274,13 +274,13 @@ public record CommandRules(int maxCommandBytes) {
   /**
  * Validates {@code text} and returns its UTF-8 length.
  */
-  private static int checkText(String what, String text, int mostBytes) {
+  private static int checkText(String what, String text, int maxBytes) {
     if (!isAscii(text) && !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
       throw new InvalidArgumentException(what + " contains an unpaired surrogate and cannot be encoded as UTF-8");
     }
     int bytes = Names.utf8Length(text);
-    if (bytes > mostBytes) {
-      throw tooLong(what, bytes, mostBytes);
+    if (bytes > maxBytes) {
+      throw tooLong(what, bytes, maxBytes);
     }
     return bytes;
   }
@@ -294,8 +294,8 @@ public record CommandRules(int maxCommandBytes) {
     return true;
   }
 
-  private static InvalidArgumentException tooLong(String what, long bytes, int mostBytes) {
+  private static InvalidArgumentException tooLong(String what, long bytes, int maxBytes) {
     return new InvalidArgumentException(
-        what + " has " + bytes + " bytes of UTF-8, at most " + mostBytes + " are allowed");
+        what + " has " + bytes + " bytes of UTF-8, at most " + maxBytes + " are allowed");
   }
 }

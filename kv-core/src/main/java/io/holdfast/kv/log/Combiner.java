@@ -13,7 +13,7 @@ final class Combiner {
   /**
  * The number of queued tasks a caller runs before delegating the rest to the executor.
  */
-  private static final int FAIR_RUN = 1024;
+  private static final int MAX_TASKS_PER_RUN = 1024;
 
   private final Executor helpers;
   private final Queue<Runnable> tasks;
@@ -70,7 +70,7 @@ final class Combiner {
       if (waiting.decrementAndGet() == 0) {
         return;
       }
-      if (ran % FAIR_RUN == 0 && handedOver()) {
+      if (ran % MAX_TASKS_PER_RUN == 0 && handedOver()) {
         return;
       }
     }

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of one bucket and the indexes used by the apply thread. Methods keep them consistent; {@link AnsweredWrites} validates writes first.
+ * The entries of one bucket and the indexes used by the apply thread. Methods keep them consistent; {@link WriteProcessor} validates writes first.
  */
 final class BucketState {
   /**
@@ -36,10 +36,10 @@ final class BucketState {
   final BucketId id;
   final EntryTable table;
   final Ownership ownership;
-  final KeyOrder order;
-  final RememberedIds ids = new RememberedIds();
+  final KeyIndex order;
+  final DeduplicationTable ids = new DeduplicationTable();
   final Expiry expiry;
-  final AnsweredWrites writes;
+  final WriteProcessor writes;
   final Quota.Share share;
   final SourcePositions sources;
 
@@ -76,9 +76,9 @@ final class BucketState {
     this.created = created;
     this.table = table;
     this.ownership = new Ownership(table);
-    this.order = new KeyOrder(table);
+    this.order = new KeyIndex(table);
     this.expiry = new Expiry(this);
-    this.writes = new AnsweredWrites(this, new WriteCheck(this, new Room(this, quota)));
+    this.writes = new WriteProcessor(this, new WriteCheck(this, new CapacityCheck(this, quota)));
     this.share = quota.share();
     this.sources = new SourcePositions(this);
     share.configured(config);
@@ -150,18 +150,18 @@ final class BucketState {
   /**
  * Applies a validated write.
  */
-  Outcome.Written perform(Command.Write write, Moment now) {
+  Outcome.Written perform(Command.Write write, ApplyTime now) {
     long first = lastRevision + 1;
     String messageId = write.id() instanceof MessageId.Foreign foreign ? foreign.id() : "";
     List<Operation> operations = write.operations();
     for (int i = 0; i < operations.size(); i++) {
       perform(operations.get(i), messageId, now);
     }
-    settle(now);
+    finishCommand(now);
     return new Outcome.Written(id.incarnation(), first, operations.size(), false);
   }
 
-  private void perform(Operation operation, String messageId, Moment now) {
+  private void perform(Operation operation, String messageId, ApplyTime now) {
     lastMessageId = messageId;
     StoredEntry stored = store(NewEntry.of(operation), now);
     if (operation instanceof Operation.Put put && put.rollup() == Rollup.BUCKET) {
@@ -170,7 +170,7 @@ final class BucketState {
   }
 
   /** Writes the marker of a key that expired. */
-  void markExpired(String key, Moment now) {
+  void markExpired(String key, ApplyTime now) {
     lastMessageId = "";
     var ttl = new Ttl(config.limitMarkerTtl().toNanos());
     store(NewEntry.marker(key, MarkerReason.EXPIRED, ttl), now);
@@ -189,7 +189,7 @@ final class BucketState {
     boolean newest = trace.newest().revision() == stored.revision();
     KeyTrace left = table.remove(trace, stored, lastRevision);
     if (stored.ttl().isFinite()) {
-      expiry.noteGone();
+      expiry.recordRemoval();
     }
     if (newest && stored.isLive()) {
       ownership.ended(stored);
@@ -205,7 +205,7 @@ final class BucketState {
   /**
  * Recursively purges the keys owned by ended leases and returns their number.
  */
-  int cascade(Moment now) {
+  int cascade(ApplyTime now) {
     int keys = 0;
     Duration marker = config.limitMarkerTtl();
     Ttl ttl = marker.isZero() ? LEASE_MARKER_TTL : new Ttl(marker.toNanos());
@@ -222,7 +222,7 @@ final class BucketState {
   /**
  * Finishes a command: purges keys of ended leases, evicts entries over the size limit and publishes the result.
  */
-  void settle(Moment now) {
+  void finishCommand(ApplyTime now) {
     cascade(now);
     if (config.maxBytes() >= 0 && !config.flags().discardNew()) {
       while (table.bytes() > config.maxBytes() && table.entries() > 1) {
@@ -248,7 +248,7 @@ final class BucketState {
   /**
  * Applies a validated configuration.
  */
-  void reconfigure(BucketConfig newConfig, Moment now) {
+  void reconfigure(BucketConfig newConfig, ApplyTime now) {
     int before = config.history();
     config = newConfig;
     share.configured(newConfig);
@@ -262,10 +262,10 @@ final class BucketState {
                   trace.all().subList(0, Math.max(0, trace.count() - newConfig.history()))));
       surplus.forEach(this::remove);
     }
-    settle(now);
+    finishCommand(now);
   }
 
-  private StoredEntry store(NewEntry next, Moment now) {
+  private StoredEntry store(NewEntry next, ApplyTime now) {
     KeyTrace trace = table.trace(next.key());
     StoredEntry before = trace == null ? null : trace.newest();
     boolean wasLive = before != null && before.isLive();
@@ -290,9 +290,9 @@ final class BucketState {
     if (trace == null) {
       table.insert(stored);
     } else {
-      int keep = next.alone() ? 1 : config.history();
+      int keep = next.replacesHistory() ? 1 : config.history();
       int surplus = Math.max(0, trace.count() + 1 - keep);
-      noteGone(trace, surplus);
+      recordRemoval(trace, surplus);
       table.append(trace, stored, surplus);
     }
     order.changed(key);
@@ -306,15 +306,15 @@ final class BucketState {
     return stored;
   }
 
-  private void noteGone(KeyTrace trace, int surplus) {
+  private void recordRemoval(KeyTrace trace, int surplus) {
     if (surplus == 1) {
       if (trace.oldest().ttl().isFinite()) {
-        expiry.noteGone();
+        expiry.recordRemoval();
       }
     } else if (surplus > 1) {
       for (StoredEntry displaced : trace.all().subList(0, surplus)) {
         if (displaced.ttl().isFinite()) {
-          expiry.noteGone();
+          expiry.recordRemoval();
         }
       }
     }

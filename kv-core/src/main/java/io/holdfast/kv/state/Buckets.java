@@ -40,7 +40,7 @@ final class Buckets {
     return incarnations;
   }
 
-  Outcome create(BucketConfig config, Moment now) {
+  Outcome create(BucketConfig config, ApplyTime now) {
     BucketState existing = find(config.name());
     if (existing != null) {
       return existing.config().equals(config)
@@ -61,7 +61,7 @@ final class Buckets {
   /**
  * Applies a new configuration if the change is allowed and fits the quota.
  */
-  Outcome reconfigure(BucketState bucket, BucketConfig config, Moment now) {
+  Outcome reconfigure(BucketState bucket, BucketConfig config, ApplyTime now) {
     Refusal refusal = ConfigChange.refusal(bucket.config(), config);
     if (refusal == null) {
       refusal = quota.refusal(config.name(), bucket.share.growth(config));

@@ -23,5 +23,5 @@ record CapturedBucket(
     long traceFloor,
     SortedMap<String, SourcePosition> sourcePositions,
     Collection<StoredEntry> entries,
-    Collection<RememberedIds.Accepted> foreign,
-    List<ClientAnswers.Captured> clients) {}
+    Collection<DeduplicationTable.Accepted> foreign,
+    List<ClientOutcomes.Captured> clients) {}

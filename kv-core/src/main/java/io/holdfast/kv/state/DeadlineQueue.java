@@ -42,7 +42,7 @@ final class DeadlineQueue {
   /**
  * Records that one queued entry has become stale.
  */
-  void noteGone() {
+  void recordRemoval() {
     stale++;
     if (stale > size / 2 + SLACK) {
       rebuild();

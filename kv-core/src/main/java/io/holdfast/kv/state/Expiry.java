@@ -35,8 +35,8 @@ final class Expiry {
   /**
  * Records the removal of an entry with a per-key TTL.
  */
-  void noteGone() {
-    queue.noteGone();
+  void recordRemoval() {
+    queue.recordRemoval();
   }
 
   /**
@@ -57,7 +57,7 @@ final class Expiry {
   /**
  * Removes up to {@code most} expired entries.
  */
-  Expired expire(Moment now, int most) {
+  Expired expire(ApplyTime now, int most) {
     long keys = 0;
     int entries = 0;
     for (StoredEntry due = nextDue(now.leaseNanos());
@@ -74,7 +74,7 @@ final class Expiry {
   /**
  * Removes expired entries and the keys they own. A lease's keys are removed together, so the total can exceed {@code most}.
  */
-  Expired expireWithOwned(Moment now, int most) {
+  Expired expireWithOwned(ApplyTime now, int most) {
     long keys = 0;
     int entries = 0;
     for (StoredEntry due = entries < most ? nextDue(now.leaseNanos()) : null;
@@ -106,7 +106,7 @@ final class Expiry {
   }
 
   /** Returns whether a live key ended. */
-  private boolean expire(StoredEntry due, Moment now) {
+  private boolean expire(StoredEntry due, ApplyTime now) {
     String key = due.key();
     KeyTrace trace = bucket.table.trace(key);
     boolean newest = trace != null && trace.newest().revision() == due.revision();

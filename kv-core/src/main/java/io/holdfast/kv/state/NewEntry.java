@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An entry that has not yet been assigned a revision.
  * @param ttl the requested TTL, which the bucket may extend
- * @param alone whether the entry replaces the key's entire history
+ * @param replacesHistory whether the entry replaces the key's entire history
  */
 record NewEntry(
     String key,
@@ -23,7 +23,7 @@ record NewEntry(
     Headers headers,
     Ttl ttl,
     @Nullable LeaseRef owner,
-    boolean alone) {
+    boolean replacesHistory) {
 
   
   static NewEntry of(Operation operation) {

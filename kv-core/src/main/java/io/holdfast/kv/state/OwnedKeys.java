@@ -29,7 +29,7 @@ final class OwnedKeys {
   /**
  * Schedules the removal of a lease's keys, including any attached later in this command.
  */
-  void noteEnded(LeaseRef lease) {
+  void recordEnded(LeaseRef lease) {
     ended.add(lease);
   }
 

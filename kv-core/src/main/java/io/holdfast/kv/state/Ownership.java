@@ -59,7 +59,7 @@ final class Ownership {
       owned.remove(owner, live.key());
     }
     if (live.birth() > 0) {
-      owned.noteEnded(new LeaseRef(live.key(), live.birth()));
+      owned.recordEnded(new LeaseRef(live.key(), live.birth()));
     }
   }
 
@@ -100,7 +100,7 @@ final class Ownership {
   private void own(LeaseRef owner, String key) {
     owned.add(owner, key);
     if (!isAlive(owner)) {
-      owned.noteEnded(owner);
+      owned.recordEnded(owner);
     }
   }
 }

@@ -70,7 +70,7 @@ final class Quota {
     /**
  * Recomputes the bucket's usage in constant time.
  */
-    void count(EntryTable table, RememberedIds ids) {
+    void count(EntryTable table, DeduplicationTable ids) {
       count(config + StateUsage.ofEntries(table.entries(), table.bytes()) + ids.bytes());
     }
 

@@ -132,8 +132,8 @@ final class SnapshotReader {
 
   private StoredEntry readEntry(BucketId id) {
     String key = in.string();
-    var kind = SnapshotForm.KINDS.read(in);
-    var reason = SnapshotForm.REASONS.read(in);
+    var kind = SnapshotEnums.KINDS.read(in);
+    var reason = SnapshotEnums.REASONS.read(in);
     var value = in.bytes();
     var headers = Headers.ofBlock(in.bytes());
     long revision = in.unsigned();
@@ -147,23 +147,23 @@ final class SnapshotReader {
     return stored;
   }
 
-  private RememberedIds.Accepted readAccepted() {
+  private DeduplicationTable.Accepted readAccepted() {
     String id = in.string();
     long leaseNanos = in.fixed64();
     if (OutcomeCodec.read(in) instanceof Outcome.Written written) {
-      return new RememberedIds.Accepted(id, leaseNanos, written);
+      return new DeduplicationTable.Accepted(id, leaseNanos, written);
     }
     throw new InvalidArgumentException(
         "the stored outcome of message id '" + id + "' is not a successful write");
   }
 
-  private ClientAnswers.Captured readClient() {
-    return new ClientAnswers.Captured(
+  private ClientOutcomes.Captured readClient() {
+    return new ClientOutcomes.Captured(
         in.string(), in.unsigned(), in.unsigned(), in.fixed64(), in.list(this::readAnswer));
   }
 
-  private ClientAnswers.Answer readAnswer() {
-    return new ClientAnswers.Answer(
+  private ClientOutcomes.Answer readAnswer() {
+    return new ClientOutcomes.Answer(
         in.unsigned(), in.fixed64(), in.fixed64(), OutcomeCodec.read(in));
   }
 

@@ -101,13 +101,13 @@ final class SnapshotWriter {
       write(stored);
       endFullBlock();
     }
-    for (RememberedIds.Accepted accepted : bucket.foreign()) {
+    for (DeduplicationTable.Accepted accepted : bucket.foreign()) {
       out.string(accepted.id());
       out.fixed64(accepted.leaseNanos());
       OutcomeCodec.write(out, accepted.outcome());
       endFullBlock();
     }
-    for (ClientAnswers.Captured client : bucket.clients()) {
+    for (ClientOutcomes.Captured client : bucket.clients()) {
       write(client);
       endFullBlock();
     }
@@ -118,8 +118,8 @@ final class SnapshotWriter {
 
   private void write(StoredEntry stored) {
     out.string(stored.key());
-    SnapshotForm.KINDS.write(out, stored.kind());
-    SnapshotForm.REASONS.write(out, stored.reason());
+    SnapshotEnums.KINDS.write(out, stored.kind());
+    SnapshotEnums.REASONS.write(out, stored.reason());
     out.bytes(stored.value());
     out.bytes(stored.headers().block());
     out.varint(stored.revision());
@@ -130,7 +130,7 @@ final class SnapshotWriter {
     out.varint(stored.birth());
   }
 
-  private void write(ClientAnswers.Captured client) {
+  private void write(ClientOutcomes.Captured client) {
     out.string(client.client());
     out.varint(client.greatestSequence());
     out.varint(client.forgottenBelow());

@@ -47,7 +47,7 @@ final class SourcePositions {
     publish();
   }
 
-  Outcome copy(Command.Copy copy, Moment now) {
+  Outcome copy(Command.Copy copy, ApplyTime now) {
     String source = copy.source();
     boolean known = bucket.config().sources().stream().anyMatch(one -> one.id().equals(source));
     long position =
@@ -61,7 +61,7 @@ final class SourcePositions {
     var write =
         new Command.Write(
             copy.bucket(), List.of(), copy.operations(), MessageId.NONE, LeaseTime.NEVER);
-    Outcome outcome = bucket.writes.answer(write, now);
+    Outcome outcome = bucket.writes.apply(write, now);
     if (outcome instanceof Outcome.Written) {
       positions.put(source, new SourcePosition(copy.incarnation(), copy.upTo()));
       publish();

@@ -112,7 +112,7 @@ public final class StateMachine implements AppliedState {
     appliedIndex = header.index();
     wallNanos = Math.max(wallNanos, header.wall().epochNanos());
     leaseNanos = Math.max(leaseNanos, header.lease().nanos());
-    var now = new Moment(wallNanos, leaseNanos);
+    var now = new ApplyTime(wallNanos, leaseNanos);
     var outcomes = new ArrayList<Outcome>(commands.size());
     for (Command command : commands) {
       outcomes.add(apply(command, header.term(), now));
@@ -130,7 +130,7 @@ public final class StateMachine implements AppliedState {
 
   @Override
   public @Nullable List<Outcome> refusals(LeaseTime lease, List<Command> commands) {
-    var now = new Moment(wallNanos, Math.max(leaseNanos, lease.nanos()));
+    var now = new ApplyTime(wallNanos, Math.max(leaseNanos, lease.nanos()));
     var refusals = new ArrayList<Outcome>(commands.size());
     for (Command command : commands) {
       BucketState bucket =
@@ -213,7 +213,7 @@ public final class StateMachine implements AppliedState {
     buckets.restore(captured);
   }
 
-  private Outcome apply(Command command, long term, Moment now) {
+  private Outcome apply(Command command, long term, ApplyTime now) {
     if (command instanceof Command.Write write) {
       return write(write, now);
     }
@@ -265,16 +265,16 @@ public final class StateMachine implements AppliedState {
     return new Outcome.MembersSet(members.version());
   }
 
-  private Outcome write(Command.Write write, Moment now) {
+  private Outcome write(Command.Write write, ApplyTime now) {
     BucketState bucket = buckets.find(write.bucket());
     if (bucket == null) {
       return Buckets.notFound(write.bucket());
     }
     touched.add(bucket.table);
-    return bucket.writes.answer(write, now);
+    return bucket.writes.apply(write, now);
   }
 
-  private Outcome copy(Command.Copy copy, Moment now) {
+  private Outcome copy(Command.Copy copy, ApplyTime now) {
     BucketState bucket = buckets.find(copy.bucket());
     if (bucket == null) {
       return Buckets.notFound(copy.bucket());
@@ -288,18 +288,18 @@ public final class StateMachine implements AppliedState {
  */
   @FunctionalInterface
   private interface Step {
-    Expiry.Expired expire(Expiry expiry, Moment now, int most);
+    Expiry.Expired expire(Expiry expiry, ApplyTime now, int most);
   }
 
-  private Outcome advance(Moment now, int most, Step step) {
+  private Outcome advance(ApplyTime now, int most, Step step) {
     long keys = 0;
     int left = most;
     for (BucketState bucket : buckets.all()) {
-      bucket.ids.forget(now.leaseNanos(), bucket.config().duplicateWindow().toNanos());
+      bucket.ids.evict(now.leaseNanos(), bucket.config().duplicateWindow().toNanos());
       bucket.count();
       Expiry.Expired expired = step.expire(bucket.expiry, now, left);
       if (expired.entries() > 0) {
-        bucket.settle(now);
+        bucket.finishCommand(now);
         touched.add(bucket.table);
         keys += expired.keys();
         left -= expired.entries();
@@ -308,7 +308,7 @@ public final class StateMachine implements AppliedState {
     return new Outcome.Advanced(keys);
   }
 
-  private Outcome update(BucketConfig config, Moment now) {
+  private Outcome update(BucketConfig config, ApplyTime now) {
     BucketState bucket = buckets.find(config.name());
     if (bucket == null) {
       return Buckets.notFound(config.name());
@@ -322,13 +322,13 @@ public final class StateMachine implements AppliedState {
     return bucket == null ? Buckets.notFound(name) : buckets.delete(bucket);
   }
 
-  private Outcome removing(String name, Moment now, Removal removal) {
+  private Outcome removing(String name, ApplyTime now, Removal removal) {
     BucketState bucket = buckets.find(name);
     if (bucket == null) {
       return Buckets.notFound(name);
     }
     Outcome outcome = removal.from(bucket);
-    bucket.settle(now);
+    bucket.finishCommand(now);
     touched.add(bucket.table);
     return outcome;
   }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteCheck {
   private final BucketState bucket;
-  private final Room room;
+  private final CapacityCheck room;
 
-  WriteCheck(BucketState bucket, Room room) {
+  WriteCheck(BucketState bucket, CapacityCheck room) {
     this.bucket = bucket;
     this.room = room;
   }
@@ -28,7 +28,7 @@ final class WriteCheck {
  * Returns the reason {@code write} is rejected, or null if it is allowed.
  * @param asked the write before hand-over expansion, used for the value size check so that lowering the limit cannot block a hand-over of an existing value
  */
-  @Nullable Refusal refusal(Command.Write asked, Command.Write write, Moment now) {
+  @Nullable Refusal refusal(Command.Write asked, Command.Write write, ApplyTime now) {
     if (now.leaseNanos() > write.notAfter().nanos()) {
       return new Refusal(
           Refusal.Code.TOO_LATE, bucket.id.name(), -1, write.notAfter().nanos(), now.leaseNanos());

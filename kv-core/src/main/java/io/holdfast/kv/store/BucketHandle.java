@@ -163,7 +163,7 @@ final class BucketHandle implements Bucket {
 
   private CompletableFuture<Long> write(Operation operation, Condition... conditions) {
     var write = Command.Write.of(name, ApplicationHeaders.check(operation), conditions);
-    return store.write(write, outcome -> Answers.revision(write, outcome));
+    return store.write(write, outcome -> OutcomeMapper.revision(write, outcome));
   }
 
   private CompletableFuture<Transaction.Result> transact(Transaction transaction) {
@@ -174,7 +174,7 @@ final class BucketHandle implements Bucket {
             ApplicationHeaders.check(transaction).operations(),
             MessageId.NONE,
             LeaseTime.NEVER);
-    return store.write(write, outcome -> Answers.result(name, outcome));
+    return store.write(write, outcome -> OutcomeMapper.result(name, outcome));
   }
 
   private static Condition at(String key, long expectedRevision) {

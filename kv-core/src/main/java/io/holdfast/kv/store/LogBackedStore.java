@@ -53,13 +53,13 @@ public final class LogBackedStore implements LocalStore {
   private final CommandRules rules;
   private final StateMachine state;
   private final Scheduler scheduler;
-  private final Callbacks callbacks;
+  private final CallbackExecutor callbacks;
   private final Requests requests;
   private final Reads reads;
   private final Capabilities capabilities;
   private final Runnable afterClose;
   private final StoreListener events;
-  private final Set<WatchPump> watches = ConcurrentHashMap.newKeySet();
+  private final Set<WatchDispatcher> watches = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -96,7 +96,7 @@ public final class LogBackedStore implements LocalStore {
     this.rules = rules;
     this.state = state;
     this.scheduler = scheduler;
-    this.callbacks = new Callbacks(scheduler);
+    this.callbacks = new CallbackExecutor(scheduler);
     this.requests = new Requests(scheduler, callbacks, requestTimeout);
     this.reads = new Reads(log, state, scheduler, requests, callbacks, events);
     this.capabilities =
@@ -125,7 +125,7 @@ public final class LogBackedStore implements LocalStore {
   public CompletionStage<Boolean> deleteBucketAsync(String name) {
     Names.checkBucket(name);
     return outward(
-        write(new Command.DeleteBucket(name), outcome -> Answers.wasThere(name, outcome)));
+        write(new Command.DeleteBucket(name), outcome -> OutcomeMapper.existed(name, outcome)));
   }
 
   @Override
@@ -140,9 +140,9 @@ public final class LogBackedStore implements LocalStore {
 
   @Override
   public CompletableFuture<Outcome> submit(Command command) {
-    long began = events.begin();
+    long startNanos = events.begin();
     CompletableFuture<Outcome> answer = admitted(command);
-    events.wrote(command, began, answer);
+    events.wrote(command, startNanos, answer);
     return answer;
   }
 
@@ -156,10 +156,10 @@ public final class LogBackedStore implements LocalStore {
 
   @Override
   public CompletableFuture<Void> readBarrier() {
-    long began = events.begin();
-    CompletableFuture<Void> fence = log.readBarrier();
-    events.read(RequestKind.FENCE, began, fence);
-    return fence;
+    long startNanos = events.begin();
+    CompletableFuture<Void> barrier = log.readBarrier();
+    events.read(RequestKind.FENCE, startNanos, barrier);
+    return barrier;
   }
 
   @Override
@@ -171,7 +171,7 @@ public final class LogBackedStore implements LocalStore {
   public CompletableFuture<Void> readiness() {
     return writeRefusal()
         .map(CompletableFuture::<Void>failedFuture)
-        .orElseGet(() -> requests.bounded(log.readBarrier(), this::fenceTooLate));
+        .orElseGet(() -> requests.withTimeout(log.readBarrier(), this::barrierTimeout));
   }
 
   @Override
@@ -220,14 +220,14 @@ public final class LogBackedStore implements LocalStore {
  * Submits a command and converts its outcome. A timeout is indeterminate (guarantee G6). Invalid commands throw immediately.
  */
   <T> CompletableFuture<T> write(Command command, Function<Outcome, T> translation) {
-    long began = events.begin();
+    long startNanos = events.begin();
     CompletableFuture<T> answer =
-        requests.bounded(
+        requests.withTimeout(
             Requests.map(log.submit(command, rules.check(command)), translation),
             () ->
                 new IndeterminateException(
                     "the write timed out after " + DurationText.display(requests.timeout()) + " and may still take effect: read the key before retrying"));
-    events.wrote(command, began, answer);
+    events.wrote(command, startNanos, answer);
     return answer;
   }
 
@@ -239,9 +239,9 @@ public final class LogBackedStore implements LocalStore {
   }
 
   Watch watch(String bucket, WatchOptions options, WatchListener listener) {
-    CompletableFuture<Void> fence = log.readBarrier();
+    CompletableFuture<Void> barrier = log.readBarrier();
     var watch =
-        new WatchPump(
+        new WatchDispatcher(
             bucket,
             begunNow(bucket, options),
             listener,
@@ -256,7 +256,7 @@ public final class LogBackedStore implements LocalStore {
       return watch;
     }
     CompletionStage<Boolean> passing =
-        requests.bounded(Requests.map(fence, passed -> true), this::fenceTooLate);
+        requests.withTimeout(Requests.map(barrier, passed -> true), this::barrierTimeout);
     passing.whenComplete(
         (passed, failure) -> {
           if (failure == null) {
@@ -284,7 +284,7 @@ public final class LogBackedStore implements LocalStore {
     return write(
         command,
         outcome -> {
-          Answers.incarnation(name, outcome);
+          OutcomeMapper.incarnation(name, outcome);
           return handle(name);
         });
   }
@@ -293,7 +293,7 @@ public final class LogBackedStore implements LocalStore {
     return new BucketHandle(name, this, reads);
   }
 
-  private UnavailableException fenceTooLate() {
+  private UnavailableException barrierTimeout() {
     return new UnavailableException(
         "the read barrier timed out after " + DurationText.display(requests.timeout()) + ": there may be no leader");
   }

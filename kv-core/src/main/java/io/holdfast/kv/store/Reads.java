@@ -43,7 +43,7 @@ final class Reads {
   private final Requests requests;
   private final Executor callbacks;
   private final StoreListener events;
-  private final boolean isHeard;
+  private final boolean metered;
 
   private volatile boolean closed;
 
@@ -60,7 +60,7 @@ final class Reads {
     this.requests = requests;
     this.callbacks = callbacks;
     this.events = events;
-    this.isHeard = !events.equals(StoreListener.NONE);
+    this.metered = !events.equals(StoreListener.NONE);
   }
 
   CompletableFuture<Optional<Entry>> get(String bucket, String key, Consistency consistency) {
@@ -68,10 +68,10 @@ final class Reads {
       var read = new AtLeastRead(bucket, key, atLeast.revision(), new CompletableFuture<>());
       return timed(RequestKind.GET, events.begin(), atLeast(read));
     }
-    Supplier<Optional<Entry>> look = () -> newest(bucket, key);
+    Supplier<Optional<Entry>> query = () -> newest(bucket, key);
     return consistency instanceof Consistency.Local
-        ? timed(RequestKind.GET, events.begin(), now(look).toCompletableFuture())
-        : fenced(RequestKind.GET, () -> "get of key '" + key + "'", look);
+        ? timed(RequestKind.GET, events.begin(), now(query).toCompletableFuture())
+        : afterBarrier(RequestKind.GET, () -> "get of key '" + key + "'", query);
   }
 
   /**
@@ -80,20 +80,20 @@ final class Reads {
   Optional<Entry> awaitGet(String bucket, String key, Consistency consistency)
       throws InterruptedException {
     if (isDirect(consistency)) {
-      return isHeard ? timedLook(bucket, key) : newest(bucket, key);
+      return metered ? timedGet(bucket, key) : newest(bucket, key);
     }
     return Waiting.on(get(bucket, key, consistency));
   }
 
-  private Optional<Entry> timedLook(String bucket, String key) {
-    long began = events.begin();
+  private Optional<Entry> timedGet(String bucket, String key) {
+    long startNanos = events.begin();
     boolean answered = false;
     try {
       Optional<Entry> found = newest(bucket, key);
       answered = true;
       return found;
     } finally {
-      events.looked(RequestKind.GET, began, answered);
+      events.readInline(RequestKind.GET, startNanos, answered);
     }
   }
 
@@ -106,7 +106,7 @@ final class Reads {
   }
 
   CompletableFuture<Optional<Entry>> at(String bucket, String key, long revision) {
-    return fenced(
+    return afterBarrier(
         RequestKind.GET,
         () -> "get of revision " + revision,
         () ->
@@ -115,12 +115,12 @@ final class Reads {
   }
 
   CompletableFuture<BucketStatus> status(String bucket) {
-    return fenced(
+    return afterBarrier(
         RequestKind.STATUS, () -> "status of bucket '" + bucket + "'", () -> view(bucket).status());
   }
 
   CompletableFuture<List<BucketStatus>> statuses() {
-    return fenced(
+    return afterBarrier(
         RequestKind.STATUS,
         () -> "list of buckets",
         () -> {
@@ -159,7 +159,7 @@ final class Reads {
           RequestKind.LIST, () -> "list of keys " + filters, () -> newestOf(view(bucket), filters));
     }
     KeyFilter filter = KeyFilter.of(filters);
-    return sifted(
+    return filtered(
         log.readBarrier().thenCompose(passed -> log.atOneRevision(() -> live(bucket, filter))));
   }
 
@@ -168,7 +168,7 @@ final class Reads {
     return copied(
         RequestKind.LIST,
         () -> "range read of bucket '" + bucket + "'",
-        () -> state.ranges(bucket, checked).orElseThrow(() -> Answers.noBucket(bucket)));
+        () -> state.ranges(bucket, checked).orElseThrow(() -> OutcomeMapper.noBucket(bucket)));
   }
 
   CompletableFuture<Listing<String>> keys(String bucket, List<String> filters) {
@@ -182,9 +182,9 @@ final class Reads {
   /**
  * Filters large results on a callback thread, since the caller may be an event loop.
  */
-  private CompletableFuture<Listing<Entry>> sifted(CompletionStage<LiveEntries> copy) {
+  private CompletableFuture<Listing<Entry>> filtered(CompletionStage<LiveEntries> copy) {
     var hopped = new CompletableFuture<LiveEntries>();
-    long began = events.begin();
+    long startNanos = events.begin();
     copy.whenComplete(
         (found, failure) -> {
           if (failure != null) {
@@ -197,31 +197,31 @@ final class Reads {
         });
     return timed(
         RequestKind.LIST,
-        began,
-        requests.bounded(
-            Requests.map(hopped, LiveEntries::listing), () -> late(() -> "bucket listing")));
+        startNanos,
+        requests.withTimeout(
+            Requests.map(hopped, LiveEntries::listing), () -> timedOut(() -> "bucket listing")));
   }
 
-  private <T> CompletableFuture<T> fenced(
-      RequestKind kind, Supplier<String> what, Supplier<T> look) {
-    long began = events.begin();
+  private <T> CompletableFuture<T> afterBarrier(
+      RequestKind kind, Supplier<String> what, Supplier<T> query) {
+    long startNanos = events.begin();
     return timed(
         kind,
-        began,
-        requests.bounded(Requests.map(log.readBarrier(), passed -> look.get()), () -> late(what)));
+        startNanos,
+        requests.withTimeout(Requests.map(log.readBarrier(), passed -> query.get()), () -> timedOut(what)));
   }
 
   private <T> CompletableFuture<T> copied(
-      RequestKind kind, Supplier<String> what, Supplier<T> look) {
-    long began = events.begin();
-    CompletionStage<T> copy = log.readBarrier().thenCompose(passed -> log.atOneRevision(look));
+      RequestKind kind, Supplier<String> what, Supplier<T> query) {
+    long startNanos = events.begin();
+    CompletionStage<T> copy = log.readBarrier().thenCompose(passed -> log.atOneRevision(query));
     return timed(
-        kind, began, requests.bounded(Requests.map(copy, found -> found), () -> late(what)));
+        kind, startNanos, requests.withTimeout(Requests.map(copy, found -> found), () -> timedOut(what)));
   }
 
   private <T> CompletableFuture<T> timed(
-      RequestKind kind, long began, CompletableFuture<T> answer) {
-    events.read(kind, began, answer);
+      RequestKind kind, long startNanos, CompletableFuture<T> answer) {
+    events.read(kind, startNanos, answer);
     return answer;
   }
 
@@ -230,13 +230,13 @@ final class Reads {
     closed = true;
   }
 
-  private <T> CompletionStage<T> now(Supplier<T> look) {
+  private <T> CompletionStage<T> now(Supplier<T> query) {
     if (closed) {
       return CompletableFuture.failedFuture(
           new StoreClosedException("the store is closed: open a new one"));
     }
     try {
-      return CompletableFuture.completedFuture(look.get());
+      return CompletableFuture.completedFuture(query.get());
     } catch (HoldfastException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -248,19 +248,19 @@ final class Reads {
   private CompletableFuture<Optional<Entry>> atLeast(AtLeastRead read) {
     if (state.view().bucket(read.bucket()) == null) {
       // A lagging replica may not have the bucket yet. Its absence is certain only after a barrier.
-      CompletionStage<Void> fence = log.readBarrier();
-      fence.whenComplete(
+      CompletionStage<Void> barrier = log.readBarrier();
+      barrier.whenComplete(
           (passed, failure) -> {
             if (failure == null) {
-              lookAgain(read);
+              poll(read);
             } else {
               read.answer().completeExceptionally(failure);
             }
           });
     } else {
-      lookAgain(read);
+      poll(read);
     }
-    return requests.bounded(
+    return requests.withTimeout(
         read.answer(),
         () ->
             new UnavailableException(
@@ -273,7 +273,7 @@ final class Reads {
                     + ": read elsewhere, or try again"));
   }
 
-  private void lookAgain(AtLeastRead read) {
+  private void poll(AtLeastRead read) {
     if (read.answer().isDone()) {
       return;
     }
@@ -291,7 +291,7 @@ final class Reads {
               });
       return;
     }
-    scheduler.schedule(RETRY, () -> lookAgain(read));
+    scheduler.schedule(RETRY, () -> poll(read));
   }
 
   private Optional<Entry> newest(String bucket, String key) {
@@ -310,7 +310,7 @@ final class Reads {
     state.requireSound();
     LiveEntries live = state.liveEntries(bucket, filter);
     if (live == null) {
-      throw Answers.noBucket(bucket);
+      throw OutcomeMapper.noBucket(bucket);
     }
     return live;
   }
@@ -319,7 +319,7 @@ final class Reads {
     state.requireSound();
     BucketView view = state.view().bucket(bucket);
     if (view == null) {
-      throw Answers.noBucket(bucket);
+      throw OutcomeMapper.noBucket(bucket);
     }
     return view;
   }
@@ -334,7 +334,7 @@ final class Reads {
     return new Listing<>(found, bucket.lastRevision());
   }
 
-  private UnavailableException late(Supplier<String> what) {
+  private UnavailableException timedOut(Supplier<String> what) {
     return new UnavailableException(
         what.get()
             + " timed out after " + DurationText.display(requests.timeout()) + ": there may be no leader; try again");

@@ -44,12 +44,12 @@ final class Requests {
   }
 
   /**
- * Fails {@code answer} with {@code tooLate} if it does not complete within the timeout.
+ * Fails {@code answer} with {@code onTimeout} if it does not complete within the timeout.
  */
-  <T> CompletableFuture<T> bounded(
-      CompletableFuture<T> answer, Supplier<HoldfastException> tooLate) {
+  <T> CompletableFuture<T> withTimeout(
+      CompletableFuture<T> answer, Supplier<HoldfastException> onTimeout) {
     if (!answer.isDone()) {
-      waiters.add(new Waiter(scheduler.clock().nanos() + timeout.toNanos(), answer, tooLate));
+      waiters.add(new Waiter(scheduler.clock().nanos() + timeout.toNanos(), answer, onTimeout));
       startSweeping();
     }
     return answer;
@@ -102,11 +102,11 @@ final class Requests {
   private void sweep() {
     long now = scheduler.clock().nanos();
     for (Waiter oldest = waiters.peek();
-        oldest != null && oldest.isOver(now);
+        oldest != null && oldest.isExpired(now);
         oldest = waiters.peek()) {
       waiters.remove();
       if (!oldest.answer().isDone()) {
-        oldest.answer().completeExceptionally(oldest.tooLate().get());
+        oldest.answer().completeExceptionally(oldest.onTimeout().get());
       }
     }
     if (!waiters.isEmpty()) {
@@ -123,8 +123,8 @@ final class Requests {
  * A pending request with a deadline on the monotonic clock.
  */
   private record Waiter(
-      long deadlineNanos, CompletableFuture<?> answer, Supplier<HoldfastException> tooLate) {
-    boolean isOver(long nowNanos) {
+      long deadlineNanos, CompletableFuture<?> answer, Supplier<HoldfastException> onTimeout) {
+    boolean isExpired(long nowNanos) {
       return answer.isDone() || nowNanos - deadlineNanos >= 0;
     }
   }

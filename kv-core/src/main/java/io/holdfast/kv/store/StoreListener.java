@@ -24,23 +24,23 @@ interface StoreListener {
   /**
  * Records a write when {@code answer} completes.
  */
-  default void wrote(Command command, long began, CompletableFuture<?> answer) {}
+  default void wrote(Command command, long startNanos, CompletableFuture<?> answer) {}
 
   /**
  * Records a read when {@code answer} completes.
  */
-  default void read(RequestKind kind, long began, CompletableFuture<?> answer) {}
+  default void read(RequestKind kind, long startNanos, CompletableFuture<?> answer) {}
 
   /**
  * Records a read that completed synchronously.
  * @param answered false if the bucket does not exist
  */
-  default void looked(RequestKind kind, long began, boolean answered) {}
+  default void readInline(RequestKind kind, long startNanos, boolean answered) {}
 
   /**
  * Called when the store opens, with a live view of its {@code watches}.
  */
-  default void opened(StoreView view, Collection<WatchPump> watches) {}
+  default void opened(StoreView view, Collection<WatchDispatcher> watches) {}
 
   /**
  * Called when a watch resynchronizes after compaction.

@@ -60,7 +60,7 @@ final class StoreMeters implements StoreListener {
   }
 
   @Override
-  public void opened(StoreView view, Collection<WatchPump> watches) {
+  public void opened(StoreView view, Collection<WatchDispatcher> watches) {
     gauge(
         Gauge.builder("holdfast.store.buckets", view, all -> all.bucketNames().size())
             .description("Buckets"));
@@ -106,9 +106,9 @@ final class StoreMeters implements StoreListener {
     return sum;
   }
 
-  private static double furthestBehind(Collection<WatchPump> watches) {
+  private static double furthestBehind(Collection<WatchDispatcher> watches) {
     long most = 0;
-    for (WatchPump watch : watches) {
+    for (WatchDispatcher watch : watches) {
       most = Math.max(most, watch.lag());
     }
     return most;
@@ -120,36 +120,36 @@ final class StoreMeters implements StoreListener {
   }
 
   @Override
-  public void wrote(Command command, long began, CompletableFuture<?> answer) {
-    time(RequestKind.of(command), began, answer);
+  public void wrote(Command command, long startNanos, CompletableFuture<?> answer) {
+    time(RequestKind.of(command), startNanos, answer);
   }
 
   @Override
-  public void read(RequestKind kind, long began, CompletableFuture<?> answer) {
-    time(kind, began, answer);
+  public void read(RequestKind kind, long startNanos, CompletableFuture<?> answer) {
+    time(kind, startNanos, answer);
   }
 
   @Override
-  public void looked(RequestKind kind, long began, boolean answered) {
+  public void readInline(RequestKind kind, long startNanos, boolean answered) {
     timer(kind, answered ? RequestOutcome.OK : RequestOutcome.REFUSED)
-        .record(begin() - began, TimeUnit.NANOSECONDS);
+        .record(begin() - startNanos, TimeUnit.NANOSECONDS);
   }
 
   /**
  * Times a request, without allocating if it has already succeeded.
  */
-  private void time(RequestKind kind, long began, CompletableFuture<?> answer) {
+  private void time(RequestKind kind, long startNanos, CompletableFuture<?> answer) {
     if (answer.isDone() && !answer.isCompletedExceptionally()) {
-      record(kind, began, answer.join(), null);
+      record(kind, startNanos, answer.join(), null);
       return;
     }
     CompletionStage<?> later = answer;
-    later.whenComplete((value, failure) -> record(kind, began, value, failure));
+    later.whenComplete((value, failure) -> record(kind, startNanos, value, failure));
   }
 
   private void record(
-      RequestKind kind, long began, @Nullable Object value, @Nullable Throwable failure) {
-    timer(kind, RequestOutcome.of(value, failure)).record(begin() - began, TimeUnit.NANOSECONDS);
+      RequestKind kind, long startNanos, @Nullable Object value, @Nullable Throwable failure) {
+    timer(kind, RequestOutcome.of(value, failure)).record(begin() - startNanos, TimeUnit.NANOSECONDS);
   }
 
   private Timer timer(RequestKind kind, RequestOutcome outcome) {

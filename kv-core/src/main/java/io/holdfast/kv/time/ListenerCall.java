@@ -34,13 +34,13 @@ public final class ListenerCall {
  * @param call the listener invocation
  */
   public void tell(Object event, Runnable call) {
-    long began = clock.nanos();
+    long startNanos = clock.nanos();
     try {
       call.run();
     } catch (RuntimeException | Error e) {
       log.error("A listener of {} failed on {}; later events will still be delivered", whose, event, e);
     }
-    long took = clock.nanos() - began;
+    long took = clock.nanos() - startNanos;
     if (took > SLOW.toNanos()) {
       log.warn(
           "A listener of {} took {} to handle {}, delaying later events",

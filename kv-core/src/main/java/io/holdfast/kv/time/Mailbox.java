@@ -14,7 +14,7 @@ public final class Mailbox implements Executor {
   /**
  * The number of tasks run before yielding the thread, so that other mailboxes do not starve.
  */
-  private static final int FAIR_RUN = 256;
+  private static final int MAX_TASKS_PER_RUN = 256;
 
   private static final Logger log = LoggerFactory.getLogger(Mailbox.class);
 
@@ -58,7 +58,7 @@ public final class Mailbox implements Executor {
       if (waiting.decrementAndGet() == 0) {
         return;
       }
-      if (ran >= FAIR_RUN && handedOver()) {
+      if (ran >= MAX_TASKS_PER_RUN && handedOver()) {
         return;
       }
     }

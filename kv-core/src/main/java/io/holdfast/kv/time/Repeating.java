@@ -63,7 +63,7 @@ public final class Repeating implements AutoCloseable {
     }
   }
 
-  private void failed(Throwable why) {
+  private void failed(Throwable reason) {
     long times;
     synchronized (this) {
       times = ++failures;
@@ -75,7 +75,7 @@ public final class Repeating implements AutoCloseable {
           what,
           times,
           DurationText.display(interval),
-          why);
+          reason);
     }
   }
 

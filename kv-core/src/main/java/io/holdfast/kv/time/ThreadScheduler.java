@@ -21,12 +21,12 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
   /**
  * The delay before resubmitting a rejected task.
  */
-  static final Duration AGAIN = Duration.ofMillis(10);
+  static final Duration RETRY_DELAY = Duration.ofMillis(10);
 
   /**
  * The delay after thread creation fails, longer because the JVM logs each failure.
  */
-  private static final Duration AGAIN_WITHOUT_THREAD = Duration.ofMillis(100);
+  private static final Duration NO_THREAD_RETRY_DELAY = Duration.ofMillis(100);
 
   private static final Logger log = LoggerFactory.getLogger(ThreadScheduler.class);
 
@@ -80,14 +80,14 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
       if (isClosed()) {
         throw full;
       }
-      new Pending(task).again(full);
+      new Pending(task).retry(full);
     }
   }
 
   @Override
   public Cancellation schedule(Duration delay, Runnable task) {
     var pending = new Pending(task);
-    pending.in(delay);
+    pending.scheduleIn(delay);
     return pending;
   }
 
@@ -121,7 +121,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
       this.task = task;
     }
 
-    synchronized void in(Duration delay) {
+    synchronized void scheduleIn(Duration delay) {
       if (cancelled) {
         return;
       }
@@ -140,15 +140,15 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
         Offer.to(callbacks, task);
       } catch (RejectedExecutionException full) {
         if (!isClosed()) {
-          again(full);
+          retry(full);
         }
       }
     }
 
-    void again(RejectedExecutionException full) {
-      Duration pause = full.getCause() instanceof OutOfMemoryError ? AGAIN_WITHOUT_THREAD : AGAIN;
+    void retry(RejectedExecutionException full) {
+      Duration pause = full.getCause() instanceof OutOfMemoryError ? NO_THREAD_RETRY_DELAY : RETRY_DELAY;
       log.debug("The callback executor rejected a task; retrying in {}", DurationText.display(pause), full);
-      in(pause);
+      scheduleIn(pause);
     }
 
     @Override

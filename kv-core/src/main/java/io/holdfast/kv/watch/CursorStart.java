@@ -25,7 +25,7 @@ record CursorStart(long position, long initialRevision, Losses lossesBefore, Kin
     RESUMED
   }
 
-  static CursorStart of(Start start, Published now) {
+  static CursorStart of(Start start, PublishedState now) {
     long last = now.lastRevision();
     if (start instanceof Start.Latest) {
       return new CursorStart(0, last, now.losses(), Kind.LISTING);

@@ -10,7 +10,7 @@ interface EntryScan {
   /**
  * The maximum number of literal keys to look up on each step; beyond this, scanning is cheaper.
  */
-  int MOST_LOOKUPS = 16;
+  int MAX_LOOKUPS = 16;
 
   /**
  * Returns the first matching entry in the inclusive revision range, or null.
@@ -22,7 +22,7 @@ interface EntryScan {
  */
   static EntryScan of(KeyFilter filter, KeyTable traces, RevisionTree index) {
     List<String> keys = filter.literals();
-    if (keys != null && keys.size() <= MOST_LOOKUPS) {
+    if (keys != null && keys.size() <= MAX_LOOKUPS) {
       return (from, to) -> smallest(keys, traces, from, to);
     }
     var walk = index.walk();

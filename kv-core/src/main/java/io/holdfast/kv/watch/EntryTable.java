@@ -28,9 +28,9 @@ public final class EntryTable implements BucketView {
 
   private final BucketId id;
   private final Instant created;
-  private final Signals signals = new Signals();
+  private final CursorNotifier signals = new CursorNotifier();
 
-  private volatile Published published;
+  private volatile PublishedState published;
   private volatile boolean gone;
   private volatile @Nullable Throwable failure;
   private volatile Map<String, SourcePosition> sourcePositions = Map.of();
@@ -46,7 +46,7 @@ public final class EntryTable implements BucketView {
   public EntryTable(BucketId id, BucketConfig config, Instant created) {
     this.id = id;
     this.created = created;
-    this.published = new Published(new Contents(), config, 0, losses, 0, 0, 0);
+    this.published = new PublishedState(new Contents(), config, 0, losses, 0, 0, 0);
   }
 
   @Override
@@ -66,9 +66,9 @@ public final class EntryTable implements BucketView {
   @SuppressWarnings(
       "ReferenceEquality") // Equal publications can differ in first revision.
   public BucketStatus status() {
-    Published now = published;
+    PublishedState now = published;
     long first = firstRevision(now);
-    for (Published again = published; again != now; again = published) {
+    for (PublishedState again = published; again != now; again = published) {
       now = again;
       first = firstRevision(now);
     }
@@ -240,7 +240,7 @@ public final class EntryTable implements BucketView {
           trace.count() == 1
               ? losses.plusTrace(stored, lastRevision)
               : losses.plusSurfacing(stored);
-      signals.noteLost(stored);
+      signals.recordLoss(stored);
     }
     return contents().remove(trace, stored);
   }
@@ -266,14 +266,14 @@ public final class EntryTable implements BucketView {
 
   private void publish(Contents now, BucketConfig config, long lastRevision) {
     published =
-        new Published(now, config, lastRevision, losses, now.entries(), now.keys(), now.bytes());
+        new PublishedState(now, config, lastRevision, losses, now.entries(), now.keys(), now.bytes());
   }
 
   /**
  * Notifies cursors of newly published entries. The caller must issue a memory fence first.
  */
   public void signal() {
-    signals.tell(contents().index, published.lastRevision());
+    signals.notifyCursors(contents().index, published.lastRevision());
   }
 
   /**
@@ -281,7 +281,7 @@ public final class EntryTable implements BucketView {
  */
   public void end() {
     gone = true;
-    signals.tellAll();
+    signals.wakeAll();
   }
 
   /**
@@ -289,7 +289,7 @@ public final class EntryTable implements BucketView {
  */
   public void fail(Throwable cause) {
     failure = cause;
-    signals.tellAll();
+    signals.wakeAll();
   }
 
   /**
@@ -323,7 +323,7 @@ public final class EntryTable implements BucketView {
     return gone;
   }
 
-  Published published() {
+  PublishedState published() {
     return published;
   }
 
@@ -334,7 +334,7 @@ public final class EntryTable implements BucketView {
     return losses;
   }
 
-  Signals signals() {
+  CursorNotifier signals() {
     return signals;
   }
 
@@ -351,7 +351,7 @@ public final class EntryTable implements BucketView {
     return EntryScan.of(filter, now.traces, now.index);
   }
 
-  long firstRevision(Published at) {
+  long firstRevision(PublishedState at) {
     StoredEntry first = at.contents().index.walk().next(1, at.lastRevision());
     return first == null ? at.lastRevision() + 1 : first.revision();
   }

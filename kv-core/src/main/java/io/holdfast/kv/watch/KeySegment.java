@@ -19,16 +19,16 @@ final class KeySegment {
   /**
  * Bounds the directory size even for adversarial keys.
  */
-  private static final int GREATEST_DEPTH = 20;
+  private static final int MAX_DEPTH = 20;
 
-  private static final int FEWEST_SLOTS = 8;
+  private static final int MIN_SLOTS = 8;
   private static final int FNV_PRIME = 0x01000193;
   private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(Object[].class);
 
   /**
  * The tombstone of a removed key, kept until the segment is rebuilt.
  */
-  private static final Object GONE = new Object();
+  private static final Object TOMBSTONE = new Object();
 
   /**
  * The number of leading hash bits shared by all keys in this segment.
@@ -50,7 +50,7 @@ final class KeySegment {
   }
 
   static KeySegment empty() {
-    return new KeySegment(0, FEWEST_SLOTS);
+    return new KeySegment(0, MIN_SLOTS);
   }
 
   /**
@@ -63,7 +63,7 @@ final class KeySegment {
       if (found == null) {
         return null;
       }
-      if (found != GONE && KeyTrace.keyOf(found).equals(key)) {
+      if (found != TOMBSTONE && KeyTrace.keyOf(found).equals(key)) {
         return found;
       }
     }
@@ -109,7 +109,7 @@ final class KeySegment {
       return false;
     }
     live--;
-    SLOT.setRelease(slots, at, GONE);
+    SLOT.setRelease(slots, at, TOMBSTONE);
     return true;
   }
 
@@ -117,14 +117,14 @@ final class KeySegment {
  * Returns whether the segment is worth shrinking.
  */
   boolean isSparse() {
-    return slots.length > FEWEST_SLOTS && live * 8 < slots.length;
+    return slots.length > MIN_SLOTS && live * 8 < slots.length;
   }
 
   /**
  * Returns whether the segment should be split rather than enlarged.
  */
   boolean isForSplitting() {
-    return slots.length == USUAL_SLOTS && live > USUAL_SLOTS / 2 && depth < GREATEST_DEPTH;
+    return slots.length == USUAL_SLOTS && live > USUAL_SLOTS / 2 && depth < MAX_DEPTH;
   }
 
   /**
@@ -157,7 +157,7 @@ final class KeySegment {
 
   void forEach(Consumer<Object> action) {
     for (Object found : slots) {
-      if (found != null && found != GONE) {
+      if (found != null && found != TOMBSTONE) {
         action.accept(found);
       }
     }
@@ -196,7 +196,7 @@ final class KeySegment {
   }
 
   private static KeySegment of(int depth, List<Object> kept) {
-    int slots = FEWEST_SLOTS;
+    int slots = MIN_SLOTS;
     while (slots < kept.size() * 2) {
       slots *= 2;
     }
@@ -215,7 +215,7 @@ final class KeySegment {
       if (found == null) {
         return -1;
       }
-      if (found != GONE && KeyTrace.keyOf(found).equals(key)) {
+      if (found != TOMBSTONE && KeyTrace.keyOf(found).equals(key)) {
         return at;
       }
     }

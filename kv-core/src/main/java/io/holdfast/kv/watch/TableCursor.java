@@ -29,7 +29,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
   private final KeyFilter filter;
   private final Runnable ready;
   private final AtomicLong signal = new AtomicLong(READING);
-  private final Contents era;
+  private final Contents contents;
   private final CursorStart start;
   private final EntryScan scan;
   private final PendingCount pendingCount;
@@ -66,9 +66,9 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     this.position = 0;
     table.signals().cursors().add(this, filter);
     VarHandle.fullFence();
-    Published now = table.published();
-    this.era = now.contents();
-    this.scan = EntryScan.of(filter, era.traces, era.index);
+    PublishedState now = table.published();
+    this.contents = now.contents();
+    this.scan = EntryScan.of(filter, contents.traces, contents.index);
     this.start = CursorStart.of(options.start(), now);
     this.position = start.position();
     this.pendingCount = new PendingCount(this::count);
@@ -84,18 +84,18 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
 
   @Override
   public Batch read(int maxEntries, long maxBytes) {
-    long heard = table.signals().upTo();
+    long notifiedUpTo = table.signals().upTo();
     long noted = takeSignal();
     if (noted == CLOSED) {
       return new Batch.Entries(List.of(), position, 0);
     }
     if (caughtUp) {
-      long reached = noted == ARMED ? heard : noted - 1;
+      long reached = noted == ARMED ? notifiedUpTo : noted - 1;
       position = Math.max(position, reached);
     }
     var reading = new Reading(maxEntries, maxBytes);
     while (true) {
-      Published now = table.published();
+      PublishedState now = table.published();
       long last = now.lastRevision();
       Batch end = readOn(reading, now);
       if (end != null) {
@@ -104,10 +104,10 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
       }
       if (!caughtUp) {
         long left = pendingCount.after(position, last, reading.entries.size());
-        return reading.batch(left + underWay(last));
+        return reading.batch(left + countUnpublished(last));
       }
       if (reading.isComplete() || signal.compareAndSet(READING, ARMED)) {
-        return reading.batch(underWay(last));
+        return reading.batch(countUnpublished(last));
       }
       noted = takeSignal();
       if (noted == CLOSED) {
@@ -167,7 +167,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     return signal.getAndUpdate(now -> now == CLOSED ? CLOSED : READING);
   }
 
-  private @Nullable Batch end(Published now, Losses losses, long at) {
+  private @Nullable Batch end(PublishedState now, Losses losses, long at) {
     StoreClosedException stopped = table.stopped();
     if (stopped != null) {
       return new Batch.Stopped(stopped);
@@ -175,7 +175,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     if (table.isGone()) {
       return new Batch.BucketGone();
     }
-    return era != now.contents() || start.isOvertaken(relied, losses, at, delivered)
+    return contents != now.contents() || start.isOvertaken(relied, losses, at, delivered)
         ? new Batch.Compacted(table.firstRevision(now))
         : null;
   }
@@ -183,7 +183,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
   /**
  * Fills the batch from {@code now} and returns null, or adds nothing and returns a terminal result.
  */
-  private @Nullable Batch readOn(Reading reading, Published now) {
+  private @Nullable Batch readOn(Reading reading, PublishedState now) {
     long before = position;
     int taken = reading.entries.size();
     if (before == 0) {
@@ -230,14 +230,14 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
   }
 
   private boolean isNewest(StoredEntry stored) {
-    StoredEntry newest = era.traces.newest(stored.key());
+    StoredEntry newest = contents.traces.newest(stored.key());
     return newest != null && newest.revision() == stored.revision();
   }
 
   /**
  * Counts matches written after {@code last}. They may have displaced unread entries, so the view is incomplete without them.
  */
-  private long underWay(long last) {
+  private long countUnpublished(long last) {
     if (table.scan(filter).next(last + 1, Long.MAX_VALUE) == null) {
       return 0;
     }

@@ -20,8 +20,8 @@ class CopyTest {
   private static final BucketSource SOURCE =
       new BucketSource("a", List.of(new BucketSource.Mapping("$KV.a.>", "$KV.bench.>")), 0, 0);
 
-  private final Bench bench =
-      Bench.with(BucketConfig.builder(Bench.BUCKET).history(9).sources(List.of(SOURCE)));
+  private final StateFixture bench =
+      StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(9).sources(List.of(SOURCE)));
 
   @Test
   void shouldTakeEachCopyOnce() {
@@ -57,7 +57,7 @@ class CopyTest {
   void shouldStayWhereItWasWhenTheWriteIsRefused() {
     bench.apply(
         new Command.UpdateBucket(
-            BucketConfig.builder(Bench.BUCKET).sources(List.of(SOURCE)).maxValueBytes(1).build()));
+            BucketConfig.builder(StateFixture.BUCKET).sources(List.of(SOURCE)).maxValueBytes(1).build()));
 
     var refused = assertInstanceOf(Outcome.Refused.class, copy(1, 0, 3));
 
@@ -68,13 +68,13 @@ class CopyTest {
   private void configure(List<BucketSource> sources) {
     bench.apply(
         new Command.UpdateBucket(
-            BucketConfig.builder(Bench.BUCKET).history(9).sources(sources).build()));
+            BucketConfig.builder(StateFixture.BUCKET).history(9).sources(sources).build()));
   }
 
   private Outcome copy(long incarnation, long after, long upTo) {
     var put = Operation.Put.of("k", Bytes.utf8("value"));
     return bench.apply(
-        new Command.Copy(Bench.BUCKET, SOURCE.id(), incarnation, after, upTo, List.of(put)));
+        new Command.Copy(StateFixture.BUCKET, SOURCE.id(), incarnation, after, upTo, List.of(put)));
   }
 
   /** Where the source stood instead. */

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class CursorTest {
   private static final int ANY = 1000;
 
-  private Bench bench = Bench.plain();
+  private StateFixture bench = StateFixture.plain();
   private int readyCalls;
 
   @Test
@@ -47,7 +47,7 @@ class CursorTest {
 
   @Test
   void shouldListOnlyTheNewestOfADeepHistory() {
-    bench = Bench.with(BucketConfig.builder(Bench.BUCKET).history(5));
+    bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(5));
     bench.put("a", "1");
     bench.put("a", "2");
     Cursor cursor = open(WatchOptions.all());
@@ -59,7 +59,7 @@ class CursorTest {
 
   @Test
   void shouldDeliverEverythingRetainedFromHistory() {
-    bench = Bench.with(BucketConfig.builder(Bench.BUCKET).history(2));
+    bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(2));
     bench.put("a", "1");
     bench.put("a", "2");
     bench.put("a", "3");
@@ -127,7 +127,7 @@ class CursorTest {
   /** The older value is the newest again, and ends by itself, which is told to nobody. */
   @Test
   void shouldTellASlowWatcherOfAnUnreadValueThatWentBeforeAnOlderOne() {
-    bench = Bench.with(BucketConfig.builder(Bench.BUCKET).history(5));
+    bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(5));
     bench.written(Operation.Put.of("a", Bytes.utf8("read")).withTtl(Ttl.of(Duration.ofSeconds(9))));
     Cursor slow = open(WatchOptions.all());
     Cursor quick = open(WatchOptions.all());
@@ -261,7 +261,7 @@ class CursorTest {
   void shouldTellThatTheBucketIsGone() {
     Cursor cursor = open(WatchOptions.all());
     read(cursor);
-    bench.apply(new Command.DeleteBucket(Bench.BUCKET));
+    bench.apply(new Command.DeleteBucket(StateFixture.BUCKET));
     assertEquals(1, readyCalls);
     assertInstanceOf(Batch.BucketGone.class, cursor.read(ANY, Long.MAX_VALUE));
   }
@@ -292,8 +292,8 @@ class CursorTest {
     read(cursor);
     bench.apply(
         List.of(
-            Command.Write.of(Bench.BUCKET, Operation.Delete.of("a")),
-            new Command.PurgeEntries(Bench.BUCKET, "a", Long.MAX_VALUE, 0)));
+            Command.Write.of(StateFixture.BUCKET, Operation.Delete.of("a")),
+            new Command.PurgeEntries(StateFixture.BUCKET, "a", Long.MAX_VALUE, 0)));
     assertEquals(1, readyCalls);
     assertInstanceOf(Batch.Compacted.class, cursor.read(ANY, Long.MAX_VALUE));
   }
@@ -306,9 +306,9 @@ class CursorTest {
     read(cursor);
     bench.apply(
         List.of(
-            Command.Write.of(Bench.BUCKET, Operation.Delete.of("a")),
-            new Command.PurgeEntries(Bench.BUCKET, "a", Long.MAX_VALUE, 0),
-            Command.Write.of(Bench.BUCKET, Operation.Put.of("b", Bytes.EMPTY))));
+            Command.Write.of(StateFixture.BUCKET, Operation.Delete.of("a")),
+            new Command.PurgeEntries(StateFixture.BUCKET, "a", Long.MAX_VALUE, 0),
+            Command.Write.of(StateFixture.BUCKET, Operation.Put.of("b", Bytes.EMPTY))));
     assertEquals(1, readyCalls);
     assertInstanceOf(Batch.Compacted.class, cursor.read(ANY, Long.MAX_VALUE));
   }
@@ -391,7 +391,7 @@ class CursorTest {
   }
 
   private void purgeAll(String filter) {
-    bench.apply(new Command.PurgeEntries(Bench.BUCKET, filter, Long.MAX_VALUE, 0));
+    bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, filter, Long.MAX_VALUE, 0));
   }
 
   private static List<String> read(Cursor cursor) {

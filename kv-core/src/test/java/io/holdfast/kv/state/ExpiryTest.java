@@ -1,6 +1,6 @@
 package io.holdfast.kv.state;
 
-import static io.holdfast.kv.state.Bench.assertRefused;
+import static io.holdfast.kv.state.StateFixture.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -32,7 +32,7 @@ class ExpiryTest {
 
   @Test
   void shouldExpireAtTheDeadlineAndNotBefore() {
-    var bench = Bench.plain();
+    var bench = StateFixture.plain();
     put(bench, "a", SECOND);
     assertEquals(new LeaseTime(SECOND.toNanos()), bench.machine.nextDeadline());
     assertEquals(0, bench.tick(SECOND.minusNanos(1)));
@@ -43,7 +43,7 @@ class ExpiryTest {
 
   @Test
   void shouldNotExpireThroughTimeAlone() {
-    var bench = Bench.plain();
+    var bench = StateFixture.plain();
     put(bench, "a", SECOND);
     bench.at(SECOND.multipliedBy(5)).put("b", "1");
     assertEquals(1, bench.latest("a").revision());
@@ -51,7 +51,7 @@ class ExpiryTest {
 
   @Test
   void shouldExpireEveryEntryByTheBucketsTtlButThoseThatNeverDo() {
-    var bench = Bench.with(BucketConfig.builder(Bench.BUCKET).ttl(SECOND));
+    var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).ttl(SECOND));
     bench.put("a", "1");
     bench.written(Operation.Put.of("b", Bytes.EMPTY).withTtl(Ttl.NEVER));
     put(bench, "c", SECOND.multipliedBy(9));
@@ -61,7 +61,7 @@ class ExpiryTest {
 
   @Test
   void shouldMakeAKeyPermanentThatIsUpdatedWithoutTtl() {
-    var bench = Bench.plain();
+    var bench = StateFixture.plain();
     put(bench, "a", SECOND);
     bench.put("a", "kept");
     assertEquals(0, bench.tick(SECOND.multipliedBy(2)));
@@ -70,7 +70,7 @@ class ExpiryTest {
 
   @Test
   void shouldLeaveAMarkerThatVanishesSilently() {
-    var bench = Bench.with(BucketConfig.builder(Bench.BUCKET).limitMarkerTtl(SECOND));
+    var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(SECOND));
     put(bench, "a", SECOND);
     bench.tick(SECOND);
     Entry marker = bench.latest("a");
@@ -84,7 +84,7 @@ class ExpiryTest {
 
   @Test
   void shouldLeaveAMarkerForADeleteButNotForAPurge() {
-    var bench = Bench.with(BucketConfig.builder(Bench.BUCKET).limitMarkerTtl(SECOND));
+    var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(SECOND));
     bench.written(new Operation.Delete("deleted", Headers.NONE, Ttl.of(SECOND)));
     bench.written(new Operation.Purge("purged", Headers.NONE, Ttl.of(SECOND)));
     assertEquals(0, bench.tick(SECOND));
@@ -95,14 +95,14 @@ class ExpiryTest {
   @Test
   void shouldRaiseATtlBelowThatOfMarkersWhereHistoryIsKept() {
     var marker = SECOND.multipliedBy(5);
-    var bench = Bench.with(BucketConfig.builder(Bench.BUCKET).history(2).limitMarkerTtl(marker));
+    var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(2).limitMarkerTtl(marker));
     put(bench, "a", SECOND);
     assertEquals(Ttl.of(marker), bench.latest("a").ttl());
   }
 
   @Test
   void shouldBringAnOlderValueBackWhenTheNewestExpires() {
-    var bench = Bench.with(BucketConfig.builder(Bench.BUCKET).history(2));
+    var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(2));
     bench.put("a", "old");
     put(bench, "a", SECOND);
     bench.tick(SECOND);
@@ -112,14 +112,14 @@ class ExpiryTest {
   @Test
   void shouldRefuseTtlsWhereTheBucketHasNone() {
     var flags = new StreamFlags(true, true, false, true, false, true);
-    var bench = Bench.with(BucketConfig.builder(Bench.BUCKET).flags(flags));
+    var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).flags(flags));
     var put = Operation.Put.of("a", Bytes.EMPTY).withTtl(Ttl.of(SECOND));
     assertRefused(Refusal.Code.TTL_DISABLED, bench.write(List.of(), MessageId.NONE, put));
   }
 
   @Test
   void shouldRaiseTheTraceFloorToTheLastRevisionWhenAValueVanishes() {
-    var bench = Bench.plain();
+    var bench = StateFixture.plain();
     put(bench, "a", SECOND);
     bench.put("b", "1");
     bench.tick(SECOND);
@@ -128,16 +128,16 @@ class ExpiryTest {
 
   @Test
   void shouldCountTheAgeOfRetainedEntriesFromTheirWritingWhenTheTtlChanges() {
-    var bench = Bench.plain();
+    var bench = StateFixture.plain();
     bench.put("a", "1");
-    var config = BucketConfig.builder(Bench.BUCKET).ttl(SECOND).build();
+    var config = BucketConfig.builder(StateFixture.BUCKET).ttl(SECOND).build();
     bench.at(SECOND.multipliedBy(3)).apply(new Command.UpdateBucket(config));
     assertEquals(1, bench.tick(SECOND.multipliedBy(3)));
   }
 
   @Test
   void shouldExpireAWaveOverSeveralTicks() {
-    var bench = Bench.plain();
+    var bench = StateFixture.plain();
     int keys = StateMachine.EXPIRED_PER_TICK + 10;
     for (int i = 0; i < keys; i++) {
       put(bench, "k" + i, SECOND);
@@ -149,7 +149,7 @@ class ExpiryTest {
 
   @Test
   void shouldStopAtWhatItMayExpireAndTakeOwnedKeysAlong() {
-    var bench = Bench.plain();
+    var bench = StateFixture.plain();
     LeaseRef lease = bench.lease("l.1", SECOND);
     bench.putOwned("o.1", lease);
     bench.putOwned("o.2", lease);
@@ -164,7 +164,7 @@ class ExpiryTest {
     assertEquals(0, bench.tick(SECOND, 2));
   }
 
-  private static void put(Bench bench, String key, Duration ttl) {
+  private static void put(StateFixture bench, String key, Duration ttl) {
     bench.written(Operation.Put.of(key, Bytes.EMPTY).withTtl(Ttl.of(ttl)));
   }
 }

@@ -47,7 +47,7 @@ class GoldenSnapshotTest {
 
   @Test
   void shouldReadAndWriteTheBytesOfTheSecondVersion() throws IOException {
-    Bench bench = state();
+    StateFixture bench = state();
     bench.apply(new Command.SetQuota(1L << 30));
     var written = new ByteArrayOutputStream();
     bench.machine.capture().writeTo(written);
@@ -63,7 +63,7 @@ class GoldenSnapshotTest {
 
   @Test
   void shouldReadAndWriteTheBytesOfTheThirdVersion() throws IOException {
-    Bench bench = state();
+    StateFixture bench = state();
     bench.apply(copying());
     bench.apply(
         new Command.Copy(
@@ -82,7 +82,7 @@ class GoldenSnapshotTest {
   @Test
   @Tag("G19")
   void shouldReadAndWriteTheBytesOfTheFourthVersion() throws IOException {
-    Bench bench = state();
+    StateFixture bench = state();
     bench.apply(new Command.SetMembers(0, "first"));
     bench.apply(new Command.SetMembers(1, "größer"));
     var written = new ByteArrayOutputStream();
@@ -117,10 +117,10 @@ class GoldenSnapshotTest {
   }
 
   /** Something of everything that a snapshot holds. */
-  private static Bench state() {
+  private static StateFixture state() {
     var bench =
-        Bench.with(
-            BucketConfig.builder(Bench.BUCKET)
+        StateFixture.with(
+            BucketConfig.builder(StateFixture.BUCKET)
                 .description("für alle")
                 .history(3)
                 .limitMarkerTtl(Duration.ofSeconds(30))

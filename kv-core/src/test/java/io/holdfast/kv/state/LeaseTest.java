@@ -1,6 +1,6 @@
 package io.holdfast.kv.state;
 
-import static io.holdfast.kv.state.Bench.assertRefused;
+import static io.holdfast.kv.state.StateFixture.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class LeaseTest {
   private static final Duration TTL = Duration.ofSeconds(10);
 
-  private Bench bench = Bench.plain();
+  private StateFixture bench = StateFixture.plain();
 
   @Test
   void shouldRemoveOwnedKeysInKeyOrderWhenTheLeaseExpires() {
@@ -54,13 +54,13 @@ class LeaseTest {
   void shouldRemoveOwnedKeysWhenTheLeaseIsPurgedAway() {
     LeaseRef lease = bench.lease("l.x", TTL);
     bench.putOwned("lock", lease);
-    bench.apply(new Command.PurgeEntries(Bench.BUCKET, "l.*", Long.MAX_VALUE, 0));
+    bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, "l.*", Long.MAX_VALUE, 0));
     assertEnded("lock", 3);
   }
 
   @Test
   void shouldGiveMarkersOfOwnedKeysTheLimitMarkerTtl() {
-    bench = Bench.with(BucketConfig.builder(Bench.BUCKET).limitMarkerTtl(Duration.ofSeconds(5)));
+    bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(Duration.ofSeconds(5)));
     LeaseRef lease = bench.lease("l.x", TTL);
     bench.putOwned("lock", lease);
     bench.delete("l.x");
@@ -82,15 +82,15 @@ class LeaseTest {
   void shouldApplyARenewalThatComesInTheBatchOfTheTickBeforeIt() {
     bench.lease("l.x", TTL);
     Command renewal =
-        Command.Write.of(Bench.BUCKET, Operation.Put.of("l.x", Bytes.EMPTY).withTtl(Ttl.of(TTL)));
-    bench.at(TTL).apply(List.of(renewal, new Command.AdvanceTime(Bench.TERM)));
+        Command.Write.of(StateFixture.BUCKET, Operation.Put.of("l.x", Bytes.EMPTY).withTtl(Ttl.of(TTL)));
+    bench.at(TTL).apply(List.of(renewal, new Command.AdvanceTime(StateFixture.TERM)));
     assertFalse(bench.latest("l.x").isMarker());
   }
 
   @Test
   void shouldIgnoreTheTickOfADeposedLeader() {
     bench.lease("l.x", TTL);
-    Outcome outcome = bench.at(TTL).apply(new Command.AdvanceTime(Bench.TERM - 1));
+    Outcome outcome = bench.at(TTL).apply(new Command.AdvanceTime(StateFixture.TERM - 1));
     assertEquals(new Outcome.Advanced(0), outcome);
     assertEquals(1, bench.latest("l.x").revision());
   }

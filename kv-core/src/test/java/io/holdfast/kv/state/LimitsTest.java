@@ -1,6 +1,6 @@
 package io.holdfast.kv.state;
 
-import static io.holdfast.kv.state.Bench.assertRefused;
+import static io.holdfast.kv.state.StateFixture.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -32,17 +32,17 @@ class LimitsTest {
 
   @Test
   void shouldCountHeadersTowardsTheValueSize() {
-    var bench = Bench.with(config().maxValueBytes(30));
+    var bench = StateFixture.with(config().maxValueBytes(30));
     var headers = Headers.of("Some-Name", "some value of length");
     var put = new Operation.Put("a", Bytes.EMPTY, headers, Ttl.NONE, null, Rollup.NONE);
-    Refusal refusal = Bench.refusal(bench.write(List.of(), MessageId.NONE, put));
+    Refusal refusal = StateFixture.refusal(bench.write(List.of(), MessageId.NONE, put));
     assertEquals(Code.VALUE_TOO_LARGE, refusal.code());
     assertEquals(headers.block().length(), refusal.actual());
   }
 
   @Test
   void shouldRefuseWhatDoesNotFitButAlwaysAllowToMakeRoom() {
-    var bench = Bench.with(config().maxBytes(20));
+    var bench = StateFixture.with(config().maxBytes(20));
     bench.put("a", "123456789");
     bench.put("b", "123456789");
     assertRefused(Code.BUCKET_FULL, put(bench, "c", "1"));
@@ -54,7 +54,7 @@ class LimitsTest {
 
   @Test
   void shouldHandOverWhatSmallerLimitsSetMeanwhileWouldRefuse() {
-    var bench = Bench.with(config());
+    var bench = StateFixture.with(config());
     var lease = bench.lease("l.x", Duration.ofSeconds(5));
     bench.put("lock", "1");
     bench.putOwned("queue.1", lease);
@@ -67,7 +67,7 @@ class LimitsTest {
 
   @Test
   void shouldAllowTheRenewalOfALeaseInAFullBucket() {
-    var bench = Bench.with(config().history(5).maxBytes(20));
+    var bench = StateFixture.with(config().history(5).maxBytes(20));
     bench.lease("l.x", Duration.ofSeconds(5));
     bench.put("a", "123456789012345");
     var renewal = Operation.Put.of("l.x", Bytes.EMPTY).withTtl(Ttl.of(Duration.ofSeconds(5)));
@@ -77,7 +77,7 @@ class LimitsTest {
 
   @Test
   void shouldDropTheOldestWhereTheBucketIsToDropThem() {
-    var bench = Bench.with(config().maxBytes(20).flags(DROPPING));
+    var bench = StateFixture.with(config().maxBytes(20).flags(DROPPING));
     bench.put("a", "123456789");
     bench.put("b", "123456789");
     bench.put("c", "1");
@@ -88,7 +88,7 @@ class LimitsTest {
 
   @Test
   void shouldRollUpAKey() {
-    var bench = Bench.with(config().history(5));
+    var bench = StateFixture.with(config().history(5));
     bench.put("a", "1");
     bench.put("b", "1");
     bench.written(rollup("a", Rollup.KEY));
@@ -98,7 +98,7 @@ class LimitsTest {
 
   @Test
   void shouldRollUpABucket() {
-    var bench = Bench.with(config().history(5));
+    var bench = StateFixture.with(config().history(5));
     bench.put("a", "1");
     bench.put("b", "1");
     bench.written(rollup("a", Rollup.BUCKET));
@@ -108,7 +108,7 @@ class LimitsTest {
 
   @Test
   void shouldRefuseWhatTheBucketDenies() {
-    var bench = Bench.with(config().flags(STRICT));
+    var bench = StateFixture.with(config().flags(STRICT));
     bench.put("a", "1");
     assertRefused(
         Code.ROLLUP_DISABLED, bench.write(List.of(), MessageId.NONE, rollup("a", Rollup.KEY)));
@@ -116,29 +116,29 @@ class LimitsTest {
         Code.ROLLUP_DISABLED, bench.write(List.of(), MessageId.NONE, Operation.Purge.of("a")));
     assertRefused(
         Code.PURGE_DISABLED,
-        bench.apply(new Command.PurgeEntries(Bench.BUCKET, ">", Long.MAX_VALUE, 0)));
-    assertRefused(Code.DELETE_DISABLED, bench.apply(new Command.RemoveRevision(Bench.BUCKET, 1)));
+        bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, ">", Long.MAX_VALUE, 0)));
+    assertRefused(Code.DELETE_DISABLED, bench.apply(new Command.RemoveRevision(StateFixture.BUCKET, 1)));
     assertEquals(1, bench.view().status().entries());
   }
 
   @Test
   void shouldPurgeBelowARevisionAndKeepTheNewest() {
-    var bench = Bench.plain();
+    var bench = StateFixture.plain();
     for (String key : List.of("a.1", "a.2", "b", "a.3", "a.4")) {
       bench.put(key, "1");
     }
     assertEquals(
-        new Outcome.Removed(1), bench.apply(new Command.PurgeEntries(Bench.BUCKET, "a.*", 2, 0)));
+        new Outcome.Removed(1), bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, "a.*", 2, 0)));
     assertEquals(
         new Outcome.Removed(2),
-        bench.apply(new Command.PurgeEntries(Bench.BUCKET, "a.*", Long.MAX_VALUE, 1)));
+        bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, "a.*", Long.MAX_VALUE, 1)));
     assertNotNull(bench.view().latest("a.4"));
     assertNotNull(bench.view().latest("b"));
   }
 
   @Test
   void shouldTrimAtOnceWhenHistoryIsLowered() {
-    var bench = Bench.with(config().history(5));
+    var bench = StateFixture.with(config().history(5));
     for (int i = 0; i < 5; i++) {
       bench.put("a", "v" + i);
     }
@@ -149,7 +149,7 @@ class LimitsTest {
 
   @Test
   void shouldRefuseUpdatesThatTakeSomethingBack() {
-    var bench = Bench.with(config().flags(STRICT));
+    var bench = StateFixture.with(config().flags(STRICT));
     assertForbidden(bench, config().flags(STRICT).storage(StorageKind.MEMORY), "storage");
     assertForbidden(
         bench, config().flags(new StreamFlags(true, true, true, false, false, true)), "perKeyTtl");
@@ -161,29 +161,29 @@ class LimitsTest {
 
   @Test
   void shouldCreateABucketOnce() {
-    var bench = Bench.plain();
+    var bench = StateFixture.plain();
     long incarnation = bench.view().id().incarnation();
     assertEquals(
         new Outcome.BucketReady(incarnation, false),
-        bench.apply(new Command.CreateBucket(BucketConfig.of(Bench.BUCKET))));
+        bench.apply(new Command.CreateBucket(BucketConfig.of(StateFixture.BUCKET))));
     assertRefused(
         Code.BUCKET_EXISTS, bench.apply(new Command.CreateBucket(config().history(9).build())));
   }
 
   private static BucketConfig.Builder config() {
-    return BucketConfig.builder(Bench.BUCKET).flags(OPEN);
+    return BucketConfig.builder(StateFixture.BUCKET).flags(OPEN);
   }
 
   private static Operation rollup(String key, Rollup rollup) {
     return new Operation.Put(key, Bytes.EMPTY, Headers.NONE, Ttl.NONE, null, rollup);
   }
 
-  private static Outcome put(Bench bench, String key, String value) {
+  private static Outcome put(StateFixture bench, String key, String value) {
     return bench.write(List.of(), MessageId.NONE, Operation.Put.of(key, Bytes.utf8(value)));
   }
 
-  private static void assertForbidden(Bench bench, BucketConfig.Builder config, String field) {
+  private static void assertForbidden(StateFixture bench, BucketConfig.Builder config, String field) {
     Outcome outcome = bench.apply(new Command.UpdateBucket(config.build()));
-    assertEquals(Refusal.of(Code.BUCKET_UPDATE_FORBIDDEN, field), Bench.refusal(outcome));
+    assertEquals(Refusal.of(Code.BUCKET_UPDATE_FORBIDDEN, field), StateFixture.refusal(outcome));
   }
 }

@@ -53,7 +53,7 @@ final class Model {
   Outcome apply(EntryHeader header, Command command) {
     wallNanos = Math.max(wallNanos, header.wall().epochNanos());
     leaseNanos = Math.max(leaseNanos, header.lease().nanos());
-    var now = new Moment(wallNanos, leaseNanos);
+    var now = new ApplyTime(wallNanos, leaseNanos);
     if (command instanceof Command.CreateBucket create) {
       return create(create.config());
     }
@@ -149,7 +149,7 @@ final class Model {
     return new Outcome.BucketReady(bucket.id.incarnation(), false);
   }
 
-  private Outcome advance(Moment now) {
+  private Outcome advance(ApplyTime now) {
     long ended = 0;
     for (ModelBucket bucket : buckets.values()) {
       forget(bucket, now);
@@ -161,7 +161,7 @@ final class Model {
     return new Outcome.Advanced(ended);
   }
 
-  private Outcome expire(Moment now, int most) {
+  private Outcome expire(ApplyTime now, int most) {
     long ended = 0;
     int left = most;
     for (ModelBucket bucket : buckets.values()) {
@@ -177,7 +177,7 @@ final class Model {
     return new Outcome.Advanced(ended);
   }
 
-  private void forget(ModelBucket bucket, Moment now) {
+  private void forget(ModelBucket bucket, ApplyTime now) {
     long window = bucket.config.duplicateWindow().toNanos();
     quota.memory.forget(bucket.id, now.leaseNanos(), window);
   }
@@ -206,7 +206,7 @@ final class Model {
     return new Outcome.Removed(going.size());
   }
 
-  private Outcome write(ModelBucket bucket, Command.Write asked, Moment now) {
+  private Outcome write(ModelBucket bucket, Command.Write asked, ApplyTime now) {
     long window = bucket.config.duplicateWindow().toNanos();
     quota.memory.asked(bucket.id, asked.id(), now.leaseNanos(), window);
     Outcome before = ids.answered(bucket.id, asked, now.leaseNanos(), window);
@@ -232,7 +232,7 @@ final class Model {
     return outcome;
   }
 
-  private Outcome copy(ModelBucket bucket, Command.Copy copy, Moment now) {
+  private Outcome copy(ModelBucket bucket, Command.Copy copy, ApplyTime now) {
     SourcePosition before = bucket.copied.getOrDefault(copy.source(), new SourcePosition(0, 0));
     long position = before.revision();
     if (copy.incarnation() > before.incarnation()) {
@@ -281,7 +281,7 @@ final class Model {
   }
 
   private @Nullable Refusal refusal(
-      ModelBucket bucket, Command.Write asked, Command.Write write, Moment now) {
+      ModelBucket bucket, Command.Write asked, Command.Write write, ApplyTime now) {
     if (now.leaseNanos() > write.notAfter().nanos()) {
       return new Refusal(
           Code.TOO_LATE, bucket.id.name(), -1, write.notAfter().nanos(), now.leaseNanos());

@@ -139,7 +139,7 @@ final class ModelBucket {
     return kept.stream().mapToLong(Kept::size).sum();
   }
 
-  void perform(Operation operation, String messageId, Moment now) {
+  void perform(Operation operation, String messageId, ApplyTime now) {
     lastMessageId = messageId;
     if (operation instanceof Operation.Put put) {
       boolean alone = put.rollup() == Operation.Rollup.KEY;
@@ -185,7 +185,7 @@ final class ModelBucket {
     }
   }
 
-  void settle(Moment now) {
+  void settle(ApplyTime now) {
     cascade(now);
     while (config.maxBytes() >= 0
         && !config.flags().discardNew()
@@ -200,7 +200,7 @@ final class ModelBucket {
    * Expires the one entry that is due first; returns null when none is, else whether a live key
    * ended.
    */
-  @Nullable Boolean expireOne(Moment now) {
+  @Nullable Boolean expireOne(ApplyTime now) {
     Kept due = null;
     for (Kept one : kept) {
       if (deadline(one) <= now.leaseNanos() && (due == null || deadline(one) < deadline(due))) {
@@ -251,7 +251,7 @@ final class ModelBucket {
       Ttl asked,
       @Nullable LeaseRef owner,
       boolean alone,
-      Moment now) {
+      ApplyTime now) {
     long marker = config.limitMarkerTtl().toNanos();
     boolean raised = asked.isFinite() && config.history() > 1 && asked.nanos() < marker;
     Ttl ttl = raised ? new Ttl(marker) : asked;
@@ -282,7 +282,7 @@ final class ModelBucket {
     }
   }
 
-  int cascade(Moment now) {
+  int cascade(ApplyTime now) {
     int keys = 0;
     long marker = config.limitMarkerTtl().toNanos();
     var ttl = new Ttl(marker == 0 ? 60_000_000_000L : marker);

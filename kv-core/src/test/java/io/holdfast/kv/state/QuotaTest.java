@@ -1,6 +1,6 @@
 package io.holdfast.kv.state;
 
-import static io.holdfast.kv.state.Bench.assertRefused;
+import static io.holdfast.kv.state.StateFixture.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class QuotaTest {
   private static final Ttl SOON = Ttl.of(Duration.ofSeconds(30));
 
-  private final Bench bench = Bench.plain();
+  private final StateFixture bench = StateFixture.plain();
 
   @Test
   void shouldRefuseGrowthAndSayHowMuchWasAskedFor() {
@@ -40,7 +40,7 @@ class QuotaTest {
     bench.put("a", "1");
     bench.put("b", "1");
 
-    Refusal refusal = Bench.refusal(put("c", "1"));
+    Refusal refusal = StateFixture.refusal(put("c", "1"));
 
     assertEquals(
         new Refusal(Code.QUOTA_EXCEEDED, "c", -1, empty + 2 * entry, empty + 3 * entry), refusal);
@@ -61,13 +61,13 @@ class QuotaTest {
     bench.purge("b");
     bench.put("c", "short");
     assertRefused(Code.QUOTA_EXCEEDED, put("d", "1".repeat(40)));
-    bench.apply(new Command.PurgeEntries(Bench.BUCKET, "*", Long.MAX_VALUE, 0));
+    bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, "*", Long.MAX_VALUE, 0));
     bench.put("d", "1".repeat(40));
   }
 
   @Test
   void shouldDeleteInAFullStateThoughTheHistoryStays() {
-    var deep = Bench.with(BucketConfig.builder(Bench.BUCKET).history(5));
+    var deep = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(5));
     deep.put("a", "1");
     deep.apply(new Command.SetQuota(deep.machine.usedBytes()));
 
@@ -146,7 +146,7 @@ class QuotaTest {
     assertInstanceOf(Outcome.Written.class, handOver);
 
     bench.purge("lock.x");
-    bench.apply(new Command.PurgeEntries(Bench.BUCKET, "lock.x", Long.MAX_VALUE, 0));
+    bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, "lock.x", Long.MAX_VALUE, 0));
     fill();
     var takenAsFirst =
         bench.write(
@@ -184,8 +184,8 @@ class QuotaTest {
 
   @Test
   void shouldRefuseNewMarkersThatAnotherFollowsForLong() {
-    var settings = BucketConfig.builder(Bench.BUCKET).limitMarkerTtl(Duration.ofSeconds(31));
-    var marking = Bench.with(settings);
+    var settings = BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(Duration.ofSeconds(31));
+    var marking = StateFixture.with(settings);
     marking.apply(new Command.SetQuota(marking.machine.usedBytes()));
 
     assertRefused(
@@ -206,7 +206,7 @@ class QuotaTest {
 
   @Test
   void shouldRefuseMarkersOverMarkersThatPileUp() {
-    var deep = Bench.with(BucketConfig.builder(Bench.BUCKET).history(64));
+    var deep = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(64));
     deep.put("a", "1");
     deep.apply(new Command.SetQuota(deep.machine.usedBytes()));
     deep.delete("a");
@@ -248,8 +248,8 @@ class QuotaTest {
 
   @Test
   void shouldRefuseIdsThatAreRememberedForLongInAFullState() {
-    var window = BucketConfig.builder(Bench.BUCKET).duplicateWindow(Duration.ofHours(1));
-    var patient = Bench.with(window);
+    var window = BucketConfig.builder(StateFixture.BUCKET).duplicateWindow(Duration.ofHours(1));
+    var patient = StateFixture.with(window);
     patient.put("a", "1");
     patient.apply(new Command.SetQuota(patient.machine.usedBytes()));
     bench.put("a", "1");
@@ -265,13 +265,13 @@ class QuotaTest {
     fill();
     assertRefused(
         Code.QUOTA_EXCEEDED, bench.apply(new Command.CreateBucket(BucketConfig.of("other"))));
-    var longer = BucketConfig.builder(Bench.BUCKET).description("longer");
+    var longer = BucketConfig.builder(StateFixture.BUCKET).description("longer");
     assertRefused(Code.QUOTA_EXCEEDED, bench.apply(new Command.UpdateBucket(longer.build())));
     assertInstanceOf(
         Outcome.BucketReady.class,
-        bench.apply(new Command.UpdateBucket(BucketConfig.of(Bench.BUCKET))));
+        bench.apply(new Command.UpdateBucket(BucketConfig.of(StateFixture.BUCKET))));
 
-    bench.apply(new Command.DeleteBucket(Bench.BUCKET));
+    bench.apply(new Command.DeleteBucket(StateFixture.BUCKET));
 
     assertEquals(0, bench.machine.usedBytes());
     bench.apply(new Command.CreateBucket(BucketConfig.of("other")));

@@ -25,13 +25,13 @@ class RepublishTest {
 
   @Test
   void shouldTellEachWriteOnceItCanBeRead() {
-    Bench bench = bench(RULE);
+    StateFixture bench = bench(RULE);
 
     bench.apply(
         List.of(
-            Command.Write.of(Bench.BUCKET, Operation.Put.of("a", Bytes.utf8("1"))),
-            Command.Write.of(Bench.BUCKET, Operation.Put.of("b", Bytes.utf8("2"))),
-            Command.Write.of(Bench.BUCKET, Operation.Put.of("a", Bytes.utf8("3")))));
+            Command.Write.of(StateFixture.BUCKET, Operation.Put.of("a", Bytes.utf8("1"))),
+            Command.Write.of(StateFixture.BUCKET, Operation.Put.of("b", Bytes.utf8("2"))),
+            Command.Write.of(StateFixture.BUCKET, Operation.Put.of("a", Bytes.utf8("3")))));
     bench.delete("b");
 
     assertEquals(
@@ -41,7 +41,7 @@ class RepublishTest {
 
   @Test
   void shouldTellTheMarkersOfExpiry() {
-    Bench bench = bench(config(RULE).limitMarkerTtl(Duration.ofSeconds(9)));
+    StateFixture bench = bench(config(RULE).limitMarkerTtl(Duration.ofSeconds(9)));
     bench.lease("l", Duration.ofSeconds(10));
 
     bench.tick(Duration.ofSeconds(10));
@@ -51,7 +51,7 @@ class RepublishTest {
 
   @Test
   void shouldTellUnderTheRuleOfItsTime() {
-    Bench bench = bench(config(null));
+    StateFixture bench = bench(config(null));
     bench.put("a", "1");
 
     bench.apply(new Command.UpdateBucket(config(RULE).build()));
@@ -64,7 +64,7 @@ class RepublishTest {
 
   @Test
   void shouldGoOnAfterOneWhoFails() {
-    Bench bench = bench(RULE);
+    StateFixture bench = bench(RULE);
     bench.machine.view().addListener(any -> failing());
     bench.machine.view().addListener(any -> told.add("second"));
 
@@ -75,13 +75,13 @@ class RepublishTest {
 
   @Test
   void shouldKeepItsRuleInSnapshotsAndTellNothingOfTheirContents() throws IOException {
-    Bench bench = bench(RULE);
+    StateFixture bench = bench(RULE);
     bench.put("a", "1");
     var snapshot = new ByteArrayOutputStream();
     bench.machine.capture().writeTo(snapshot);
     told.clear();
 
-    Bench other = bench(config(null));
+    StateFixture other = bench(config(null));
     other.machine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
 
     assertEquals(List.of(), told);
@@ -90,17 +90,17 @@ class RepublishTest {
     assertEquals(List.of("a@2 after 1 at 2"), told);
   }
 
-  private Bench bench(Republish rule) {
+  private StateFixture bench(Republish rule) {
     return bench(config(rule));
   }
 
-  private Bench bench(BucketConfig.Builder config) {
-    Bench bench = Bench.with(config);
+  private StateFixture bench(BucketConfig.Builder config) {
+    StateFixture bench = StateFixture.with(config);
     bench.machine.view().addListener(republication -> tell(bench, republication));
     return bench;
   }
 
-  private void tell(Bench bench, Republication republication) {
+  private void tell(StateFixture bench, Republication republication) {
     told.add(
         republication.entry().key()
             + "@"
@@ -116,6 +116,6 @@ class RepublishTest {
   }
 
   private static BucketConfig.Builder config(@Nullable Republish rule) {
-    return BucketConfig.builder(Bench.BUCKET).republish(rule);
+    return BucketConfig.builder(StateFixture.BUCKET).republish(rule);
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SnapshotTest {
-  private final Bench bench = Bench.with(BucketConfig.builder(Bench.BUCKET).history(3));
+  private final StateFixture bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(3));
 
   @BeforeEach
   void fill() {
@@ -34,7 +34,7 @@ class SnapshotTest {
   void shouldRestoreWhatWasCapturedThoughTheStateMovedOn() throws IOException {
     CapturedState captured = bench.machine.capture();
     bench.put("a", "3");
-    bench.apply(new Command.DeleteBucket(Bench.BUCKET));
+    bench.apply(new Command.DeleteBucket(StateFixture.BUCKET));
     var restored = restored(bytes(captured));
     assertEquals(captured.hash(), restored.hash());
     assertEquals(captured.appliedIndex(), restored.appliedIndex());
@@ -94,6 +94,6 @@ class SnapshotTest {
   }
 
   private static BucketView view(StateMachine machine) {
-    return Objects.requireNonNull(machine.view().bucket(Bench.BUCKET));
+    return Objects.requireNonNull(machine.view().bucket(StateFixture.BUCKET));
   }
 }

@@ -1,6 +1,6 @@
 package io.holdfast.kv.state;
 
-import static io.holdfast.kv.state.Bench.assertRefused;
+import static io.holdfast.kv.state.StateFixture.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WriteTest {
-  private final Bench bench = Bench.plain();
+  private final StateFixture bench = StateFixture.plain();
 
   @Test
   void shouldGiveEachWriteTheNextRevision() {
@@ -39,7 +39,7 @@ class WriteTest {
 
   @Test
   void shouldTrimHistoryToItsLimit() {
-    var deep = Bench.with(BucketConfig.builder(Bench.BUCKET).history(3));
+    var deep = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(3));
     for (int i = 1; i <= 5; i++) {
       deep.put("a", "v" + i);
     }
@@ -53,7 +53,7 @@ class WriteTest {
     var condition = List.<Condition>of(new Condition.KeyAt("a", revision));
     bench.write(condition, MessageId.NONE, Operation.Put.of("a", Bytes.utf8("2")));
     Outcome late = bench.write(condition, MessageId.NONE, Operation.Put.of("a", Bytes.utf8("3")));
-    Refusal refusal = Bench.refusal(late);
+    Refusal refusal = StateFixture.refusal(late);
     assertEquals(Refusal.Code.CONDITION_FAILED, refusal.code());
     assertEquals(revision + 1, refusal.actual());
     assertEquals("2", bench.latest("a").value().utf8());
@@ -76,8 +76,8 @@ class WriteTest {
   @Test
   void shouldGiveEachLifeOfABucketAGreaterIncarnation() {
     long first = bench.view().id().incarnation();
-    bench.apply(new Command.DeleteBucket(Bench.BUCKET));
-    bench.apply(new Command.CreateBucket(BucketConfig.of(Bench.BUCKET)));
+    bench.apply(new Command.DeleteBucket(StateFixture.BUCKET));
+    bench.apply(new Command.CreateBucket(BucketConfig.of(StateFixture.BUCKET)));
     assertTrue(bench.view().id().incarnation() > first);
   }
 }

@@ -43,7 +43,7 @@ class LogBackedStoreTest {
 
   private final ManualScheduler time = new ManualScheduler();
   private final StateMachine state = new StateMachine();
-  private final HeldLog log = new HeldLog(DirectLog.open(state, time));
+  private final PausableLog log = new PausableLog(DirectLog.open(state, time));
   private final LogBackedStore store = new LogBackedStore("held", log, state, time);
   private final RecordingListener listener = new RecordingListener();
   private Bucket bucket;

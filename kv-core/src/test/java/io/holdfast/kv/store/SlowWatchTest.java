@@ -30,7 +30,7 @@ class SlowWatchTest {
   private static final int VALUE_BYTES = 16 * 1024;
 
   /** What is written is eight times as much; what is kept of it is next to nothing. */
-  private static final long MOST_BYTES = 32L << 20;
+  private static final long MAX_BYTES = 32L << 20;
 
   /**
    * A slow watch is a place in what is kept, not a queue: however much is written meanwhile, it
@@ -60,10 +60,10 @@ class SlowWatchTest {
 
       until("the quick watch at the end", () -> quickAt.get() == WRITES);
       long taken = heap() - before;
-      for (int look = 0; look < 20 && taken > MOST_BYTES; look++) {
+      for (int look = 0; look < 20 && taken > MAX_BYTES; look++) {
         taken = heap() - before;
       }
-      assertTrue(taken <= MOST_BYTES, taken + " bytes are held, expected " + MOST_BYTES);
+      assertTrue(taken <= MAX_BYTES, taken + " bytes are held, expected " + MAX_BYTES);
       assertEquals(WATCHES, stuck.get(), "held up once, and not told anything since");
       goOn.countDown();
       assertTrue(caughtUp.await(60, TimeUnit.SECONDS), "still behind: " + caughtUp.getCount());

@@ -39,7 +39,7 @@ class StoreMetersTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry(SimpleConfig.DEFAULT, clock);
   private final ManualScheduler time = new ManualScheduler();
   private final StateMachine state = new StateMachine();
-  private final HeldLog log = new HeldLog(DirectLog.open(state, time));
+  private final PausableLog log = new PausableLog(DirectLog.open(state, time));
   private final LogBackedStore store =
       new LogBackedStore(
           "held",

@@ -28,12 +28,12 @@ public class BrokenSoleVoterTest {
   @Actor
   public void append() {
     appended = true;
-    sole.met(BOTH, null);
+    sole.onConfiguration(BOTH, null);
   }
 
   @Actor
   public void read(ZZ_Result result) {
     result.r1 = appended;
-    result.r2 = sole.holds();
+    result.r2 = sole.isSoleVoter();
   }
 }

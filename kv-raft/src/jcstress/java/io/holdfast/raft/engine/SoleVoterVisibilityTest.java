@@ -30,13 +30,13 @@ public class SoleVoterVisibilityTest {
 
   @Actor
   public void append() {
-    sole.met(BOTH, null);
+    sole.onConfiguration(BOTH, null);
     appended = true;
   }
 
   @Actor
   public void read(ZZ_Result result) {
     result.r1 = appended;
-    result.r2 = sole.holds();
+    result.r2 = sole.isSoleVoter();
   }
 }

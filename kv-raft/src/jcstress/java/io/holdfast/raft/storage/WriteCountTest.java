@@ -26,6 +26,6 @@ public class WriteCountTest {
 
   @Actor
   public void keep(ZZ_Result result) {
-    result.r2 = writes.rest(0);
+    result.r2 = writes.prepareToPark(0);
   }
 }

@@ -76,7 +76,7 @@ public class ForwarderEndTest {
 
   @Actor
   public void refuse() {
-    asked.answered(ForwardForm.encode(new ForwardForm.Reply.Refused("gone")));
+    asked.answered(ForwardCodec.encode(new ForwardCodec.Reply.Refused("gone")));
   }
 
   @Actor

@@ -27,12 +27,12 @@ public final class Cluster implements ClusterControl {
   private final Supplier<String> id;
   private final AddressBook book;
   private final ClusterLog log;
-  private final RosterEdits edits;
-  private final Asking asking;
+  private final MemberListUpdater edits;
+  private final PeerClient peerClient;
   private final Reconciler reconciler;
   private final ClusterDesk desk;
-  private final Departures departures;
-  private final LeadForRoom leadForRoom;
+  private final PendingRemovals removals;
+  private final FullDiskLeaderTransfer fullDiskTransfer;
 
   /**
  * Creates the cluster controls.
@@ -50,12 +50,12 @@ public final class Cluster implements ClusterControl {
     this.id = id;
     this.book = book;
     this.log = log;
-    this.edits = new RosterEdits(book, log);
-    this.asking = new Asking(log);
-    this.reconciler = new Reconciler(book, log, edits, asking, ownAddress);
+    this.edits = new MemberListUpdater(book, log);
+    this.peerClient = new PeerClient(log);
+    this.reconciler = new Reconciler(book, log, edits, peerClient, ownAddress);
     this.desk = new ClusterDesk(log, edits, reconciler::voters, reconciler::coming);
-    this.departures = new Departures(log, asking, desk);
-    this.leadForRoom = new LeadForRoom(book, log, asking, desk);
+    this.removals = new PendingRemovals(log, peerClient, desk);
+    this.fullDiskTransfer = new FullDiskLeaderTransfer(book, log, peerClient, desk);
   }
 
   /**
@@ -68,16 +68,16 @@ public final class Cluster implements ClusterControl {
         log.voters().reaches(member);
       }
     }
-    reconciler.look();
-    departures.look();
-    leadForRoom.look();
+    reconciler.poll();
+    removals.poll();
+    fullDiskTransfer.poll();
   }
 
   /**
  * Fails pending removals. Call after the last {@link #look}.
  */
   public void close() {
-    departures.close();
+    removals.close();
   }
 
   /**
@@ -99,15 +99,15 @@ public final class Cluster implements ClusterControl {
     Roster roster = book.roster();
     var others = new ArrayList<>(roster.members());
     others.remove(log.self());
-    return asking
-        .howAre(others)
+    return peerClient
+        .health(others)
         .thenApply(
             told -> {
               var all = new HashMap<>(told);
               if (roster.members().contains(log.self())) {
                 all.put(log.self(), desk.health());
               }
-              return StatusView.of(id.get(), roster, all);
+              return StatusAssembler.of(id.get(), roster, all);
             });
   }
 
@@ -136,7 +136,7 @@ public final class Cluster implements ClusterControl {
                 .thenCompose(fresh -> status())
                 .thenCompose(
                     status -> {
-                      var removal = new Removal(status, name);
+                      var removal = new RemovalCheck(status, name);
                       return edits.edit(removal::from).thenCompose(left -> departure(removal));
                     }));
   }
@@ -144,11 +144,11 @@ public final class Cluster implements ClusterControl {
   /**
  * Waits for the node to lose its vote, unless it is this node, which its peers stop responding to.
  */
-  private CompletableFuture<Void> departure(Removal removal) {
+  private CompletableFuture<Void> departure(RemovalCheck removal) {
     logger.info("Removing node {} from the cluster", removal.name());
     return removal.number() == log.self().number()
         ? CompletableFuture.completedFuture(null)
-        : departures.of(removal.number());
+        : removals.of(removal.number());
   }
 
   @Override
@@ -165,8 +165,8 @@ public final class Cluster implements ClusterControl {
                         throw new UnavailableException("the cluster has no leader: try again");
                       }
                       return leader.equals(log.self())
-                          ? desk.letLead(to)
-                          : asking.ask(leader, new PeerQuestion.LetLead(to));
+                          ? desk.transferLeadership(to)
+                          : peerClient.send(leader, new PeerQuestion.LetLead(to));
                     })
                 .thenAccept(
                     answer -> {

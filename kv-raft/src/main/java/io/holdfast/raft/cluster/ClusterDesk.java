@@ -20,7 +20,7 @@ public final class ClusterDesk {
   private static final Logger logger = LoggerFactory.getLogger(ClusterDesk.class);
 
   private final ClusterLog log;
-  private final RosterEdits edits;
+  private final MemberListUpdater edits;
   private final Supplier<Set<Member>> voters;
   private final Supplier<Set<Member>> coming;
   private final String release;
@@ -29,7 +29,7 @@ public final class ClusterDesk {
   
   ClusterDesk(
       ClusterLog log,
-      RosterEdits edits,
+      MemberListUpdater edits,
       Supplier<Set<Member>> voters,
       Supplier<Set<Member>> coming) {
     this.voters = voters;
@@ -68,7 +68,7 @@ public final class ClusterDesk {
 
   private CompletableFuture<Answer> answer(PeerQuestion question) {
     if (question instanceof PeerQuestion.LetLead lead) {
-      return letLead(lead.to());
+      return transferLeadership(lead.to());
     }
     if (question instanceof PeerQuestion.MayJoin join) {
       return mayJoin(join.member(), join.claim());
@@ -115,7 +115,7 @@ public final class ClusterDesk {
         clients);
   }
 
-  CompletableFuture<Answer> letLead(Member to) {
+  CompletableFuture<Answer> transferLeadership(Member to) {
     if (!log.leads()) {
       return refused(false, "the leader changed during the request: try again");
     }
@@ -128,11 +128,11 @@ public final class ClusterDesk {
     if (!log.voters().reaches(to)) {
       return refused(false, "node " + log.nameOf(to) + " cannot become leader because it is unreachable");
     }
-    String why = log.voters().transfer(to);
-    logger.info("Transferring leadership to {}{}", log.nameOf(to), why == null ? "" : " failed: " + why);
-    return why == null
+    String reason = log.voters().transfer(to);
+    logger.info("Transferring leadership to {}{}", log.nameOf(to), reason == null ? "" : " failed: " + reason);
+    return reason == null
         ? CompletableFuture.completedFuture(new Answer.Done())
-        : refused(false, "could not transfer leadership to " + log.nameOf(to) + ": " + why);
+        : refused(false, "could not transfer leadership to " + log.nameOf(to) + ": " + reason);
   }
 
   /**
@@ -161,7 +161,7 @@ public final class ClusterDesk {
         .thenApply(roster -> new Answer.Done());
   }
 
-  private static CompletableFuture<Answer> refused(boolean forGood, String why) {
-    return CompletableFuture.completedFuture(new Answer.Refused(forGood, why));
+  private static CompletableFuture<Answer> refused(boolean forGood, String reason) {
+    return CompletableFuture.completedFuture(new Answer.Refused(forGood, reason));
   }
 }

@@ -26,7 +26,7 @@ public final class Founding implements Belonging {
 
   private final int self;
   private final Set<Integer> founders;
-  private final Consumer<String> keep;
+  private final Consumer<String> persist;
   private final Consumer<HoldfastException> onReplaced;
   private final SortedMap<Integer, Long> claims = new TreeMap<>();
   private final Set<Integer> bound = new HashSet<>();
@@ -37,23 +37,23 @@ public final class Founding implements Belonging {
  * Resumes bootstrap from a stored state.
  * @param self this node's number
  * @param founders the initial members' numbers; ignored after agreement
- * @param keep persists the encoded state
+ * @param persist persists the encoded state
  * @param onReplaced called once if the cluster bootstrapped with a different directory for this node; must stop the node asynchronously
  */
   public Founding(
       int self,
       Set<Integer> founders,
       Birth known,
-      Consumer<String> keep,
+      Consumer<String> persist,
       Consumer<HoldfastException> onReplaced) {
     this.self = self;
     this.founders = Set.copyOf(founders);
-    this.keep = keep;
+    this.persist = persist;
     this.onReplaced = onReplaced;
     this.birth = known;
     if (known instanceof Awaited awaited) {
       claims.put(self, awaited.claim());
-      bindOnceAllAreHeard();
+      commitIfAllReceived();
     } else if (known instanceof Agreed) {
       bound.add(self);
     }
@@ -101,7 +101,7 @@ public final class Founding implements Belonging {
     }
     if (birth instanceof Agreed mine && mine.equals(theirs)) {
       bound.add(number);
-      beginOnceAllAreBound(mine);
+      finishIfAllCommitted(mine);
     }
     return idOf(birth).equals(theirs.begun()) ? NOT_BEGUN : apart(theirs.begun());
   }
@@ -113,7 +113,7 @@ public final class Founding implements Belonging {
             "the nodes are bootstrapping different clusters: start both with the same list " + "of nodes, and either both with empty directories or both with their data");
       }
       claims.put(number, theirs.claim());
-      bindOnceAllAreHeard();
+      commitIfAllReceived();
       return NOT_BEGUN;
     }
     return birth instanceof Agreed mine && mine.has(number, theirs.claim())
@@ -122,27 +122,27 @@ public final class Founding implements Belonging {
             "the peer has a new data directory instead of its original one: if that was " + "lost, replace the node with 'holdfast cluster heal'");
   }
 
-  private void bindOnceAllAreHeard() {
+  private void commitIfAllReceived() {
     if (claims.keySet().containsAll(founders)) {
       bind(new Agreed(claims));
     }
   }
 
   private void bind(Agreed to) {
-    keep.accept(to.text());
+    persist.accept(to.text());
     birth = to;
     bound.add(self);
-    beginOnceAllAreBound(to);
+    finishIfAllCommitted(to);
   }
 
-  private void beginOnceAllAreBound(Agreed to) {
+  private void finishIfAllCommitted(Agreed to) {
     if (bound.equals(to.claims().keySet())) {
       begin(to.begun());
     }
   }
 
   private void begin(Begun begun) {
-    keep.accept(begun.text());
+    persist.accept(begun.text());
     birth = begun;
     logger.info("Cluster bootstrapped with id {}", begun.id());
   }

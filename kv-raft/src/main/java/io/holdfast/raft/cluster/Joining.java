@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
  * Obtains the cluster's permission before a new node participates in Raft. A token admits one directory, so a node that has lost its votes and log cannot reuse its identity (guarantee G13).
  */
 public final class Joining {
-  private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
   private Joining() {}
 
@@ -48,7 +48,7 @@ public final class Joining {
             }
           }
         }
-        TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos()); // allow time to connect
+        TimeUnit.NANOSECONDS.sleep(RETRY_DELAY.toNanos()); // allow time to connect
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -65,7 +65,7 @@ public final class Joining {
         link,
         whom,
         new PeerQuestion.MayJoin(self, claim).encode(),
-        ASK_TIMEOUT,
+        REQUEST_TIMEOUT,
         new PeerAnswer() {
           @Override
           public void answered(byte[] answer) {
@@ -77,16 +77,16 @@ public final class Joining {
           }
 
           @Override
-          public void notSent(String why) {
-            told.add(new Answer.Refused(false, why));
+          public void notSent(String reason) {
+            told.add(new Answer.Refused(false, reason));
           }
 
           @Override
-          public void lost(String why) {
-            told.add(new Answer.Refused(false, why));
+          public void lost(String reason) {
+            told.add(new Answer.Refused(false, reason));
           }
         });
-    Answer answer = told.poll(2 * ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    Answer answer = told.poll(2 * REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     return answer == null ? new Answer.Refused(false, "the request timed out") : answer;
   }
 }

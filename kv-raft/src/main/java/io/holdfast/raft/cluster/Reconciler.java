@@ -17,18 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles the Raft configuration with the member list, one step at a time. The leader changes voters, and each node updates its own address. A new leader resumes unfinished work. Calls to {@link #look} must not overlap.
+ * Reconciles the Raft configuration with the member list, one step at a time. The leader changes voters, and each node updates its own address. A new leader resumes unfinished work. Calls to {@link #poll} must not overlap.
  */
 final class Reconciler {
   private static final Logger logger = LoggerFactory.getLogger(Reconciler.class);
 
   private final AddressBook book;
   private final ClusterLog log;
-  private final RosterEdits edits;
-  private final Asking asking;
+  private final MemberListUpdater edits;
+  private final PeerClient peerClient;
   private final @Nullable InetSocketAddress ownAddress;
   private final AtomicBoolean busy = new AtomicBoolean();
-  private volatile String lastTrouble = "";
+  private volatile String lastFailure = "";
 
   /**
  * The previous voters, while a change may be in progress.
@@ -47,13 +47,13 @@ final class Reconciler {
   Reconciler(
       AddressBook book,
       ClusterLog log,
-      RosterEdits edits,
-      Asking asking,
+      MemberListUpdater edits,
+      PeerClient peerClient,
       @Nullable InetSocketAddress ownAddress) {
     this.book = book;
     this.log = log;
     this.edits = edits;
-    this.asking = asking;
+    this.peerClient = peerClient;
     this.ownAddress = ownAddress;
   }
 
@@ -79,7 +79,7 @@ final class Reconciler {
   /**
  * Starts the next step unless one is running. Never blocks.
  */
-  void look() {
+  void poll() {
     if (!busy.compareAndSet(false, true)) {
       return;
     }
@@ -105,7 +105,7 @@ final class Reconciler {
   }
 
   private boolean writeFirst(Roster founding) {
-    return until(log.submit(new Command.SetMembers(0, founding.text())), "write the initial member list");
+    return track(log.submit(new Command.SetMembers(0, founding.text())), "write the initial member list");
   }
 
   private boolean changeVoters(Roster roster) {
@@ -116,12 +116,12 @@ final class Reconciler {
     }
     before = Set.of(); // no local change is in progress
     Set<Member> next =
-        Target.next(now, roster.members(), each -> each.equals(log.self()) || voters.reaches(each));
+        VoterPlanner.next(now, roster.members(), each -> each.equals(log.self()) || voters.reaches(each));
     if (next.equals(now)) {
       return moveSelf(roster);
     }
     if (!next.contains(log.self())) {
-      letAnotherLead(voters, next);
+      transferLeadership(voters, next);
       return false;
     }
     coming = next;
@@ -134,12 +134,12 @@ final class Reconciler {
     before = now;
     voters.change(
         next,
-        why -> {
-          if (why == null) {
-            lastTrouble = "";
+        reason -> {
+          if (reason == null) {
+            lastFailure = "";
             logger.info("The voters are {}", names(next));
           } else {
-            trouble("change the voters to " + names(next), why);
+            logFailure("change the voters to " + names(next), reason);
           }
           coming = Set.of();
           busy.set(false);
@@ -150,16 +150,16 @@ final class Reconciler {
   /**
  * Transfers leadership so that the next leader can remove this node.
  */
-  private void letAnotherLead(Voters voters, Set<Member> next) {
+  private void transferLeadership(Voters voters, Set<Member> next) {
     next.stream()
         .filter(voters::reaches)
         .min(Comparator.comparingInt(Member::number))
         .ifPresent(
-            heir -> {
-              logger.info("Transferring leadership to {} before leaving the cluster", log.nameOf(heir));
-              String why = voters.transfer(heir);
-              if (why != null) {
-                trouble("make " + log.nameOf(heir) + " the leader", why);
+            successor -> {
+              logger.info("Transferring leadership to {} before leaving the cluster", log.nameOf(successor));
+              String reason = voters.transfer(successor);
+              if (reason != null) {
+                logFailure("make " + log.nameOf(successor) + " the leader", reason);
               }
             });
   }
@@ -174,22 +174,22 @@ final class Reconciler {
     if (moved.isAt(listed.get())) {
       return false;
     }
-    CompletableFuture<?> told =
+    CompletableFuture<?> update =
         log.leads()
             ? edits.edit(now -> now.moved(moved.name(), own))
-            : tellSomebody(
+            : notifyAnyPeer(
                 roster, new PeerQuestion.HaveMoved(log.self(), moved.host(), moved.port()));
-    return until(told, "publish this node's new address");
+    return track(update, "publish this node's new address");
   }
 
   /**
  * Notifies any reachable peer. The leader may be unknown, since it still uses the old address.
  */
-  private CompletableFuture<?> tellSomebody(Roster roster, PeerQuestion news) {
+  private CompletableFuture<?> notifyAnyPeer(Roster roster, PeerQuestion news) {
     return roster.members().stream()
         .filter(each -> !each.equals(log.self()) && log.voters().reaches(each))
         .findAny()
-        .map(each -> asking.ask(each, news).thenAccept(Reconciler::requireDone))
+        .map(each -> peerClient.send(each, news).thenAccept(Reconciler::requireDone))
         .orElseGet(
             () ->
                 CompletableFuture.failedFuture(
@@ -202,12 +202,12 @@ final class Reconciler {
     }
   }
 
-  private boolean until(CompletableFuture<?> step, String what) {
+  private boolean track(CompletableFuture<?> step, String what) {
     var unused =
         step.handle(
             (done, failure) -> {
               if (failure != null) {
-                trouble(what, String.valueOf(failure.getMessage()));
+                logFailure(what, String.valueOf(failure.getMessage()));
               }
               busy.set(false);
               return done;
@@ -218,10 +218,10 @@ final class Reconciler {
   /**
  * Logs a failure unless it repeats the previous one.
  */
-  private void trouble(String what, String why) {
-    String both = what + ": " + why;
-    if (!both.equals(lastTrouble)) {
-      lastTrouble = both;
+  private void logFailure(String what, String reason) {
+    String both = what + ": " + reason;
+    if (!both.equals(lastFailure)) {
+      lastFailure = both;
       logger.warn("Could not {}; still trying", both);
     }
   }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /** One node's membership in a consensus group. Thread-safe. */
-public sealed interface ConsensusGroup extends AutoCloseable permits EngineGroup, SoleGroup {
+public sealed interface ConsensusGroup extends AutoCloseable permits EngineGroup, StandaloneGroup {
   /**
  * A factory for groups, normally {@link ConsensusGroup#open}.
  */
@@ -33,10 +33,10 @@ public sealed interface ConsensusGroup extends AutoCloseable permits EngineGroup
       PeerLink link,
       Executor background,
       Replica replica) {
-    EngineMessages.quiet();
+    JRaftProtobuf.quiet();
     storage.snapshots().requireCovers(storage.log().firstIndex());
-    return SoleVoter.of(settings, storage, replica::voting).holds()
-        ? SoleGroup.open(settings, storage, background, replica)
+    return SoleVoter.of(settings, storage, replica::voting).isSoleVoter()
+        ? StandaloneGroup.open(settings, storage, background, replica)
         : EngineGroup.open(settings, storage, link, background, replica);
   }
 

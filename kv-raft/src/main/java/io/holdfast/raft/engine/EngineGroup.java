@@ -41,7 +41,7 @@ public final class EngineGroup implements ConsensusGroup {
 
   private final Node node;
   private final PeerId self;
-  private final EngineLog log;
+  private final JRaftLogStorage log;
   private final SoleVoter sole;
   private final SnapshotFolder snapshots;
   private final PeerLink link;
@@ -50,7 +50,7 @@ public final class EngineGroup implements ConsensusGroup {
   private EngineGroup(
       Node node,
       PeerId self,
-      EngineLog log,
+      JRaftLogStorage log,
       SoleVoter sole,
       SnapshotFolder snapshots,
       PeerLink link) {
@@ -69,18 +69,18 @@ public final class EngineGroup implements ConsensusGroup {
       PeerLink link,
       Executor background,
       Replica replica) {
-    EngineMessages.quiet();
+    JRaftProtobuf.quiet();
     storage.snapshots().requireCovers(storage.log().firstIndex());
-    var start = new StartReport(replica);
+    var start = new FailureRecordingReplica(replica);
     PeerId self = settings.self().peer();
     var sole = SoleVoter.of(settings, storage, start::voting);
-    var log = new EngineLog(storage.log(), start, sole);
+    var log = new JRaftLogStorage(storage.log(), start, sole);
     var services =
-        new EngineServices(
+        new JRaftServices(
             log,
-            new EngineVote(storage.vote(), start),
-            new EngineSnapshots(storage.snapshots(), sole, settings.self()));
-    var options = EngineOptions.of(settings, services, link, new EngineReplica(start, background));
+            new JRaftMetaStorage(storage.vote(), start),
+            new JRaftSnapshotStorage(storage.snapshots(), sole, settings.self()));
+    var options = JRaftOptions.of(settings, services, link, new JRaftStateMachine(start, background));
     // Never unregistered, because other groups in this JVM may use the same node number.
     NodeManager.getInstance().addAddress(self.getEndpoint());
     loadEngine();
@@ -91,7 +91,7 @@ public final class EngineGroup implements ConsensusGroup {
       throw start.failure(settings);
     }
     link.serve(
-        new EngineRequests(
+        new JRaftRequestHandler(
             (RaftServerService) node, new SnapshotChunks(storage.snapshots()), start));
     settings.founders().stream()
         .filter(each -> !each.equals(settings.self()))
@@ -101,7 +101,7 @@ public final class EngineGroup implements ConsensusGroup {
 
   private static void loadEngine() {
     try {
-      QuietSignals.load(NODE_CLASS);
+      SignalGuard.load(NODE_CLASS);
     } catch (ClassNotFoundException e) {
       throw new IllegalStateException(
           "JRaft is not on the class path: " + NODE_CLASS, e);
@@ -151,12 +151,12 @@ public final class EngineGroup implements ConsensusGroup {
 
   @Override
   public Optional<Voters> voters() {
-    return Optional.of(new EngineVoters(node, link));
+    return Optional.of(new JRaftVoters(node, link));
   }
 
   @Override
   public boolean isSoleVoter() {
-    return sole.holds();
+    return sole.isSoleVoter();
   }
 
   @Override
@@ -171,7 +171,7 @@ public final class EngineGroup implements ConsensusGroup {
               if (status.isOk()) {
                 confirmation.confirmed();
               } else {
-                confirmation.failed(() -> EngineFailures.ofRead(status));
+                confirmation.failed(() -> JRaftErrors.ofRead(status));
               }
             }
           });
@@ -204,7 +204,7 @@ public final class EngineGroup implements ConsensusGroup {
       node.snapshot(
           taken -> {
             if (taken.isOk()) {
-              cutToNewest(done);
+              compactToLatest(done);
             } else {
               logger.info("Could not compact the log: {}", taken);
               done.run();
@@ -219,12 +219,12 @@ public final class EngineGroup implements ConsensusGroup {
   /**
  * JRaft retains the log since the previous snapshot. A second snapshot request compacts it up to the one just taken.
  */
-  private void cutToNewest(Runnable done) {
+  private void compactToLatest(Runnable done) {
     long index = snapshots.latest().map(each -> each.meta().lastIncludedIndex()).orElse(0L);
     node.snapshot(
         cut -> {
           if (cut.isOk()) {
-            log.givenUpBefore(index + 1);
+            log.allowCompactionBefore(index + 1);
           }
           done.run();
         });

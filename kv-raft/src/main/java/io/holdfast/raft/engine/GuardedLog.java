@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds failure handling to log writes (guarantees G15, G16). A fault stops the node before the call returns. A full disk instead blocks until there is space, because the log is known to be unchanged. Each write returns whether it succeeded. <p>Only {@link #stopWaiting} and {@link #givenUpBefore} may be called from outside the writer thread.
+ * Adds failure handling to log writes (guarantees G15, G16). A fault stops the node before the call returns. A full disk instead blocks until there is space, because the log is known to be unchanged. Each write returns whether it succeeded. <p>Only {@link #stopWaiting} and {@link #allowCompactionBefore} may be called from outside the writer thread.
  */
 final class GuardedLog {
-  private static final Duration BETWEEN_TRIES = Duration.ofMillis(100);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private static final Logger logger = LoggerFactory.getLogger(GuardedLog.class);
 
@@ -28,7 +28,7 @@ final class GuardedLog {
   /**
  * Entries before this index may be compacted by a write that is waiting for space.
  */
-  private volatile long givenUp;
+  private volatile long compactableBefore;
 
   GuardedLog(SegmentedLog log, Replica replica) {
     this.log = log;
@@ -46,12 +46,12 @@ final class GuardedLog {
  * Takes a supplier so that encoding failures are handled too.
  */
   boolean append(Supplier<List<LogRecord>> batch) {
-    return written(() -> log.append(batch.get()));
+    return write(() -> log.append(batch.get()));
   }
 
   boolean truncateBefore(long firstKept) {
     long firstBefore = log.firstIndex();
-    boolean cut = written(() -> log.truncateBefore(firstKept));
+    boolean cut = write(() -> log.truncateBefore(firstKept));
     if (cut && log.firstIndex() > firstBefore) {
       logger.info(
           "Compacted the log; it now holds entries {} to {}",
@@ -62,14 +62,14 @@ final class GuardedLog {
   }
 
   boolean truncateAfter(long lastKept) {
-    return written(() -> log.truncateAfter(lastKept));
+    return write(() -> log.truncateAfter(lastKept));
   }
 
   boolean reset(long nextIndex) {
-    return written(() -> log.reset(nextIndex));
+    return write(() -> log.reset(nextIndex));
   }
 
-  private boolean written(Runnable step) {
+  private boolean write(Runnable step) {
     try {
       return whenThereIsSpace(step);
     } catch (HoldfastException e) {
@@ -85,8 +85,8 @@ final class GuardedLog {
   /**
  * Lets a blocked write perform the compaction queued behind it. {@code firstKept} must match that compaction.
  */
-  void givenUpBefore(long firstKept) {
-    givenUp = firstKept;
+  void allowCompactionBefore(long firstKept) {
+    compactableBefore = firstKept;
   }
 
   private boolean whenThereIsSpace(Runnable step) {
@@ -94,7 +94,7 @@ final class GuardedLog {
     while (true) {
       try {
         if (waited) {
-          log.truncateBefore(Math.max(givenUp, log.firstIndex()));
+          log.truncateBefore(Math.max(compactableBefore, log.firstIndex()));
         }
         step.run();
         if (waited) {
@@ -104,16 +104,16 @@ final class GuardedLog {
       } catch (DiskFullException e) {
         waited = true;
         replica.diskFull(e);
-        if (closes()) {
+        if (awaitClose()) {
           return false;
         }
       }
     }
   }
 
-  private boolean closes() {
+  private boolean awaitClose() {
     try {
-      return closing.await(BETWEEN_TRIES.toMillis(), TimeUnit.MILLISECONDS);
+      return closing.await(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return true;

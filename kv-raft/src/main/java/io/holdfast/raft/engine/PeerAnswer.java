@@ -12,10 +12,10 @@ public interface PeerAnswer {
   /**
  * Reports that the request was definitely not sent.
  */
-  void notSent(String why);
+  void notSent(String reason);
 
   /**
  * Reports that no response will arrive, although the peer may have received the request.
  */
-  void lost(String why);
+  void lost(String reason);
 }

@@ -14,10 +14,10 @@ record ProposalClosure(Proposal proposal) implements TaskClosure {
 
   @Override
   public void run(Status status) {
-    if (EngineFailures.isNotLed(status)) {
-      proposal.notLed(() -> EngineFailures.ofProposal(status));
+    if (JRaftErrors.isNotLeader(status)) {
+      proposal.notLed(() -> JRaftErrors.ofProposal(status));
     } else if (!status.isOk()) {
-      proposal.failed(() -> EngineFailures.ofProposal(status));
+      proposal.failed(() -> JRaftErrors.ofProposal(status));
     }
   }
 }

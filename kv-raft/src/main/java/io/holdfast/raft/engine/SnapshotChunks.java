@@ -17,7 +17,7 @@ final class SnapshotChunks {
   /**
  * The maximum chunk size, which bounds memory use on both nodes.
  */
-  static final int MOST_BYTES = 1 << 20;
+  static final int MAX_BYTES = 1 << 20;
 
   private final SnapshotFolder folder;
 
@@ -41,14 +41,14 @@ final class SnapshotChunks {
       return refusal(request);
     }
     long left = found.fileBytes() - request.getOffset();
-    var piece = ByteBuffer.allocate((int) Math.min(left, Math.min(request.getCount(), MOST_BYTES)));
-    if (!found.read(piece, request.getOffset())) {
+    var chunk = ByteBuffer.allocate((int) Math.min(left, Math.min(request.getCount(), MAX_BYTES)));
+    if (!found.read(chunk, request.getOffset())) {
       return refusal(request);
     }
-    piece.flip();
-    int read = piece.remaining();
+    chunk.flip();
+    int read = chunk.remaining();
     return GetFileResponse.newBuilder()
-        .setData(ByteString.copyFrom(piece))
+        .setData(ByteString.copyFrom(chunk))
         .setReadSize(read)
         .setEof(read == left)
         .build();

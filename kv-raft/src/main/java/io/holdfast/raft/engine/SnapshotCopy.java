@@ -30,19 +30,19 @@ final class SnapshotCopy extends SnapshotCopier {
   /**
  * Well above the time a healthy disk needs for one chunk.
  */
-  private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final Duration REST = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   /**
  * The leader verifies the whole file before sending the first chunk.
  */
-  private static final Duration FIRST_PIECE_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration FIRST_CHUNK_TIMEOUT = Duration.ofMinutes(2);
 
   private final SnapshotFolder folder;
   private final SnapshotSource source;
   private final RaftClientService client;
-  private final EngineSnapshots snapshots;
+  private final JRaftSnapshotStorage snapshots;
   private final Thread thread;
 
   private volatile boolean cancelled;
@@ -53,7 +53,7 @@ final class SnapshotCopy extends SnapshotCopier {
       SnapshotFolder folder,
       SnapshotSource source,
       RaftClientService client,
-      EngineSnapshots snapshots,
+      JRaftSnapshotStorage snapshots,
       ThreadFactory threads) {
     this.folder = folder;
     this.source = source;
@@ -101,26 +101,26 @@ final class SnapshotCopy extends SnapshotCopier {
     try {
       fetch();
     } catch (IOException | RuntimeException | Error e) {
-      rest();
+      backOff();
       // JRaft must never treat a partial download as complete.
       failed(e);
     }
   }
 
   private void fetch() throws IOException {
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     long copied = 0;
     try (var draft = folder.beginCopy()) {
       boolean whole = false;
       while (!whole && !cancelled) {
-        GetFileResponse piece = piece(copied);
-        byte[] bytes = piece.getData().toByteArray();
-        if (bytes.length == 0 && !piece.getEof()) {
+        GetFileResponse chunk = chunk(copied);
+        byte[] bytes = chunk.getData().toByteArray();
+        if (bytes.length == 0 && !chunk.getEof()) {
           throw new IOException(source + " returned no data at byte " + copied);
         }
         draft.sink().write(bytes);
         copied += bytes.length;
-        whole = piece.getEof();
+        whole = chunk.getEof();
       }
       if (!whole) {
         setError(RaftError.ECANCELED, "the download of %s was cancelled", source);
@@ -130,17 +130,17 @@ final class SnapshotCopy extends SnapshotCopier {
     }
     reader = snapshots.open();
     logger.info(
-        "Downloaded {}: {} bytes in {}", source, copied, DurationText.display(Duration.ofNanos(System.nanoTime() - began)));
+        "Downloaded {}: {} bytes in {}", source, copied, DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // the closure receives the result
-  private GetFileResponse piece(long offset) {
+  private GetFileResponse chunk(long offset) {
     var request =
         GetFileRequest.newBuilder()
             .setReaderId(source.index())
             .setFilename(SnapshotSource.FILE)
             .setOffset(offset)
-            .setCount(SnapshotChunks.MOST_BYTES)
+            .setCount(SnapshotChunks.MAX_BYTES)
             .setReadPartly(true)
             .build();
     var answer = new CompletableFuture<GetFileResponse>();
@@ -152,7 +152,7 @@ final class SnapshotCopy extends SnapshotCopier {
     client.getFile(
         source.leader().peer().getEndpoint(),
         request,
-        (int) (offset == 0 ? FIRST_PIECE_TIMEOUT : PIECE_TIMEOUT).toMillis(),
+        (int) (offset == 0 ? FIRST_CHUNK_TIMEOUT : CHUNK_TIMEOUT).toMillis(),
         new RpcResponseClosureAdapter<GetFileResponse>() {
           @Override
           public void run(Status status) {
@@ -170,14 +170,14 @@ final class SnapshotCopy extends SnapshotCopier {
   /**
  * Backs off after a failure, because the leader retries immediately even if the disk is still full.
  */
-  private void rest() {
+  private void backOff() {
     var end = new CompletableFuture<GetFileResponse>();
     waiting = end;
     if (cancelled) {
       return;
     }
     try {
-      end.get(REST.toMillis(), TimeUnit.MILLISECONDS);
+      end.get(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException over) {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether this node is the only voter in every configuration it has seen. Once false, this stays false. Thread-safe. <p>While it is true, no other node can acknowledge a write, because adding a voter requires an entry in this node's log. {@link #met} must therefore be called before an append returns (guarantee G1). <p>It also reports the old and new voters of the latest configuration seen. After a restart, that may be the snapshot's until the next leader writes its own.
+ * Tracks whether this node is the only voter in every configuration it has seen. Once false, this stays false. Thread-safe. <p>While it is true, no other node can acknowledge a write, because adding a voter requires an entry in this node's log. {@link #onConfiguration} must therefore be called before an append returns (guarantee G1). <p>It also reports the old and new voters of the latest configuration seen. After a restart, that may be the snapshot's until the next leader writes its own.
  */
 final class SoleVoter {
   private final PeerId self;
@@ -29,18 +29,18 @@ final class SoleVoter {
   static SoleVoter of(
       GroupSettings settings, GroupStorage storage, Consumer<Set<Member>> onVoters) {
     var sole = new SoleVoter(settings.self().peer(), onVoters);
-    sole.met(settings.founders().stream().map(Member::peer).toList(), null);
+    sole.onConfiguration(settings.founders().stream().map(Member::peer).toList(), null);
     storage
         .snapshots()
         .latest()
-        .ifPresent(each -> new EngineSnapshotReader(each, sole, settings.self()).load());
+        .ifPresent(each -> new JRaftSnapshotReader(each, sole, settings.self()).load());
     storage
         .log()
         .forEach(
-            EntryForm.CONFIGURATION,
+            LogEntryCodec.CONFIGURATION,
             found -> {
-              LogEntry members = EntryForm.entry(found);
-              sole.met(members.getPeers(), members.getOldPeers());
+              LogEntry members = LogEntryCodec.entry(found);
+              sole.onConfiguration(members.getPeers(), members.getOldPeers());
             });
     return sole;
   }
@@ -48,7 +48,7 @@ final class SoleVoter {
   /**
  * Records a configuration. {@code before} holds the old voters during joint consensus.
  */
-  void met(@Nullable List<PeerId> voters, @Nullable List<PeerId> before) {
+  void onConfiguration(@Nullable List<PeerId> voters, @Nullable List<PeerId> before) {
     boolean single = voters != null && voters.size() == 1 && voters.get(0).equals(self);
     if (!single || (before != null && !before.isEmpty())) {
       alone = false;
@@ -61,7 +61,7 @@ final class SoleVoter {
             .collect(Collectors.toUnmodifiableSet()));
   }
 
-  boolean holds() {
+  boolean isSoleVoter() {
     return alone;
   }
 }

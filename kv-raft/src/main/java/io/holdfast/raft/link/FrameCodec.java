@@ -30,7 +30,7 @@ final class FrameCodec {
 
   private static final class Decoder extends LengthFieldBasedFrameDecoder {
     Decoder(int mostFrameBytes) {
-      super(mostFrameBytes, 0, FrameForm.LENGTH_BYTES, 0, FrameForm.LENGTH_BYTES);
+      super(mostFrameBytes, 0, FrameFormat.LENGTH_BYTES, 0, FrameFormat.LENGTH_BYTES);
     }
 
     @Override
@@ -40,7 +40,7 @@ final class FrameCodec {
         return null;
       }
       try {
-        return FrameForm.read(frame);
+        return FrameFormat.read(frame);
       } finally {
         frame.release();
       }
@@ -54,13 +54,13 @@ final class FrameCodec {
 
     @Override
     protected ByteBuf allocateBuffer(ChannelHandlerContext ctx, LinkFrame frame, boolean direct) {
-      return ctx.alloc().ioBuffer(FrameForm.sizeBound(frame));
+      return ctx.alloc().ioBuffer(FrameFormat.sizeBound(frame));
     }
 
     @Override
     protected void encode(ChannelHandlerContext ctx, LinkFrame frame, ByteBuf out)
         throws IOException {
-      FrameForm.write(frame, out);
+      FrameFormat.write(frame, out);
     }
   }
 }

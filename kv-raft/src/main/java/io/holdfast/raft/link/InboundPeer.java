@@ -26,14 +26,14 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
   private final Supplier<@Nullable PeerRequests> requests;
   private final Executor threads;
   private final Mailbox inOrder;
-  private final RefusalLog refusals;
+  private final RejectionLog refusals;
   private @Nullable Endpoint from;
 
   InboundPeer(
       LinkOptions options,
       Supplier<@Nullable PeerRequests> requests,
       Executor threads,
-      RefusalLog refusals) {
+      RejectionLog refusals) {
     this.options = options;
     this.requests = requests;
     this.threads = threads;
@@ -52,7 +52,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
                 ctx.close();
               }
             },
-            options.greetingTimeout().toMillis(),
+            options.handshakeTimeout().toMillis(),
             TimeUnit.MILLISECONDS);
     ctx.fireChannelActive();
   }
@@ -60,7 +60,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, LinkFrame frame) {
     if (from == null) {
-      greet(ctx, frame);
+      handshake(ctx, frame);
     } else if (frame instanceof LinkFrame.Request request) {
       // The peer may have been removed or replaced since the handshake.
       String against = options.refusal().apply(from);
@@ -76,15 +76,15 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
     }
   }
 
-  private void greet(ChannelHandlerContext ctx, LinkFrame frame) {
+  private void handshake(ChannelHandlerContext ctx, LinkFrame frame) {
     if (!(frame instanceof LinkFrame.Hello hello)) {
       throw new MalformedFrameException(
           "received a " + frame.getClass().getSimpleName() + " frame before the handshake");
     }
-    String wrong = wrongWith(hello);
+    String wrong = rejectionReason(hello);
     LinkSecurity security = options.security();
     if (wrong == null && security != null) {
-      wrong = security.wrongWith(ctx.pipeline(), hello.from());
+      wrong = security.rejectionReason(ctx.pipeline(), hello.from());
     }
     if (wrong != null) {
       refuse(ctx, hello.from(), wrong);
@@ -102,15 +102,15 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
     }
   }
 
-  private void refuse(ChannelHandlerContext ctx, Endpoint peer, String why) {
-    refusals.refused(options.nameOf(peer), ctx.channel().remoteAddress(), why);
-    ctx.writeAndFlush(new LinkFrame.Refusal(why)).addListener(ChannelFutureListener.CLOSE);
+  private void refuse(ChannelHandlerContext ctx, Endpoint peer, String reason) {
+    refusals.refused(options.nameOf(peer), ctx.channel().remoteAddress(), reason);
+    ctx.writeAndFlush(new LinkFrame.Refusal(reason)).addListener(ChannelFutureListener.CLOSE);
   }
 
-  private @Nullable String wrongWith(LinkFrame.Hello hello) {
-    if (hello.version() != FrameForm.VERSION) {
+  private @Nullable String rejectionReason(LinkFrame.Hello hello) {
+    if (hello.version() != FrameFormat.VERSION) {
       return "the peer uses protocol version %d, this node version %d: upgrade the older one"
-          .formatted(hello.version(), FrameForm.VERSION);
+          .formatted(hello.version(), FrameFormat.VERSION);
     }
     if (hello.to().getIp().equals(options.self().getIp())
         && hello.to().getPort() < options.self().getPort()) {
@@ -134,10 +134,10 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
       return;
     }
     Executor chosen = handler.takesLong(request.content()) ? threads : inOrder;
-    chosen.execute(() -> carryOut(channel, handler, request));
+    chosen.execute(() -> execute(channel, handler, request));
   }
 
-  private static void carryOut(Channel channel, PeerRequests handler, LinkFrame.Request request) {
+  private static void execute(Channel channel, PeerRequests handler, LinkFrame.Request request) {
     try {
       handler.handle(request.content(), answer -> respond(channel, request.id(), answer));
     } catch (RuntimeException | Error e) {

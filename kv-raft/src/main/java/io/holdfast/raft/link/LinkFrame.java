@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 
 /**
- * An immutable frame of the peer protocol, encoded by {@link FrameForm}.
+ * An immutable frame of the peer protocol, encoded by {@link FrameFormat}.
  */
 sealed interface LinkFrame {
   /**

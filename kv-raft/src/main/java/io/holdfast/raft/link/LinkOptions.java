@@ -29,16 +29,16 @@ public record LinkOptions(
     int mostFrameBytes,
     Duration connectTimeout,
     Duration stalledAfter) {
-  private static final int MOST_FRAME_BYTES = 64 << 20;
+  private static final int MAX_FRAME_BYTES = 64 << 20;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration STALLED_AFTER = Duration.ofSeconds(2);
 
   /** Checks the ranges. */
   public LinkOptions {
-    if (mostFrameBytes < FrameForm.MOST_BESIDE_MESSAGE) {
+    if (mostFrameBytes < FrameFormat.MAX_OVERHEAD_BYTES) {
       throw new InvalidArgumentException(
           "the maximum frame size is " + mostFrameBytes + " bytes, expected at least "
-              + FrameForm.MOST_BESIDE_MESSAGE);
+              + FrameFormat.MAX_OVERHEAD_BYTES);
     }
   }
 
@@ -68,7 +68,7 @@ public record LinkOptions(
         addresses,
         peer -> null,
         null,
-        MOST_FRAME_BYTES,
+        MAX_FRAME_BYTES,
         CONNECT_TIMEOUT,
         STALLED_AFTER);
   }
@@ -104,7 +104,7 @@ public record LinkOptions(
   /**
  * Returns the timeout for an incoming handshake.
  */
-  Duration greetingTimeout() {
+  Duration handshakeTimeout() {
     return security == null ? connectTimeout : connectTimeout.plus(LinkTls.HANDSHAKE);
   }
 

@@ -41,7 +41,7 @@ public record LinkSecurity(LinkTls tls, Names names) {
   /**
  * Returns the reason the certificate does not match {@code peer}, or null if it does.
  */
-  @Nullable String wrongWith(ChannelPipeline pipeline, Endpoint peer) {
+  @Nullable String rejectionReason(ChannelPipeline pipeline, Endpoint peer) {
     String name = names.of(peer);
     List<String> shown = shown(pipeline);
     if (name == null) {

@@ -27,7 +27,7 @@ public final class LinkTls {
  */
   static final Duration HANDSHAKE = Duration.ofSeconds(2);
 
-  private static final int MOST_FLIGHTS = 8;
+  private static final int MAX_FLIGHTS = 8;
   private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
   private final KeyFiles<Contexts> files;
@@ -69,7 +69,7 @@ public final class LinkTls {
               // LinkSecurity verifies the node name instead of the host name.
               .endpointIdentificationAlgorithm(null)
               .build();
-      rehearse(accepting, connecting);
+      selfTest(accepting, connecting);
       return new Contexts(accepting, connecting);
     } catch (IllegalArgumentException | SSLException e) {
       throw PemFiles.unusable(e, certificate, key, authorities);
@@ -79,13 +79,13 @@ public final class LinkTls {
   /**
  * Performs an in-memory handshake to detect certificates that peers would reject.
  */
-  private static void rehearse(SslContext accepting, SslContext connecting) throws SSLException {
+  private static void selfTest(SslContext accepting, SslContext connecting) throws SSLException {
     SslHandler server = accepting.newHandler(UnpooledByteBufAllocator.DEFAULT);
     SslHandler client = connecting.newHandler(UnpooledByteBufAllocator.DEFAULT);
     var one = new EmbeddedChannel(server);
     var other = new EmbeddedChannel(client);
     try {
-      for (int flight = 0; flight < MOST_FLIGHTS; flight++) {
+      for (int flight = 0; flight < MAX_FLIGHTS; flight++) {
         pass(other, one);
         pass(one, other);
       }

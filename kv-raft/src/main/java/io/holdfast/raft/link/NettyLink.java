@@ -49,7 +49,7 @@ public final class NettyLink implements PeerLink {
  */
   private static final WriteBufferWaterMark UNSENT = new WriteBufferWaterMark(32 << 20, 128 << 20);
 
-  private static final Duration LONGEST_SHUTDOWN = Duration.ofSeconds(5);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
   private final LinkOptions options;
   private final EventLoopGroup loops;
@@ -58,7 +58,7 @@ public final class NettyLink implements PeerLink {
   private final Bootstrap outbound;
   private final Map<Endpoint, OutboundPeer> peers = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final RefusalLog refusals = new RefusalLog();
+  private final RejectionLog refusals = new RejectionLog();
   private final Channel listening;
 
   private volatile @Nullable PeerRequests requests;
@@ -135,40 +135,40 @@ public final class NettyLink implements PeerLink {
 
   @Override
   public boolean isConnected(Endpoint peer) {
-    OutboundPeer way = way(peer);
-    return way != null && way.isConnected();
+    OutboundPeer outboundPeer = outboundPeer(peer);
+    return outboundPeer != null && outboundPeer.isConnected();
   }
 
   @Override
   public void send(Endpoint peer, Message request, InvokeCallback callback, Duration timeout)
       throws RemotingException {
-    OutboundPeer way = way(peer);
-    if (way == null) {
+    OutboundPeer outboundPeer = outboundPeer(peer);
+    if (outboundPeer == null) {
       throw new RemotingException("the peer transport is closing");
     }
     try {
-      way.send(request, callback, timeout);
+      outboundPeer.send(request, callback, timeout);
     } catch (RejectedExecutionException closing) {
       throw new RemotingException("the peer transport is closed", closing);
     }
   }
 
-  private @Nullable OutboundPeer way(Endpoint peer) {
+  private @Nullable OutboundPeer outboundPeer(Endpoint peer) {
     if (closed.get()) {
       return null;
     }
-    OutboundPeer way = peers.get(peer);
-    return way != null
-        ? way
+    OutboundPeer outboundPeer = peers.get(peer);
+    return outboundPeer != null
+        ? outboundPeer
         : peers.computeIfAbsent(
             peer, named -> new OutboundPeer(named, options, loops.next(), outbound, threads));
   }
 
   @Override
   public void disconnect(Endpoint peer) {
-    OutboundPeer way = closed.get() ? null : peers.get(peer);
-    if (way != null) {
-      way.disconnect();
+    OutboundPeer outboundPeer = closed.get() ? null : peers.get(peer);
+    if (outboundPeer != null) {
+      outboundPeer.disconnect();
     }
   }
 
@@ -185,7 +185,7 @@ public final class NettyLink implements PeerLink {
 
   private void shutDown() {
     loops
-        .shutdownGracefully(0, LONGEST_SHUTDOWN.toMillis(), TimeUnit.MILLISECONDS)
+        .shutdownGracefully(0, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .addListener(ended -> threads.shutdown());
   }
 }

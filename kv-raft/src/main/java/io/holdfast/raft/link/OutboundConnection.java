@@ -36,13 +36,13 @@ final class OutboundConnection {
     /**
  * Called when the handshake succeeds.
  */
-    void welcomed(OutboundConnection which);
+    void handshakeCompleted(OutboundConnection which);
 
     /**
  * Called last, when the connection closes or fails to open.
- * @param byIntent whether either node rejected the other, which needs operator action
+ * @param rejected whether either node rejected the other, which needs operator action
  */
-    void ended(OutboundConnection which, String why, boolean byIntent);
+    void ended(OutboundConnection which, String reason, boolean rejected);
   }
 
   /**
@@ -51,7 +51,7 @@ final class OutboundConnection {
   private record Call(InvokeCallback callback, Executor executor, int bytes, long deadline) {}
 
   private static final Duration TICK = Duration.ofMillis(50);
-  private static final Duration GREET_AGAIN = Duration.ofMillis(50);
+  private static final Duration HANDSHAKE_RETRY_DELAY = Duration.ofMillis(50);
 
   /**
  * The minimum assumed bandwidth, used to extend timeouts for large requests.
@@ -69,11 +69,11 @@ final class OutboundConnection {
 
   private @Nullable Channel channel;
   private boolean over;
-  private boolean byIntent;
-  private String why = "the connection was closed";
+  private boolean rejected;
+  private String reason = "the connection was closed";
   private long nextId;
   private long unansweredBytes;
-  private long heard;
+  private long lastReceived;
 
   OutboundConnection(
       Endpoint peer,
@@ -137,7 +137,7 @@ final class OutboundConnection {
     }
     long id = ++nextId;
     unansweredBytes += bytes;
-    calls.put(id, new Call(callback, executor, bytes, deadline + patience()));
+    calls.put(id, new Call(callback, executor, bytes, deadline + transferAllowance()));
     on.writeAndFlush(new LinkFrame.Request(id, request))
         .addListener(
             (ChannelFuture sent) -> {
@@ -150,7 +150,7 @@ final class OutboundConnection {
   /**
  * Returns the extra time allowed for transferring the pending requests.
  */
-  private long patience() {
+  private long transferAllowance() {
     return TimeUnit.SECONDS.toNanos(unansweredBytes) / SLOWEST_BYTES_PER_SECOND;
   }
 
@@ -173,19 +173,19 @@ final class OutboundConnection {
   private void connected(ChannelFuture connecting) {
     if (connecting.isSuccess()) {
       Channel made = connecting.channel();
-      heard = System.nanoTime();
+      lastReceived = System.nanoTime();
       made.closeFuture().addListener(closed -> ended());
-      greet(made);
+      handshake(made);
       tick(made);
     } else {
-      why = String.valueOf(connecting.cause().getMessage());
+      reason = String.valueOf(connecting.cause().getMessage());
       ended();
     }
   }
 
-  private void greet(Channel made) {
+  private void handshake(Channel made) {
     made.writeAndFlush(
-        new LinkFrame.Hello(FrameForm.VERSION, options.cluster().told(), options.self(), peer));
+        new LinkFrame.Hello(FrameFormat.VERSION, options.cluster().told(), options.self(), peer));
   }
 
   private void ended() {
@@ -194,7 +194,7 @@ final class OutboundConnection {
     var waiting = new ArrayList<>(calls.values());
     calls.clear();
     waiting.forEach(call -> fail(call, lost()));
-    owner.ended(this, why, byIntent);
+    owner.ended(this, reason, rejected);
   }
 
   /**
@@ -212,12 +212,12 @@ final class OutboundConnection {
             late.add(id);
           }
         });
-    long silent = now - heard;
-    long longest = options.stalledAfter().toNanos() + patience();
+    long silent = now - lastReceived;
+    long longest = options.stalledAfter().toNanos() + transferAllowance();
     late.forEach(
         id -> end(id, null, new InvokeTimeoutException("the request to " + options.nameOf(peer) + " timed out")));
     if (silent > longest) {
-      why = "no response for " + DurationText.display(Duration.ofNanos(silent));
+      reason = "no response for " + DurationText.display(Duration.ofNanos(silent));
       close();
       return;
     }
@@ -236,58 +236,58 @@ final class OutboundConnection {
         made.pipeline().addLast(security.tls().connecting(made.alloc()));
       }
       FrameCodec.addTo(made.pipeline(), options.mostFrameBytes());
-      made.pipeline().addLast(new Answers());
+      made.pipeline().addLast(new ResponseHandler());
     }
   }
 
   /**
  * Handles frames from the peer.
  */
-  private final class Answers extends SimpleChannelInboundHandler<LinkFrame> {
+  private final class ResponseHandler extends SimpleChannelInboundHandler<LinkFrame> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, LinkFrame frame) {
-      heard = System.nanoTime();
+      lastReceived = System.nanoTime();
       if (frame instanceof LinkFrame.Response response) {
         end(response.id(), response.content(), null);
       } else if (frame instanceof LinkFrame.Failure failure) {
         end(failure.id(), null, new RemotingException(options.nameOf(peer) + ": " + failure.reason()));
       } else if (frame instanceof LinkFrame.Welcome) {
-        welcomed(ctx);
+        handshakeCompleted(ctx);
       } else if (frame instanceof LinkFrame.NotYet) {
         ctx.executor()
-            .schedule(() -> greet(ctx.channel()), GREET_AGAIN.toMillis(), TimeUnit.MILLISECONDS);
+            .schedule(() -> handshake(ctx.channel()), HANDSHAKE_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
       } else if (frame instanceof LinkFrame.Refusal refusal) {
-        giveUp("%s rejected %s: %s".formatted(options.nameOf(peer), options.ownName(), refusal.reason()));
+        abort("%s rejected %s: %s".formatted(options.nameOf(peer), options.ownName(), refusal.reason()));
       } else if (!(frame instanceof LinkFrame.Pong)) {
         throw new MalformedFrameException(
             "expected a response but received a " + frame.getClass().getSimpleName() + " frame");
       }
     }
 
-    private void welcomed(ChannelHandlerContext ctx) {
+    private void handshakeCompleted(ChannelHandlerContext ctx) {
       LinkSecurity security = options.security();
-      String wrong = security == null ? null : security.wrongWith(ctx.pipeline(), peer);
+      String wrong = security == null ? null : security.rejectionReason(ctx.pipeline(), peer);
       if (wrong == null) {
         ready = ctx.channel();
-        owner.welcomed(OutboundConnection.this);
+        owner.handshakeCompleted(OutboundConnection.this);
       } else {
-        giveUp("could not authenticate %s: %s".formatted(options.nameOf(peer), wrong));
+        abort("could not authenticate %s: %s".formatted(options.nameOf(peer), wrong));
       }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
       if (cause instanceof IOException && !(cause instanceof SSLException)) {
-        why = String.valueOf(cause.getMessage());
+        reason = String.valueOf(cause.getMessage());
         close();
       } else {
-        giveUp(LinkSecurity.explain(cause));
+        abort(LinkSecurity.explain(cause));
       }
     }
 
-    private void giveUp(String trouble) {
-      why = trouble;
-      byIntent = true;
+    private void abort(String trouble) {
+      reason = trouble;
+      rejected = true;
       close();
     }
   }

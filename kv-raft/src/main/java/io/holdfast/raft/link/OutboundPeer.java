@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains two connections to a peer: one for urgent requests (see {@link Urgency}) and one for bulk data, so that large entries cannot delay heartbeats and cause an election. <p>The bulk connection opens first, and the urgent one uses the same address. Losing the urgent connection closes both; the bulk connection can reconnect alone. <p>Any thread may send or check the connection. Other state is confined to one event loop.
+ * Maintains two connections to a peer: one for urgent requests (see {@link RequestPriority}) and one for bulk data, so that large entries cannot delay heartbeats and cause an election. <p>The bulk connection opens first, and the urgent one uses the same address. Losing the urgent connection closes both; the bulk connection can reconnect alone. <p>Any thread may send or check the connection. Other state is confined to one event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // scheduled tasks run unless the loop is closed
 final class OutboundPeer implements OutboundConnection.Owner {
@@ -27,10 +27,10 @@ final class OutboundPeer implements OutboundConnection.Owner {
   /**
  * The last logged connection state, which suppresses repeated messages.
  */
-  private enum Standing {
+  private enum State {
     NEW,
-    REACHED,
-    AWAY
+    CONNECTED,
+    DISCONNECTED
   }
 
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(50);
@@ -54,8 +54,8 @@ final class OutboundPeer implements OutboundConnection.Owner {
   private boolean bulkWelcomed;
   private boolean pausing;
   private Backoff backoff = newBackoff();
-  private Standing standing = Standing.NEW;
-  private String told = "";
+  private State state = State.NEW;
+  private String lastError = "";
 
   OutboundPeer(
       Endpoint peer, LinkOptions options, EventLoop loop, Bootstrap template, Executor callbacks) {
@@ -83,7 +83,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
   }
 
   void send(Message request, InvokeCallback callback, Duration timeout) throws RemotingException {
-    OutboundConnection chosen = Urgency.of(request) ? urgent : bulk;
+    OutboundConnection chosen = RequestPriority.of(request) ? urgent : bulk;
     if (chosen == null || !chosen.isReady()) {
       loop.execute(this::connect);
       throw new RemotingException("no connection to " + options.nameOf(peer) + " at this moment");
@@ -118,13 +118,13 @@ final class OutboundPeer implements OutboundConnection.Owner {
   }
 
   private void connect() {
-    if (closed || pausing || bulk != null || isNobody()) {
+    if (closed || pausing || bulk != null || isRemoved()) {
       return;
     }
     InetSocketAddress address = options.addresses().apply(peer);
     if (address == null) {
-      tellAway("its address is unknown");
-      again();
+      logDisconnect("its address is unknown");
+      scheduleReconnect();
     } else {
       var first = new OutboundConnection(peer, address, options, callbacks, this);
       bulk = first;
@@ -136,12 +136,12 @@ final class OutboundPeer implements OutboundConnection.Owner {
   /**
  * Returns whether the peer has left the cluster, so that reconnecting should stop.
  */
-  private boolean isNobody() {
+  private boolean isRemoved() {
     return options.refusal().apply(peer) != null;
   }
 
   @Override
-  public void welcomed(OutboundConnection which) {
+  public void handshakeCompleted(OutboundConnection which) {
     bulkWelcomed |= which == bulk;
     if (which != bulk) {
       reached();
@@ -157,17 +157,17 @@ final class OutboundPeer implements OutboundConnection.Owner {
 
   private void reached() {
     backoff = newBackoff();
-    told = "";
-    standing = Standing.REACHED;
+    lastError = "";
+    state = State.CONNECTED;
     logger.info("Connected from {} to {}", options.ownName(), options.nameOf(peer));
   }
 
   @Override
-  public void ended(OutboundConnection which, String why, boolean byIntent) {
-    if (byIntent) {
-      tellTrouble(why);
+  public void ended(OutboundConnection which, String reason, boolean rejected) {
+    if (rejected) {
+      logError(reason);
     } else if (!closed && (which == urgent || urgent == null)) {
-      tellAway(why);
+      logDisconnect(reason);
     }
     if (which == urgent) {
       urgent = null;
@@ -178,35 +178,35 @@ final class OutboundPeer implements OutboundConnection.Owner {
         // Heartbeats alone would sustain a leader that cannot replicate.
         close(urgent);
       }
-      again();
+      scheduleReconnect();
     }
   }
 
-  private void tellAway(String why) {
-    if (standing == Standing.NEW) {
-      logger.info("No connection from {} to {} yet: {}; still trying", options.ownName(), options.nameOf(peer), why);
-    } else if (standing == Standing.REACHED) {
+  private void logDisconnect(String reason) {
+    if (state == State.NEW) {
+      logger.info("No connection from {} to {} yet: {}; still trying", options.ownName(), options.nameOf(peer), reason);
+    } else if (state == State.CONNECTED) {
       logger.warn(
-          "Lost the connection from {} to {}: {}; reconnecting", options.ownName(), options.nameOf(peer), why);
+          "Lost the connection from {} to {}: {}; reconnecting", options.ownName(), options.nameOf(peer), reason);
     }
-    standing = Standing.AWAY;
+    state = State.DISCONNECTED;
   }
 
   /**
  * Logs an error that needs operator action, unless it repeats the last one.
  */
-  private void tellTrouble(String why) {
-    if (!why.equals(told)) {
-      told = why;
-      logger.error("No connection from {} to {}: {}", options.ownName(), options.nameOf(peer), why);
+  private void logError(String reason) {
+    if (!reason.equals(lastError)) {
+      lastError = reason;
+      logger.error("No connection from {} to {}: {}", options.ownName(), options.nameOf(peer), reason);
     }
-    standing = Standing.AWAY;
+    state = State.DISCONNECTED;
   }
 
   /**
  * Schedules a reconnect with backoff, unless closed.
  */
-  private void again() {
+  private void scheduleReconnect() {
     if (closed) {
       return;
     }

@@ -28,7 +28,7 @@ final class DiskReserve {
   /**
  * Reserves the space if it is available and not already reserved.
  */
-  void keep() {
+  void reserve() {
     if (kept) {
       return;
     }
@@ -65,7 +65,7 @@ final class DiskReserve {
   /**
  * Releases the reserved space.
  */
-  void give() {
+  void release() {
     try {
       disk.delete(path);
       kept = false;

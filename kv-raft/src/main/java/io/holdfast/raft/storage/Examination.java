@@ -77,7 +77,7 @@ public final class Examination {
             fault -> {});
     // Checksums include the directory ID, so they cannot be verified without the identity.
     var vote = identity == null ? null : vote(scope);
-    var log = new LogExamination(DataDirectory.logFolder(root), scope, findings);
+    var log = new LogVerifier(DataDirectory.logFolder(root), scope, findings);
     var range = identity == null ? null : log.run();
     if (identity != null) {
       snapshots(scope);
@@ -108,13 +108,13 @@ public final class Examination {
       }
       return null;
     }
-    return sound(() -> new IdentityFile(root, disk).look(), root.resolve(IdentityFile.NAME));
+    return verified(() -> new IdentityFile(root, disk).inspect(), root.resolve(IdentityFile.NAME));
   }
 
   private @Nullable Vote vote(StorageScope scope) throws IOException {
     var folder = DataDirectory.voteFolder(root);
     leftOvers(folder);
-    return sound(() -> VoteFile.look(folder, scope), folder);
+    return verified(() -> VoteFile.inspect(folder, scope), folder);
   }
 
   private void snapshots(StorageScope scope) throws IOException {
@@ -130,7 +130,7 @@ public final class Examination {
         findings.add(
             Finding.harmless(path, 0, "obsolete snapshot; the next start deletes it"));
       } else {
-        sound(() -> snapshots.add(snapshot(path, scope)), path);
+        verified(() -> snapshots.add(snapshot(path, scope)), path);
       }
     }
   }
@@ -156,10 +156,10 @@ public final class Examination {
  */
   private void compare(@Nullable Vote vote, @Nullable LogRange log) {
     long covered = snapshots.stream().mapToLong(SnapshotReport::lastRecord).max().orElse(0);
-    boolean sound =
+    boolean verified =
         findings.stream().noneMatch(each -> each.severity() != Finding.Severity.HARMLESS);
-    if (log != null && sound) {
-      sound(
+    if (log != null && verified) {
+      verified(
           () -> {
             SnapshotFolder.requireCovers(DataDirectory.snapshotFolder(root), covered, log.first());
             return true;
@@ -168,7 +168,7 @@ public final class Examination {
     }
     if (vote != null) {
       long term = snapshots.stream().mapToLong(SnapshotReport::term).max().orElse(0);
-      sound(
+      verified(
           () -> {
             VoteFile.requireReaches(
                 DataDirectory.voteFolder(root),
@@ -183,7 +183,7 @@ public final class Examination {
   private void leftOvers(Path folder) throws IOException {
     if (disk.exists(folder)) {
       for (var name : disk.list(folder)) {
-        if (name.endsWith(SegmentSupply.TEMPORARY)) {
+        if (name.endsWith(SegmentAllocator.TEMPORARY)) {
           findings.add(leftOver(folder.resolve(name)));
         }
       }
@@ -195,16 +195,16 @@ public final class Examination {
         file, 0, "temporary file left by a crash; it is ignored");
   }
 
-  private interface Look<T> {
+  private interface Check<T> {
     T run();
   }
 
   /**
  * Runs a check, or records its failure as a finding and returns null.
  */
-  private <T> @Nullable T sound(Look<T> look, Path file) {
+  private <T> @Nullable T verified(Check<T> check, Path file) {
     try {
-      return look.run();
+      return check.run();
     } catch (DamagedFileException e) {
       findings.add(Finding.damage(e));
     } catch (DirectoryRefusedException e) {

@@ -10,7 +10,7 @@ interface FileScrub extends AutoCloseable {
   /**
  * The approximate maximum number of bytes verified per step.
  */
-  int PIECE_BYTES = 256 << 10;
+  int CHUNK_BYTES = 256 << 10;
 
   /**
  * Verifies the next chunk and returns its size, or 0 if finished or the file is obsolete.

@@ -13,18 +13,18 @@ import java.security.SecureRandom;
  */
 final class IdentityFile {
   static final String NAME = "identity";
-  static final String TEMPORARY = NAME + SegmentSupply.TEMPORARY;
+  static final String TEMPORARY = NAME + SegmentAllocator.TEMPORARY;
 
   private static final long MAGIC = 0x686F6C64_6E6F6465L; // "holdnode"
   private static final int VERSION = 1;
 
   private final Path path;
-  private final SmallFile file;
+  private final AtomicFile file;
 
   IdentityFile(Path root, Disk disk) {
     this.path = root.resolve(NAME);
     var scope = StorageScope.standalone().over(disk);
-    this.file = new SmallFile(path, MAGIC, VERSION, scope, new FaultLatch(scope.onFault()));
+    this.file = new AtomicFile(path, MAGIC, VERSION, scope, new FaultLatch(scope.onFault()));
   }
 
   /**
@@ -79,13 +79,13 @@ final class IdentityFile {
   }
 
   Identity identity() {
-    return look().identity;
+    return inspect().identity;
   }
 
   /**
  * Reads the file without modifying it.
  */
-  Content look() {
+  Content inspect() {
     return decode(file.read());
   }
 

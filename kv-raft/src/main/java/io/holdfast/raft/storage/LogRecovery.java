@@ -150,7 +150,7 @@ final class LogRecovery implements AutoCloseable {
  */
   private void repair(LogIndex index) throws IOException {
     for (var name : disk.list(folder)) {
-      if (name.endsWith(SegmentSupply.TEMPORARY)) {
+      if (name.endsWith(SegmentAllocator.TEMPORARY)) {
         disk.delete(folder.resolve(name));
       }
     }

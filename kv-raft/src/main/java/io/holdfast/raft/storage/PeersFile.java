@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeersFile {
   static final String NAME = "peers";
-  static final String TEMPORARY = NAME + SegmentSupply.TEMPORARY;
+  static final String TEMPORARY = NAME + SegmentAllocator.TEMPORARY;
 
   private static final Logger logger = LoggerFactory.getLogger(PeersFile.class);
   private static final long MAGIC = 0x686F6C64_70656572L; // "holdpeer"
@@ -23,14 +23,14 @@ public final class PeersFile {
  */
   public record Peers(long version, String text) {}
 
-  private final SmallFile file;
+  private final AtomicFile file;
 
   /**
  * Creates an accessor. The file is created by the first {@link #write}.
  */
   public PeersFile(Path folder, StorageScope scope) {
     this.file =
-        new SmallFile(folder.resolve(NAME), MAGIC, VERSION, scope, new FaultLatch(scope.onFault()));
+        new AtomicFile(folder.resolve(NAME), MAGIC, VERSION, scope, new FaultLatch(scope.onFault()));
   }
 
   /**

@@ -15,14 +15,14 @@ final class SegmentChain {
 
   private final LogOptions options;
   private final LogIndex index;
-  private final SegmentSupply supply;
+  private final SegmentAllocator allocator;
   private final Deque<Segment> segments;
   private final FrameEncoder encoder = new FrameEncoder();
 
-  SegmentChain(LogOptions options, LogIndex index, SegmentSupply supply, List<Segment> segments) {
+  SegmentChain(LogOptions options, LogIndex index, SegmentAllocator allocator, List<Segment> segments) {
     this.options = options;
     this.index = index;
-    this.supply = supply;
+    this.allocator = allocator;
     this.segments = new ArrayDeque<>(segments);
   }
 
@@ -31,7 +31,7 @@ final class SegmentChain {
  */
   void begin() {
     if (segments.isEmpty()) {
-      segments.add(supply.next(header(1), 1));
+      segments.add(allocator.next(header(1), 1));
     }
     dropUnused();
   }
@@ -83,7 +83,7 @@ final class SegmentChain {
   private void roll(int sectors) throws IOException {
     var full = current();
     full.syncIfNeeded();
-    var next = supply.next(header(full.header().sequence() + 1), sectors);
+    var next = allocator.next(header(full.header().sequence() + 1), sectors);
     segments.addLast(next);
     full.writeControl(encoder, FrameKind.SEAL, next.header().sequence());
     full.sync();
@@ -101,7 +101,7 @@ final class SegmentChain {
     var first = index.locate(index.first());
     long kept = (first == null ? current() : first.segment()).header().sequence();
     while (segments.getFirst().header().sequence() < kept) {
-      supply.retire(segments.getFirst());
+      allocator.retire(segments.getFirst());
       segments.removeFirst();
     }
   }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SegmentScrub implements FileScrub {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentScrub.class);
-  private static final int PIECE_SECTORS = PIECE_BYTES / Sector.BYTES;
+  private static final int CHUNK_SECTORS = CHUNK_BYTES / Sector.BYTES;
 
   private final LogScrub log;
   private final Disk disk;
@@ -22,7 +22,7 @@ final class SegmentScrub implements FileScrub {
   private final int sectors;
   private final ByteBuffer sector = ByteBuffer.allocate(Sector.BYTES);
   private @Nullable DiskFile file;
-  private @Nullable ByteBuffer piece;
+  private @Nullable ByteBuffer chunk;
   private int at;
 
   SegmentScrub(LogScrub log, Disk disk, Segment segment) {
@@ -37,7 +37,7 @@ final class SegmentScrub implements FileScrub {
   public int next() {
     log.check();
     try {
-      return piece();
+      return chunk();
     } catch (DamagedFileException e) {
       return damaged(e);
     } catch (IOException e) {
@@ -58,11 +58,11 @@ final class SegmentScrub implements FileScrub {
     return 0;
   }
 
-  private int piece() throws IOException {
+  private int chunk() throws IOException {
     if (at == sectors) {
       return 0;
     }
-    int count = Math.min(PIECE_SECTORS, sectors - at);
+    int count = Math.min(CHUNK_SECTORS, sectors - at);
     int written = log.writtenUntil(segment);
     var bytes = read(count);
     for (int i = 0; i < count; i++) {
@@ -81,10 +81,10 @@ final class SegmentScrub implements FileScrub {
       file = opened;
       checkSize(opened.size());
     }
-    var bytes = piece;
+    var bytes = chunk;
     if (bytes == null) {
-      bytes = ByteBuffer.allocateDirect(Math.min(PIECE_SECTORS, sectors) * Sector.BYTES);
-      piece = bytes;
+      bytes = ByteBuffer.allocateDirect(Math.min(CHUNK_SECTORS, sectors) * Sector.BYTES);
+      chunk = bytes;
     }
     bytes.clear().limit(count * Sector.BYTES);
     opened.read(bytes, Segment.position(at));

@@ -21,8 +21,8 @@ public final class SegmentedLog implements AutoCloseable {
   private final LogOptions options;
   private final FaultLatch latch;
   private final LogIndex index;
-  private final SegmentSupply supply;
-  private final @Nullable LogKeeper keeper;
+  private final SegmentAllocator allocator;
+  private final @Nullable LogMaintainer maintainer;
   private final ReentrantLock writing = new ReentrantLock();
 
   // Guarded by the lock.
@@ -36,12 +36,12 @@ public final class SegmentedLog implements AutoCloseable {
     this.options = options;
     this.latch = latch;
     this.index = recovered.index();
-    this.supply = new SegmentSupply(folder, options, latch, recovered.segments());
-    this.chain = new SegmentChain(options, index, supply, recovered.segments());
-    this.keeper =
+    this.allocator = new SegmentAllocator(folder, options, latch, recovered.segments());
+    this.chain = new SegmentChain(options, index, allocator, recovered.segments());
+    this.maintainer =
         options.markAfterIdle().isZero()
             ? null
-            : new LogKeeper(this, writes, options.markAfterIdle());
+            : new LogMaintainer(this, writes, options.markAfterIdle());
   }
 
   /**
@@ -61,8 +61,8 @@ public final class SegmentedLog implements AutoCloseable {
       log.chain.close();
       throw e;
     }
-    if (log.keeper != null) {
-      log.keeper.start();
+    if (log.maintainer != null) {
+      log.maintainer.start();
     }
     return log;
   }
@@ -240,14 +240,14 @@ public final class SegmentedLog implements AutoCloseable {
  * Returns whether there is space for the next segment and snapshot. If not, callers should reject growth before {@link #append} fails (guarantee G15).
  */
   public boolean hasRoomAhead() {
-    return supply.hasRoomAhead();
+    return allocator.hasRoomAhead();
   }
 
   /** Makes everything durable and closes the files. Idempotent; throws nothing. */
   @Override
   public void close() {
-    if (keeper != null) {
-      keeper.stop();
+    if (maintainer != null) {
+      maintainer.stop();
     }
     writing.lock();
     try {
@@ -272,7 +272,7 @@ public final class SegmentedLog implements AutoCloseable {
  */
   void prepareSegment() {
     latch.check();
-    supply.prepare();
+    allocator.prepare();
   }
 
   /**
@@ -300,8 +300,8 @@ public final class SegmentedLog implements AutoCloseable {
     maintain(
         () -> {
           change.run();
-          if (writes.count() && keeper != null) {
-            keeper.wake();
+          if (writes.count() && maintainer != null) {
+            maintainer.wake();
           }
         });
   }

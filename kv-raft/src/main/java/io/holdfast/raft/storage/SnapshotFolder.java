@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotFolder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFolder.class);
-  private static final String DRAFT = "draft" + SegmentSupply.TEMPORARY;
+  private static final String DRAFT = "draft" + SegmentAllocator.TEMPORARY;
 
   private final Path folder;
   private final StorageScope scope;
@@ -87,7 +87,7 @@ public final class SnapshotFolder implements AutoCloseable {
         folder); // persist any rename before deleting older files
     for (var name : names) {
       boolean outdated = SnapshotFormat.isSnapshot(name) && !name.equals(newest);
-      if (outdated || name.endsWith(SegmentSupply.TEMPORARY)) {
+      if (outdated || name.endsWith(SegmentAllocator.TEMPORARY)) {
         disk.delete(folder.resolve(name));
       }
     }

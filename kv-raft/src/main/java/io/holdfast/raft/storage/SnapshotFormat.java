@@ -25,7 +25,7 @@ final class SnapshotFormat {
   }
 
   static boolean isSnapshot(String name) {
-    return name.startsWith(PREFIX) && !name.endsWith(SegmentSupply.TEMPORARY);
+    return name.startsWith(PREFIX) && !name.endsWith(SegmentAllocator.TEMPORARY);
   }
 
   static ByteBuffer header(Meta meta, long cluster) {

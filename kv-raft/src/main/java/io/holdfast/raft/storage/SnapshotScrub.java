@@ -31,7 +31,7 @@ final class SnapshotScrub implements FileScrub {
       return 0;
     }
     try {
-      return opened().verify(PIECE_BYTES);
+      return opened().verify(CHUNK_BYTES);
     } catch (DamagedFileException e) {
       return damaged(e);
     } catch (IOException e) {

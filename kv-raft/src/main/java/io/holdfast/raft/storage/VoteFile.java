@@ -18,7 +18,7 @@ public final class VoteFile implements AutoCloseable {
 
   private final Path folder;
   private final Path path;
-  private final SmallFile file;
+  private final AtomicFile file;
   private final DiskReserve reserve;
   private final FaultLatch latch;
   private final ReentrantLock lock = new ReentrantLock();
@@ -26,7 +26,7 @@ public final class VoteFile implements AutoCloseable {
   private boolean closed; // guarded by the lock
 
   private VoteFile(
-      Path folder, SmallFile file, DiskReserve reserve, FaultLatch latch, Vote current) {
+      Path folder, AtomicFile file, DiskReserve reserve, FaultLatch latch, Vote current) {
     this.folder = folder;
     this.path = folder.resolve(NAME);
     this.file = file;
@@ -65,7 +65,7 @@ public final class VoteFile implements AutoCloseable {
     } catch (IOException e) {
       throw latch.failed("creating a directory", folder, e);
     }
-    var file = new SmallFile(path, MAGIC, VERSION, scope, latch);
+    var file = new AtomicFile(path, MAGIC, VERSION, scope, latch);
     var vote = Vote.NONE;
     if (file.exists()) {
       vote = decode(path, file.read());
@@ -76,16 +76,16 @@ public final class VoteFile implements AutoCloseable {
       file.write(encode(vote));
     }
     var reserve = new DiskReserve(folder.resolve(RESERVE), scope.disk(), latch);
-    reserve.keep();
+    reserve.reserve();
     return new VoteFile(folder, file, reserve, latch, vote);
   }
 
   /**
  * Reads the vote without modifying anything. Returns {@link Vote#NONE} if the file is legitimately absent.
  */
-  static Vote look(Path folder, StorageScope scope) {
+  static Vote inspect(Path folder, StorageScope scope) {
     var path = folder.resolve(NAME);
-    var file = new SmallFile(path, MAGIC, VERSION, scope, new FaultLatch(scope.onFault()));
+    var file = new AtomicFile(path, MAGIC, VERSION, scope, new FaultLatch(scope.onFault()));
     if (!file.exists()) {
       if (scope.presence() == Presence.REQUIRED) {
         throw missing(path);
@@ -141,11 +141,11 @@ public final class VoteFile implements AutoCloseable {
       try {
         file.write(encode(vote));
       } catch (DiskFullException full) {
-        reserve.give();
+        reserve.release();
         file.write(encode(vote));
       }
       current = vote;
-      reserve.keep();
+      reserve.reserve();
     } finally {
       lock.unlock();
     }

@@ -1,11 +1,11 @@
 package io.holdfast.raft.storage;
 
 /**
- * Counts log writes and coordinates wakeups of the maintenance thread. The single writer increments and then reads {@code resting}; the maintenance thread sets it and then reads the count, so no wakeup is lost.
+ * Counts log writes and coordinates wakeups of the maintenance thread. The single writer increments and then reads {@code parked}; the maintenance thread sets it and then reads the count, so no wakeup is lost.
  */
 final class WriteCount {
   private volatile long writes;
-  private volatile boolean resting;
+  private volatile boolean parked;
 
   /**
  * Counts a write and returns whether the maintenance thread must be woken.
@@ -13,7 +13,7 @@ final class WriteCount {
   @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
   boolean count() {
     writes++;
-    return resting;
+    return parked;
   }
 
   
@@ -24,15 +24,15 @@ final class WriteCount {
   /**
  * Announces parking and returns whether the count is still {@code seen}.
  */
-  boolean rest(long seen) {
-    resting = true;
+  boolean prepareToPark(long seen) {
+    parked = true;
     return writes == seen;
   }
 
   /**
  * Marks the maintenance thread as running.
  */
-  void goOn() {
-    resting = false;
+  void resume() {
+    parked = false;
   }
 }

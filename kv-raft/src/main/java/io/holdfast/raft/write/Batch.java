@@ -55,7 +55,7 @@ final class Batch {
  * Returns whether the oldest command has passed its deadline.
  */
   boolean isOverdue(WaitLimit waitLimit) {
-    return waitLimit.isOver(submissions.get(0).heldUntil());
+    return waitLimit.isExpired(submissions.get(0).deadline());
   }
 
   /**

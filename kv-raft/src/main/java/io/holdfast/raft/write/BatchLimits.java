@@ -5,7 +5,7 @@ import io.holdfast.kv.InvalidArgumentException;
 /**
  * Limits on batching and pending writes. This is advanced API.
  * @param batchCommands the maximum number of commands per log entry
- * @param batchBytes the size at which a batch is sealed, at most {@value #MOST_BATCH_BYTES}; its last command may exceed it
+ * @param batchBytes the size at which a batch is sealed, at most {@value #MAX_BATCH_BYTES}; its last command may exceed it
  * @param batchesUnderWay the maximum number of uncommitted batches
  * @param commandsInFlight the maximum number of pending commands
  * @param bytesInFlight the maximum total size of pending commands
@@ -30,12 +30,12 @@ public record BatchLimits(
   /**
  * Well below the size of JRaft's queue, which blocks when full.
  */
-  private static final int MOST_BATCHES_UNDER_WAY = 64;
+  private static final int MAX_BATCHES_UNDER_WAY = 64;
 
   /**
  * Leaves space for the largest possible command within one log write.
  */
-  static final int MOST_BATCH_BYTES = 64 << 20;
+  static final int MAX_BATCH_BYTES = 64 << 20;
 
   /** Checks the ranges. */
   public BatchLimits {
@@ -43,13 +43,13 @@ public record BatchLimits(
       throw new InvalidArgumentException(
           "batch and in-flight limits must be at least 1");
     }
-    if (batchBytes > MOST_BATCH_BYTES) {
+    if (batchBytes > MAX_BATCH_BYTES) {
       throw new InvalidArgumentException(
-          "batchBytes is " + batchBytes + ", expected at most " + MOST_BATCH_BYTES);
+          "batchBytes is " + batchBytes + ", expected at most " + MAX_BATCH_BYTES);
     }
-    if (batchesUnderWay < 1 || batchesUnderWay > MOST_BATCHES_UNDER_WAY) {
+    if (batchesUnderWay < 1 || batchesUnderWay > MAX_BATCHES_UNDER_WAY) {
       throw new InvalidArgumentException(
-          "batchesUnderWay is " + batchesUnderWay + ", expected 1 to " + MOST_BATCHES_UNDER_WAY);
+          "batchesUnderWay is " + batchesUnderWay + ", expected 1 to " + MAX_BATCHES_UNDER_WAY);
     }
     if (reservedCommands < 0 || reservedBytes < 0) {
       throw new InvalidArgumentException("reservedCommands and reservedBytes must not be negative");

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class Batcher {
   /** Takes sealed batches, one at a time and in order. */
   @FunctionalInterface
-  interface Outlet {
+  interface Dispatcher {
     /**
  * Dispatches a batch without blocking. If this throws, the outcome is treated as unknown.
  */
@@ -35,23 +35,23 @@ final class Batcher {
   private final Condition settled = lock.newCondition();
   private final BatchLimits limits;
   private final WaitLimit waitLimit;
-  private final Outlet outlet;
-  private final Intake intake;
-  private final Admission admission;
+  private final Dispatcher dispatcher;
+  private final WriteGate gate;
+  private final AdmissionControl admission;
 
   private final OpenBatch open = new OpenBatch();
   private final SealedBatches sealed;
   private boolean sealing;
 
   /**
- * Creates a batcher. {@code roomToGrow} is called under the lock to check for disk space.
+ * Creates a batcher. {@code hasSpace} is called under the lock to check for disk space.
  */
-  Batcher(BatchLimits limits, WaitLimit waitLimit, BooleanSupplier roomToGrow, Outlet outlet) {
+  Batcher(BatchLimits limits, WaitLimit waitLimit, BooleanSupplier hasSpace, Dispatcher dispatcher) {
     this.limits = limits;
     this.waitLimit = waitLimit;
-    this.outlet = outlet;
-    this.intake = new Intake(roomToGrow);
-    this.admission = new Admission(limits);
+    this.dispatcher = dispatcher;
+    this.gate = new WriteGate(hasSpace);
+    this.admission = new AdmissionControl(limits);
     this.sealed = new SealedBatches(limits.batchesUnderWay());
   }
 
@@ -97,7 +97,7 @@ final class Batcher {
     Batch next = null;
     lock.lock();
     try {
-      boolean led = intake.term() != 0;
+      boolean led = gate.term() != 0;
       if (led && !open.hasLast() && refusal(submission) == null) {
         open.addLast(submission);
         next = beginSealing();
@@ -109,8 +109,8 @@ final class Batcher {
   }
 
   private @Nullable HoldfastException refusal(Submission submission) {
-    HoldfastException standing = intake.refusal(submission.vital());
-    return standing != null ? standing : admission.enter(submission);
+    HoldfastException rejection = gate.refusal(submission.priority());
+    return rejection != null ? rejection : admission.enter(submission);
   }
 
   /**
@@ -118,16 +118,16 @@ final class Batcher {
  */
   private void seal(@Nullable Batch first) {
     for (Batch batch = first; batch != null; batch = nextOrEnd()) {
-      handOver(batch);
+      dispatch(batch);
     }
   }
 
   /**
  * Dispatches a batch. An exception fails only this batch.
  */
-  private void handOver(Batch batch) {
+  private void dispatch(Batch batch) {
     try {
-      outlet.accept(batch);
+      dispatcher.accept(batch);
     } catch (RuntimeException | Error e) {
       logger.error("Could not dispatch a batch of {} commands", batch.size(), e);
       failed(
@@ -153,11 +153,11 @@ final class Batcher {
  * Returns the next batch for this thread to dispatch, or null.
  */
   private @Nullable Batch beginSealing() {
-    if (sealing || open.isEmpty() || sealed.isFull() || intake.term() == 0) {
+    if (sealing || open.isEmpty() || sealed.isFull() || gate.term() == 0) {
       return null;
     }
     sealing = true;
-    Batch batch = open.take(intake.term(), limits.batchCommands(), limits.batchBytes());
+    Batch batch = open.take(gate.term(), limits.batchCommands(), limits.batchBytes());
     sealed.add(batch);
     return batch;
   }
@@ -193,14 +193,14 @@ final class Batcher {
  * @return the priority commands to resend, or null if the batch was not mixed and has failed entirely
  */
   @Nullable Batch refuseGrowth(Batch batch, Supplier<? extends HoldfastException> cause) {
-    Batch vital = batch.only(Submission::vital);
-    Batch growing = batch.only(each -> !each.vital());
-    if (vital.size() == 0 || growing.size() == 0 || !split(batch, vital, growing)) {
+    Batch priority = batch.only(Submission::priority);
+    Batch growing = batch.only(each -> !each.priority());
+    if (priority.size() == 0 || growing.size() == 0 || !split(batch, priority, growing)) {
       failed(batch, cause);
       return null;
     }
     growing.fail(cause);
-    return vital;
+    return priority;
   }
 
   /**
@@ -225,12 +225,12 @@ final class Batcher {
   void retry(Batch batch) {
     Batch next;
     Batch overdue;
-    UnavailableException standstill = null;
+    UnavailableException blockedReason = null;
     lock.lock();
     try {
       if (sealed.claim(batch)) {
-        standstill = intake.standstill();
-        if (standstill == null) {
+        blockedReason = gate.blockedReason();
+        if (blockedReason == null) {
           open.addFirst(batch.submissions());
         } else {
           leave(batch);
@@ -242,8 +242,8 @@ final class Batcher {
     } finally {
       lock.unlock();
     }
-    if (standstill != null) {
-      batch.failUnwritten(standstill);
+    if (blockedReason != null) {
+      batch.failUnwritten(blockedReason);
     }
     refuse(overdue);
     seal(next);
@@ -252,7 +252,7 @@ final class Batcher {
   /**
  * Fails overdue commands. Call on every tick.
  */
-  void giveUpHeld() {
+  void expireOverdue() {
     Batch overdue;
     lock.lock();
     try {
@@ -317,8 +317,8 @@ final class Batcher {
   @Nullable HoldfastException refusal() {
     lock.lock();
     try {
-      HoldfastException standing = intake.refusal(false);
-      return standing != null ? standing : intake.leaderless();
+      HoldfastException rejection = gate.refusal(false);
+      return rejection != null ? rejection : gate.leaderless();
     } finally {
       lock.unlock();
     }
@@ -327,10 +327,10 @@ final class Batcher {
   /**
  * Returns the reason a write of the given priority would be rejected, ignoring leadership, or null.
  */
-  @Nullable HoldfastException refusal(boolean vital) {
+  @Nullable HoldfastException refusal(boolean priority) {
     lock.lock();
     try {
-      return intake.refusal(vital);
+      return gate.refusal(priority);
     } finally {
       lock.unlock();
     }
@@ -340,33 +340,33 @@ final class Batcher {
  * Starts dispatching batches in {@code newTerm}.
  */
   void lead(long newTerm) {
-    change(() -> intake.lead(newTerm));
+    change(() -> gate.lead(newTerm));
   }
 
   /**
  * Holds commands until the next {@link #lead}.
  */
   void follow() {
-    change(intake::follow);
+    change(gate::follow);
   }
 
   /**
  * Fails pending commands and rejects new ones until {@link #resume}, because the disk is full.
  */
   void pause(UnavailableException cause) {
-    claimAll(() -> intake.pause(cause), cause).run();
+    claimAll(() -> gate.pause(cause), cause).run();
   }
 
   /** Ends a {@link #pause}. */
   void resume() {
-    change(intake::resume);
+    change(gate::resume);
   }
 
   /**
  * Permanently stops accepting and acknowledging commands, keeping the first cause. Returns a task that fails the pending ones.
  */
   Runnable stop(UnavailableException cause) {
-    return claimAll(() -> intake.end(cause), cause);
+    return claimAll(() -> gate.end(cause), cause);
   }
 
   /**
@@ -375,7 +375,7 @@ final class Batcher {
   void drain(UnavailableException cause, Duration atMost) throws InterruptedException {
     lock.lock();
     try {
-      intake.end(cause);
+      gate.end(cause);
       long left = atMost.toNanos();
       while (!admission.isEmpty() && left > 0) {
         left = settled.awaitNanos(left);
@@ -422,7 +422,7 @@ final class Batcher {
   }
 
   private Batch takeAllOpen() {
-    Batch all = open.take(intake.term(), Integer.MAX_VALUE, Long.MAX_VALUE);
+    Batch all = open.take(gate.term(), Integer.MAX_VALUE, Long.MAX_VALUE);
     leave(all);
     return all;
   }

@@ -3,7 +3,7 @@ package io.holdfast.raft.write;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.raft.engine.Proposal;
-import io.holdfast.raft.write.ForwardForm.Reply;
+import io.holdfast.raft.write.ForwardCodec.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForwardedBatch implements Proposal {
   private final LongSupplier committed;
-  private final List<Consumer<byte[]>> askers = new ArrayList<>(1);
+  private final List<Consumer<byte[]>> listeners = new ArrayList<>(1);
   private @Nullable Reply reply;
 
   /**
@@ -27,58 +27,58 @@ final class ForwardedBatch implements Proposal {
   }
 
   /**
- * Sends the reply to {@code asker} as soon as it is known.
+ * Sends the reply to {@code listener} as soon as it is known.
  */
-  void tellToo(Consumer<byte[]> asker) {
+  void addListener(Consumer<byte[]> listener) {
     Reply known;
     synchronized (this) {
       known = reply;
       if (known == null) {
-        askers.add(asker);
+        listeners.add(listener);
       }
     }
     if (known != null) {
-      asker.accept(ForwardForm.encode(known));
+      listener.accept(ForwardCodec.encode(known));
     }
   }
 
   /**
  * Returns whether the batch was rejected because this node was not leader.
  */
-  synchronized boolean wasNotLed() {
-    return reply instanceof Reply.NotLeading;
+  synchronized boolean wasNotLeader() {
+    return reply instanceof Reply.NotLeader;
   }
 
   @Override
   public void committed() {
-    tell(new Reply.Taken(committed.getAsLong()));
+    complete(new Reply.Committed(committed.getAsLong()));
   }
 
   @Override
   public void failed(Supplier<? extends HoldfastException> cause) {
-    HoldfastException why = cause.get();
-    tell(
-        why instanceof IndeterminateException
+    HoldfastException reason = cause.get();
+    complete(
+        reason instanceof IndeterminateException
             ? new Reply.Unknown()
-            : new Reply.Refused(String.valueOf(why.getMessage())));
+            : new Reply.Refused(String.valueOf(reason.getMessage())));
   }
 
   @Override
   public void notLed(Supplier<? extends HoldfastException> cause) {
-    tell(new Reply.NotLeading());
+    complete(new Reply.NotLeader());
   }
 
-  private void tell(Reply first) {
-    List<Consumer<byte[]>> told;
+  private void complete(Reply first) {
+    List<Consumer<byte[]>> waiting;
     synchronized (this) {
       if (reply != null) {
         return;
       }
       reply = first;
-      told = List.copyOf(askers);
-      askers.clear();
+      waiting = List.copyOf(listeners);
+      listeners.clear();
     }
-    byte[] bytes = ForwardForm.encode(first);
-    told.forEach(asker -> asker.accept(bytes));
+    byte[] bytes = ForwardCodec.encode(first);
+    waiting.forEach(listener -> listener.accept(bytes));
   }
 }

@@ -9,7 +9,7 @@ import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.PeerAnswer;
-import io.holdfast.raft.write.ForwardForm.Reply;
+import io.holdfast.raft.write.ForwardCodec.Reply;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -26,11 +26,11 @@ final class Forwarder {
  * Sends requests to the leader; see {@link io.holdfast.raft.engine.ConsensusGroup#ask}.
  */
   @FunctionalInterface
-  interface Way {
+  interface Transport {
     /**
  * Must not block.
  */
-    void ask(Member leader, byte[] request, PeerAnswer answer);
+    void transmit(Member leader, byte[] request, PeerAnswer answer);
   }
 
   /**
@@ -49,53 +49,53 @@ final class Forwarder {
   /**
  * A batch in flight. Guarded by the forwarder.
  */
-  private static final class Sent {
+  private static final class PendingBatch {
     final Batch batch;
     final long number;
 
     /**
  * The deadline after which the outcome is reported as indeterminate.
  */
-    final long soughtUntil;
+    final long deadline;
 
     /**
  * Whether a reply is outstanding.
  */
-    boolean asking = true;
+    boolean awaitingReply = true;
 
     /**
  * Whether an unanswered request may have reached the leader.
  */
-    boolean astray;
+    boolean maybeDelivered;
 
     /**
  * Whether only applied entries can now determine the outcome.
  */
     boolean settled;
 
-    Sent(Batch batch, long number, long soughtUntil) {
+    PendingBatch(Batch batch, long number, long deadline) {
       this.batch = batch;
       this.number = number;
-      this.soughtUntil = soughtUntil;
+      this.deadline = deadline;
     }
 
     boolean isUnwritten() {
-      return !asking && !astray && !settled;
+      return !awaitingReply && !maybeDelivered && !settled;
     }
   }
 
   /**
  * The delay between attempts.
  */
-  static final Duration PAUSE = Duration.ofMillis(20);
+  static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   private final Batcher batcher;
-  private final Way way;
+  private final Transport transport;
   private final CatchUp catchUp;
   private final long run;
   private final Scheduler scheduler;
   private final WaitLimit waitLimit;
-  private final Map<Long, Sent> pending = new LinkedHashMap<>();
+  private final Map<Long, PendingBatch> pending = new LinkedHashMap<>();
   private @Nullable Leader leader;
   private long newestTerm;
   private long sent;
@@ -107,13 +107,13 @@ final class Forwarder {
  */
   Forwarder(
       Batcher batcher,
-      Way way,
+      Transport transport,
       CatchUp catchUp,
       Scheduler scheduler,
       WaitLimit waitLimit,
       long run) {
     this.batcher = batcher;
-    this.way = way;
+    this.transport = transport;
     this.catchUp = catchUp;
     this.scheduler = scheduler;
     this.waitLimit = waitLimit;
@@ -130,7 +130,7 @@ final class Forwarder {
   /**
  * Stops forwarding until a leader is known.
  */
-  synchronized void followNobody() {
+  synchronized void clearLeader() {
     leader = null;
   }
 
@@ -139,46 +139,46 @@ final class Forwarder {
  */
   void send(Batch batch) {
     Leader to;
-    Sent first = null;
+    PendingBatch first = null;
     synchronized (this) {
       to = leader;
       if (to != null && to.term() == batch.term()) {
-        first = new Sent(batch, ++sent, waitLimit.end());
+        first = new PendingBatch(batch, ++sent, waitLimit.deadline());
         pending.put(first.number, first);
       }
     }
     if (to == null || first == null) {
       // Give the batcher time to learn the new term, or it would reuse the old one.
-      scheduler.schedule(PAUSE, () -> batcher.retry(batch));
+      scheduler.schedule(RETRY_DELAY, () -> batcher.retry(batch));
     } else {
-      ask(to, first);
+      transmit(to, first);
     }
   }
 
-  private void ask(Leader to, Sent what) {
+  private void transmit(Leader to, PendingBatch what) {
     var request =
-        new ForwardForm.Request(
+        new ForwardCodec.Request(
             what.batch.term(), new Origin(run, what.number), what.batch.commands());
-    way.ask(to.member(), ForwardForm.encode(request), new Answer(to, what));
+    transport.transmit(to.member(), ForwardCodec.encode(request), new Answer(to, what));
   }
 
   /**
  * Resends a batch, or requeues it if it is unwritten and its term or deadline has passed.
  */
-  private void again(Sent what) {
+  private void resend(PendingBatch what) {
     Leader to;
     synchronized (this) {
-      if (pending.get(what.number) != what || what.asking || what.settled) {
+      if (pending.get(what.number) != what || what.awaitingReply || what.settled) {
         return;
       }
       to = leader;
       boolean sameTerm = to != null && to.term() == what.batch.term();
-      if (sameTerm && (what.astray || !what.batch.isOverdue(waitLimit))) {
-        what.asking = true;
+      if (sameTerm && (what.maybeDelivered || !what.batch.isOverdue(waitLimit))) {
+        what.awaitingReply = true;
       } else {
         to = null;
-        if (what.astray) {
-          scheduler.schedule(PAUSE, () -> again(what));
+        if (what.maybeDelivered) {
+          scheduler.schedule(RETRY_DELAY, () -> resend(what));
           return;
         }
         pending.remove(what.number);
@@ -187,7 +187,7 @@ final class Forwarder {
     if (to == null) {
       batcher.retry(what.batch);
     } else {
-      ask(to, what);
+      transmit(to, what);
     }
   }
 
@@ -195,8 +195,8 @@ final class Forwarder {
  * Resolves pending batches after any entry is applied.
  */
   void applied(long term, @Nullable Origin origin, List<Outcome> outcomes) {
-    List<Sent> overtaken = List.of();
-    Sent mine = null;
+    List<PendingBatch> overtaken = List.of();
+    PendingBatch mine = null;
     synchronized (this) {
       if (term > newestTerm) {
         newestTerm = term;
@@ -224,7 +224,7 @@ final class Forwarder {
   /**
  * Requeues in reverse order, since each batch goes to the front.
  */
-  private void retry(List<Sent> unwritten) {
+  private void retry(List<PendingBatch> unwritten) {
     for (int i = unwritten.size() - 1; i >= 0; i--) {
       batcher.retry(unwritten.get(i).batch);
     }
@@ -234,59 +234,59 @@ final class Forwarder {
  * Fails pending batches as indeterminate, because the installed snapshot may include them.
  */
   void restored() {
-    List<Sent> all;
+    List<PendingBatch> all;
     synchronized (this) {
       all = take(each -> true);
     }
-    tellUnknown(all, "this node fell behind and installed a snapshot");
+    failIndeterminate(all, "this node fell behind and installed a snapshot");
   }
 
   /**
  * Fails overdue batches as indeterminate, leaving unwritten ones to the batcher. Call periodically.
  */
-  void giveUpOld() {
-    List<Sent> unknown;
+  void expireOverdue() {
+    List<PendingBatch> unknown;
     synchronized (this) {
-      unknown = take(each -> !each.isUnwritten() && waitLimit.isOver(each.soughtUntil));
+      unknown = take(each -> !each.isUnwritten() && waitLimit.isExpired(each.deadline));
     }
-    tellUnknown(unknown, "the forwarded write was not applied on this node within " + DurationText.display(waitLimit.longest()));
+    failIndeterminate(unknown, "the forwarded write was not applied on this node within " + DurationText.display(waitLimit.timeout()));
   }
 
-  private List<Sent> take(Predicate<Sent> which) {
-    List<Sent> all = pending.values().stream().filter(which).toList();
+  private List<PendingBatch> take(Predicate<PendingBatch> which) {
+    List<PendingBatch> all = pending.values().stream().filter(which).toList();
     pending.values().removeAll(all);
     return all;
   }
 
-  private void tellUnknown(Collection<Sent> all, String why) {
+  private void failIndeterminate(Collection<PendingBatch> all, String reason) {
     all.forEach(
         each ->
             batcher.failed(
                 each.batch,
                 () ->
                     new IndeterminateException(
-                        "it is not known whether the write took effect: " + why + "; read the key before retrying")));
+                        "it is not known whether the write took effect: " + reason + "; read the key before retrying")));
   }
 
   /**
  * Handles a rejected batch. Its priority commands are resent as a new batch, because a leader with a full disk still accepts them.
  */
-  private void refused(Sent what, String why) {
+  private void refused(PendingBatch what, String reason) {
     if (take(what)) {
-      Batch vital =
+      Batch priority =
           batcher.refuseGrowth(
-              what.batch, () -> new UnavailableException("the leader rejected the write: " + why));
-      if (vital != null) {
-        send(vital);
+              what.batch, () -> new UnavailableException("the leader rejected the write: " + reason));
+      if (priority != null) {
+        send(priority);
       }
     }
   }
 
-  private synchronized boolean take(Sent what) {
+  private synchronized boolean take(PendingBatch what) {
     return pending.remove(what.number, what);
   }
 
-  private synchronized boolean isPending(Sent what) {
+  private synchronized boolean isPending(PendingBatch what) {
     return pending.get(what.number) == what;
   }
 
@@ -295,9 +295,9 @@ final class Forwarder {
  */
   private final class Answer implements PeerAnswer {
     private final Leader from;
-    private final Sent what;
+    private final PendingBatch what;
 
-    Answer(Leader from, Sent what) {
+    Answer(Leader from, PendingBatch what) {
       this.from = from;
       this.what = what;
     }
@@ -306,44 +306,44 @@ final class Forwarder {
     public void answered(byte[] answer) {
       Reply reply;
       try {
-        reply = ForwardForm.reply(answer);
+        reply = ForwardCodec.reply(answer);
       } catch (DamagedException e) {
         lost(String.valueOf(e.getMessage()));
         return;
       }
       if (reply instanceof Reply.Refused refused) {
-        refused(what, refused.why());
-      } else if (reply instanceof Reply.NotLeading) {
+        refused(what, refused.reason());
+      } else if (reply instanceof Reply.NotLeader) {
         ended(false);
       } else {
         settled();
-        if (reply instanceof Reply.Taken taken) {
+        if (reply instanceof Reply.Committed taken) {
           taken(taken.committed());
         }
       }
     }
 
     @Override
-    public void notSent(String why) {
+    public void notSent(String reason) {
       ended(false);
     }
 
     @Override
-    public void lost(String why) {
+    public void lost(String reason) {
       ended(true);
     }
 
-    private void ended(boolean astray) {
+    private void ended(boolean maybeDelivered) {
       synchronized (Forwarder.this) {
-        what.asking = false;
-        what.astray |= astray;
+        what.awaitingReply = false;
+        what.maybeDelivered |= maybeDelivered;
       }
-      scheduler.schedule(PAUSE, () -> again(what));
+      scheduler.schedule(RETRY_DELAY, () -> resend(what));
     }
 
     private void settled() {
       synchronized (Forwarder.this) {
-        what.asking = false;
+        what.awaitingReply = false;
         what.settled = true;
       }
     }

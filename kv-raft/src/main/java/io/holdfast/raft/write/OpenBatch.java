@@ -37,7 +37,7 @@ final class OpenBatch {
     var taken = new ArrayList<Submission>();
     long bytes = 0;
     for (Submission first = waiting.peek();
-        first != null && waitLimit.isOver(first.heldUntil());
+        first != null && waitLimit.isExpired(first.deadline());
         first = waiting.peek()) {
       taken.add(waiting.remove());
       bytes += first.bytes();

@@ -41,13 +41,13 @@ final class Proposer {
  * Retries after a delay, to let this node learn that it has lost leadership.
  */
   private void again(Batch batch) {
-    scheduler.schedule(Forwarder.PAUSE, () -> batcher.retry(batch));
+    scheduler.schedule(Forwarder.RETRY_DELAY, () -> batcher.retry(batch));
   }
 
   /**
  * Proposes a batch forwarded by a follower.
  */
-  void propose(ForwardForm.Request asked, ForwardedBatch batch) {
+  void propose(ForwardCodec.Request asked, ForwardedBatch batch) {
     var stamp = clock.stamp();
     var content = new CommandBatch(stamp.wall(), stamp.lease(), asked.commands(), asked.origin());
     propose(asked.term(), content, batch);

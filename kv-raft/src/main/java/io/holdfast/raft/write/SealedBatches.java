@@ -9,24 +9,24 @@ import java.util.Set;
  * Tracks dispatched batches until they are both committed and completed, in either order. Guarded by the {@link Batcher}.
  */
 final class SealedBatches {
-  private final int mostUnderWay;
-  private final Set<Batch> underWay = new HashSet<>();
+  private final int maxInFlight;
+  private final Set<Batch> inFlight = new HashSet<>();
   private final Set<Batch> unanswered = new LinkedHashSet<>();
 
   
-  SealedBatches(int mostUnderWay) {
-    this.mostUnderWay = mostUnderWay;
+  SealedBatches(int maxInFlight) {
+    this.maxInFlight = maxInFlight;
   }
 
   /**
  * Returns whether the limit on uncommitted batches has been reached.
  */
   boolean isFull() {
-    return underWay.size() == mostUnderWay;
+    return inFlight.size() == maxInFlight;
   }
 
   void add(Batch batch) {
-    underWay.add(batch);
+    inFlight.add(batch);
     unanswered.add(batch);
   }
 
@@ -34,7 +34,7 @@ final class SealedBatches {
  * Releases the batch's in-flight slot. Idempotent.
  */
   void settle(Batch batch) {
-    underWay.remove(batch);
+    inFlight.remove(batch);
   }
 
   /**
@@ -61,8 +61,8 @@ final class SealedBatches {
       return false;
     }
     unanswered.add(part);
-    if (underWay.remove(whole)) {
-      underWay.add(part);
+    if (inFlight.remove(whole)) {
+      inFlight.add(part);
     }
     return true;
   }

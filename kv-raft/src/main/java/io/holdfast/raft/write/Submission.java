@@ -9,15 +9,15 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A pending command and its future.
  * @param bytes the exact encoded size
- * @param vital whether it has priority: one of the {@link VitalCommands}, within the size limit
- * @param heldUntil the deadline after which it is rejected if still unwritten, across all retries
+ * @param priority whether it has priority: one of the {@link VitalCommands}, within the size limit
+ * @param deadline the deadline after which it is rejected if still unwritten, across all retries
  */
 record Submission(
-    Command command, long bytes, boolean vital, long heldUntil, CompletableFuture<Outcome> answer) {
+    Command command, long bytes, boolean priority, long deadline, CompletableFuture<Outcome> answer) {
   /**
  * The maximum size of a priority command, well above that of a renewal or release.
  */
-  static final int MOST_VITAL_BYTES = 64 << 10;
+  static final int MAX_VITAL_BYTES = 64 << 10;
 
   /**
  * Measures a command and starts its deadline.
@@ -32,17 +32,17 @@ record Submission(
  */
   static Submission of(Command command, long bytes, WaitLimit waitLimit) {
     return new Submission(
-        command, bytes, isVital(command, bytes), waitLimit.end(), new CompletableFuture<>());
+        command, bytes, isPriority(command, bytes), waitLimit.deadline(), new CompletableFuture<>());
   }
 
   /**
  * Returns whether a local or forwarded command has priority.
  */
-  static boolean isVital(Command command) {
-    return isVital(command, CommandSize.of(command));
+  static boolean isPriority(Command command) {
+    return isPriority(command, CommandSize.of(command));
   }
 
-  private static boolean isVital(Command command, long bytes) {
-    return bytes <= MOST_VITAL_BYTES && VitalCommands.include(command);
+  private static boolean isPriority(Command command, long bytes) {
+    return bytes <= MAX_VITAL_BYTES && VitalCommands.include(command);
   }
 }

@@ -6,18 +6,18 @@ import java.time.Duration;
 /**
  * The timeout for waiting for a leader, and separately for the outcome of a forwarded write.
  */
-record WaitLimit(Clock clock, Duration longest) {
+record WaitLimit(Clock clock, Duration timeout) {
   /**
  * Returns the deadline of a wait that starts now, in clock nanoseconds.
  */
-  long end() {
-    return clock.nanos() + longest.toNanos();
+  long deadline() {
+    return clock.nanos() + timeout.toNanos();
   }
 
   /**
  * Returns whether the deadline has passed.
  */
-  boolean isOver(long end) {
-    return clock.nanos() - end >= 0;
+  boolean isExpired(long deadline) {
+    return clock.nanos() - deadline >= 0;
   }
 }

@@ -52,13 +52,13 @@ public final class WritePath {
   /**
  * Well above a healthy leader's latency. A late success is still detected on apply.
  */
-  private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
   private final Node node;
   private final Batcher batcher;
   private final Proposer proposer;
   private final Forwarder forwarder;
-  private final ForwardDesk desk;
+  private final ForwardedWriteHandler handler;
 
   /**
  * Creates a write path in which commands wait up to {@code hold} for a leader.
@@ -72,13 +72,13 @@ public final class WritePath {
     this.forwarder =
         new Forwarder(
             batcher,
-            (leader, request, answer) -> node.group().ask(leader, request, ASK_TIMEOUT, answer),
+            (leader, request, answer) -> node.group().ask(leader, request, REQUEST_TIMEOUT, answer),
             node::catchUp,
             scheduler,
             waitLimit,
             ThreadLocalRandom.current().nextLong());
-    this.desk =
-        new ForwardDesk(
+    this.handler =
+        new ForwardedWriteHandler(
             node::leadsIn, batcher::refusal, proposer::propose, () -> node.group().committed());
   }
 
@@ -116,7 +116,7 @@ public final class WritePath {
  * Handles a forwarded write. The response may be delivered on any thread.
  */
   public void asked(byte[] request, Consumer<byte[]> answer) {
-    desk.ask(request, answer);
+    handler.handle(request, answer);
   }
 
   /**
@@ -140,7 +140,7 @@ public final class WritePath {
  * Holds writes until a leader is known.
  */
   public void leaderless() {
-    forwarder.followNobody();
+    forwarder.clearLeader();
     batcher.follow();
   }
 
@@ -162,8 +162,8 @@ public final class WritePath {
  * Fails overdue commands. Call on every tick.
  */
   public void giveUpOld() {
-    batcher.giveUpHeld();
-    forwarder.giveUpOld();
+    batcher.expireOverdue();
+    forwarder.expireOverdue();
   }
 
   /**

@@ -19,22 +19,22 @@ class ReconcilerTest {
 
   private Reconciler reconciler() {
     var log =
-        new LeadingLog() {
+        new FakeLeaderLog() {
           @Override
           public Set<Member> now() {
             return Set.of(SELF, OTHER);
           }
         };
-    return new Reconciler(book, log, new RosterEdits(book, log), new Asking(log), null);
+    return new Reconciler(book, log, new MemberListUpdater(book, log), new PeerClient(log), null);
   }
 
   /** Stopped by then, it would be missed: both majorities are needed to end the change. */
   @Test
   void shouldCountAVoteThatTheLastLeaderBeganToTakeAway() {
-    book.voting(Set.of(LeadingLog.SELF, OTHER, LEAVING));
-    assertEquals(Set.of(LeadingLog.SELF, OTHER, LEAVING), reconciler.voters());
+    book.voting(Set.of(FakeLeaderLog.SELF, OTHER, LEAVING));
+    assertEquals(Set.of(FakeLeaderLog.SELF, OTHER, LEAVING), reconciler.voters());
 
-    book.voting(Set.of(LeadingLog.SELF, OTHER));
-    assertEquals(Set.of(LeadingLog.SELF, OTHER), reconciler.voters());
+    book.voting(Set.of(FakeLeaderLog.SELF, OTHER));
+    assertEquals(Set.of(FakeLeaderLog.SELF, OTHER), reconciler.voters());
   }
 }

@@ -70,7 +70,7 @@ class SnapshotCopyTest {
 
   /** Two pieces and a half. */
   private static byte[] content(int seed) {
-    var bytes = new byte[SnapshotChunks.MOST_BYTES * 5 / 2];
+    var bytes = new byte[SnapshotChunks.MAX_BYTES * 5 / 2];
     new Random(seed).nextBytes(bytes);
     return bytes;
   }
@@ -124,7 +124,7 @@ class SnapshotCopyTest {
         own,
         new SnapshotSource(LEADER, INDEX),
         client,
-        new EngineSnapshots(own, sole, new Member(2, 0)),
+        new JRaftSnapshotStorage(own, sole, new Member(2, 0)),
         threads);
   }
 
@@ -157,7 +157,7 @@ class SnapshotCopyTest {
     assertArrayEquals(content(1), taken.content().readAllBytes());
     assertEquals(3, asked.size(), "pieces");
     assertTrue(
-        asked.stream().allMatch(each -> each.getCount() <= SnapshotChunks.MOST_BYTES), "bounded");
+        asked.stream().allMatch(each -> each.getCount() <= SnapshotChunks.MAX_BYTES), "bounded");
   }
 
   @Test

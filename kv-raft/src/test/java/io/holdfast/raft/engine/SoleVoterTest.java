@@ -17,38 +17,38 @@ class SoleVoterTest {
 
   @Test
   void shouldHoldWhileEveryConfigurationIsThisNodeAlone() {
-    sole.met(List.of(SELF), null);
-    sole.met(List.of(SELF), List.of());
+    sole.onConfiguration(List.of(SELF), null);
+    sole.onConfiguration(List.of(SELF), List.of());
 
-    assertTrue(sole.holds());
+    assertTrue(sole.isSoleVoter());
   }
 
   @Test
   void shouldEndForEverWithAnotherVoter() {
-    sole.met(List.of(SELF, OTHER), List.of(SELF));
-    sole.met(List.of(SELF), List.of());
+    sole.onConfiguration(List.of(SELF, OTHER), List.of(SELF));
+    sole.onConfiguration(List.of(SELF), List.of());
 
-    assertFalse(sole.holds(), "the other one may have acknowledged writes in between");
+    assertFalse(sole.isSoleVoter(), "the other one may have acknowledged writes in between");
   }
 
   @Test
   void shouldEndWhileAChangeIsUnderWay() {
-    sole.met(List.of(SELF), List.of(SELF, OTHER));
+    sole.onConfiguration(List.of(SELF), List.of(SELF, OTHER));
 
-    assertFalse(sole.holds());
+    assertFalse(sole.isSoleVoter());
   }
 
   @Test
   void shouldNotHoldForAnotherIncarnationOfThisNode() {
-    sole.met(List.of(new Member(1, 1).peer()), null);
+    sole.onConfiguration(List.of(new Member(1, 1).peer()), null);
 
-    assertFalse(sole.holds());
+    assertFalse(sole.isSoleVoter());
   }
 
   @Test
   void shouldNotHoldWithoutVoters() {
-    sole.met(List.of(), null);
+    sole.onConfiguration(List.of(), null);
 
-    assertFalse(sole.holds());
+    assertFalse(sole.isSoleVoter());
   }
 }

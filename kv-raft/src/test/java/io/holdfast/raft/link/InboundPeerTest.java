@@ -23,8 +23,8 @@ class InboundPeerTest {
     var options = LinkOptions.of("cluster", ONE, new InetSocketAddress(0), peer -> null);
     var channel =
         new EmbeddedChannel(
-            new InboundPeer(options, () -> echo, InboundPeerTest::refuse, new RefusalLog()));
-    channel.writeInbound(new LinkFrame.Hello(FrameForm.VERSION, "cluster", TWO, ONE));
+            new InboundPeer(options, () -> echo, InboundPeerTest::refuse, new RejectionLog()));
+    channel.writeInbound(new LinkFrame.Hello(FrameFormat.VERSION, "cluster", TWO, ONE));
     assertInstanceOf(LinkFrame.Welcome.class, channel.readOutbound());
 
     channel.writeInbound(new LinkFrame.Request(7, StringValue.of("a heartbeat")));

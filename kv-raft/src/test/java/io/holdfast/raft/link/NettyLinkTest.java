@@ -338,19 +338,19 @@ class NettyLinkTest {
 
   @Test
   void shouldRefuseANodeOfAnotherCluster() throws IOException {
-    assertRefused(new LinkFrame.Hello(FrameForm.VERSION, "other", TWO, ONE), "'other'");
+    assertRefused(new LinkFrame.Hello(FrameFormat.VERSION, "other", TWO, ONE), "'other'");
   }
 
   @Test
   void shouldRefuseANodeThatLooksForAnotherOne() throws IOException {
     var three = new Endpoint("node-3", 0);
-    assertRefused(new LinkFrame.Hello(FrameForm.VERSION, "cluster", TWO, three), "node-3");
+    assertRefused(new LinkFrame.Hello(FrameFormat.VERSION, "cluster", TWO, three), "node-3");
   }
 
   @Test
   void shouldTellWhoLooksForANodeThatWasReplacedWhoIsInItsPlace() throws IOException {
     try (var peer = RawPeer.connect(link(new Endpoint("node-1", 3)).address())) {
-      peer.write(new LinkFrame.Hello(FrameForm.VERSION, "cluster", TWO, ONE));
+      peer.write(new LinkFrame.Hello(FrameFormat.VERSION, "cluster", TWO, ONE));
 
       var refusal = assertInstanceOf(LinkFrame.Refusal.class, peer.read());
       assertEquals("node-1:0 was replaced by node-1:3", refusal.reason());
@@ -359,13 +359,13 @@ class NettyLinkTest {
 
   @Test
   void shouldRefuseANodeOfItsOwnNumber() throws IOException {
-    assertRefused(new LinkFrame.Hello(FrameForm.VERSION, "cluster", ONE, ONE), "its own number");
+    assertRefused(new LinkFrame.Hello(FrameFormat.VERSION, "cluster", ONE, ONE), "its own number");
   }
 
   @Test
   @Tag("G19")
   void shouldRefuseAnotherVersionOfTheLink() throws IOException {
-    assertRefused(new LinkFrame.Hello(FrameForm.VERSION + 1, "cluster", TWO, ONE), "version 2");
+    assertRefused(new LinkFrame.Hello(FrameFormat.VERSION + 1, "cluster", TWO, ONE), "version 2");
   }
 
   private void assertRefused(LinkFrame.Hello hello, String why) throws IOException {

@@ -26,7 +26,7 @@ final class RawPeer implements AutoCloseable {
 
   void write(LinkFrame frame) throws IOException {
     ByteBuf out = Unpooled.buffer();
-    FrameForm.write(frame, out);
+    FrameFormat.write(frame, out);
     write(out);
   }
 
@@ -41,7 +41,7 @@ final class RawPeer implements AutoCloseable {
     try {
       byte[] frame = new byte[in.readInt()];
       in.readFully(frame);
-      return FrameForm.read(Unpooled.wrappedBuffer(frame));
+      return FrameFormat.read(Unpooled.wrappedBuffer(frame));
     } catch (java.io.EOFException | java.net.SocketException closed) {
       return null;
     }

@@ -24,13 +24,13 @@ final class PowerCutRun {
 
   private final Random random;
   private final SimulatedDisk disk;
-  private final NodeWork work;
+  private final StorageWorkload work;
   private int cutsInOpen;
 
   PowerCutRun(Path root, long seed, Fsync fsync, Defect defect) {
     this.random = new Random(seed);
     this.disk = new SimulatedDisk().with(defect);
-    this.work = new NodeWork(root, disk, fsync, random);
+    this.work = new StorageWorkload(root, disk, fsync, random);
   }
 
   Reached run() {

@@ -164,7 +164,7 @@ class ScrubPassTest {
       snapshots = SnapshotFolder.open(directory.snapshotFolder(), scope);
       log = SegmentedLog.open(directory.logFolder(), LogFixture.options(scope));
       identity = new IdentityFile(root, over);
-      content = identity.look();
+      content = identity.inspect();
     }
 
     ScrubPass scrub() {

@@ -12,12 +12,12 @@ final class StorageFaultRun {
   private static final int STEPS = 400;
 
   private final SimulatedDisk disk = new SimulatedDisk();
-  private final NodeWork work;
+  private final StorageWorkload work;
   private final Random random;
 
   StorageFaultRun(Path root, long seed) {
     this.random = new Random(seed);
-    this.work = new NodeWork(root, disk, Fsync.SYNC, random);
+    this.work = new StorageWorkload(root, disk, Fsync.SYNC, random);
   }
 
   /** Whether the fault was met. */

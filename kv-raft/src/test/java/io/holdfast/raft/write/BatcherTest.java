@@ -183,11 +183,11 @@ class BatcherTest {
     time.advance(Duration.ofNanos(1));
     var young = batcher.submit(put("b"));
 
-    time.advance(waitLimit.longest().minusNanos(2));
-    batcher.giveUpHeld();
+    time.advance(waitLimit.timeout().minusNanos(2));
+    batcher.expireOverdue();
     assertFalse(old.isDone(), "before its time");
     time.advance(Duration.ofNanos(1));
-    batcher.giveUpHeld();
+    batcher.expireOverdue();
 
     assertInstanceOf(UnavailableException.class, failure(old));
     assertFalse(young.isDone());
@@ -199,10 +199,10 @@ class BatcherTest {
   @Test
   void shouldRefuseWhatComesBackUnwrittenAfterItsTimeAndHoldWhatIsYounger() {
     var old = batcher.submit(put("a"));
-    time.advance(waitLimit.longest().dividedBy(2));
+    time.advance(waitLimit.timeout().dividedBy(2));
     var young = batcher.submit(put("b"));
     batcher.lead(1);
-    time.advance(waitLimit.longest().dividedBy(2));
+    time.advance(waitLimit.timeout().dividedBy(2));
 
     batcher.retry(sealed.get(0));
 

@@ -17,7 +17,7 @@ import io.holdfast.kv.command.Outcome;
 import io.holdfast.raft.SteppedScheduler;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.PeerAnswer;
-import io.holdfast.raft.write.ForwardForm.Reply;
+import io.holdfast.raft.write.ForwardCodec.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ class ForwarderTest {
   private static final Duration PATIENCE = Duration.ofSeconds(4);
   private static final Member LEADER = new Member(2, 0);
 
-  private record Asked(Member leader, ForwardForm.Request request, PeerAnswer answer) {}
+  private record Asked(Member leader, ForwardCodec.Request request, PeerAnswer answer) {}
 
   private final List<Asked> asked = new ArrayList<>();
   private final SteppedScheduler time = new SteppedScheduler();
@@ -64,7 +64,7 @@ class ForwarderTest {
   }
 
   private void ask(Member leader, byte[] request, PeerAnswer answer) {
-    asked.add(new Asked(leader, ForwardForm.request(request), answer));
+    asked.add(new Asked(leader, ForwardCodec.request(request), answer));
     if (!reachable) {
       answer.notSent("no connection");
     }
@@ -85,8 +85,8 @@ class ForwarderTest {
   }
 
   private void tick() {
-    batcher.giveUpHeld();
-    forwarder.giveUpOld();
+    batcher.expireOverdue();
+    forwarder.expireOverdue();
   }
 
   private void applied(long term, Origin origin) {
@@ -105,7 +105,7 @@ class ForwarderTest {
 
     assertEquals(LEADER, asked.get(0).leader());
     assertEquals(3, asked.get(0).request().term());
-    asked.get(0).answer().answered(ForwardForm.encode(new Reply.Taken(7)));
+    asked.get(0).answer().answered(ForwardCodec.encode(new Reply.Committed(7)));
     assertFalse(answer.isDone(), "answered before this node has applied it");
     assertEquals(List.of("node-2:0 in 3 up to 7"), catchUps);
 
@@ -134,7 +134,7 @@ class ForwarderTest {
     asked.get(0).answer().lost("the connection was closed");
     forwarder.follow(new Member(3, 0), 4);
     batcher.lead(4);
-    time.advance(Forwarder.PAUSE);
+    time.advance(Forwarder.RETRY_DELAY);
     assertEquals(1, asked.size(), "it may still be met");
 
     forwarder.applied(4, null, List.of());
@@ -153,11 +153,11 @@ class ForwarderTest {
     var first = submit();
     submit();
     asked.get(0).answer().lost("the connection was closed");
-    time.advance(Forwarder.PAUSE);
+    time.advance(Forwarder.RETRY_DELAY);
     assertEquals(2, asked.size());
     assertEquals(asked.get(0).request(), asked.get(1).request());
 
-    asked.get(1).answer().answered(ForwardForm.encode(new Reply.Taken(7)));
+    asked.get(1).answer().answered(ForwardCodec.encode(new Reply.Committed(7)));
 
     assertEquals(3, asked.size());
     applied(3, asked.get(0).request().origin());
@@ -178,7 +178,7 @@ class ForwarderTest {
   @Test
   void shouldFailAtOnceWhatTheLeaderRefuses() {
     var refused = submit();
-    asked.get(0).answer().answered(ForwardForm.encode(new Reply.Refused("the disk is full")));
+    asked.get(0).answer().answered(ForwardCodec.encode(new Reply.Refused("the disk is full")));
     assertTrue(
         String.valueOf(failure(UnavailableException.class, refused).getMessage())
             .contains("the disk is full"));
@@ -188,15 +188,15 @@ class ForwarderTest {
   void shouldTryOnToReachTheLeaderAndRefuseInTheEnd() {
     var unsent = submit();
     asked.get(0).answer().notSent("no connection");
-    time.advance(Forwarder.PAUSE);
-    asked.get(1).answer().answered(ForwardForm.encode(new Reply.NotLeading()));
+    time.advance(Forwarder.RETRY_DELAY);
+    asked.get(1).answer().answered(ForwardCodec.encode(new Reply.NotLeader()));
     assertFalse(unsent.isDone());
-    time.advance(Forwarder.PAUSE);
+    time.advance(Forwarder.RETRY_DELAY);
     asked.get(2).answer().notSent("no connection");
-    forwarder.followNobody();
+    forwarder.clearLeader();
     batcher.follow();
     time.advance(PATIENCE);
-    batcher.giveUpHeld();
+    batcher.expireOverdue();
 
     failure(UnavailableException.class, unsent);
     assertEquals(0, batcher.waiting());
@@ -210,11 +210,11 @@ class ForwarderTest {
     time.advance(PATIENCE.multipliedBy(3).dividedBy(4));
     forwarder.follow(new Member(3, 0), 4);
     batcher.lead(4);
-    time.advance(PATIENCE.dividedBy(4).minus(Forwarder.PAUSE));
+    time.advance(PATIENCE.dividedBy(4).minus(Forwarder.RETRY_DELAY));
     tick();
     assertFalse(unsent.isDone(), "before its time");
 
-    time.advance(Forwarder.PAUSE.multipliedBy(2));
+    time.advance(Forwarder.RETRY_DELAY.multipliedBy(2));
     tick();
 
     failure(UnavailableException.class, unsent);
@@ -228,13 +228,13 @@ class ForwarderTest {
     var growing = batcher.submit(put());
     var vital = submit();
     var after = submit();
-    asked.get(0).answer().answered(ForwardForm.encode(new Reply.Taken(7)));
+    asked.get(0).answer().answered(ForwardCodec.encode(new Reply.Committed(7)));
     applied(3, asked.get(0).request().origin());
     assertTrue(before.isDone());
     assertEquals(3, asked.get(1).request().commands().size());
 
     String why = "nothing was written: the disk is short";
-    asked.get(1).answer().answered(ForwardForm.encode(new Reply.Refused(why)));
+    asked.get(1).answer().answered(ForwardCodec.encode(new Reply.Refused(why)));
 
     String told = String.valueOf(failure(UnavailableException.class, growing).getMessage());
     assertEquals(told.indexOf("nothing was written"), told.lastIndexOf("nothing was written"));
@@ -256,15 +256,15 @@ class ForwarderTest {
   void shouldNotSayThatNothingWasWrittenWhereARequestWentAstray() {
     var answer = submit();
     asked.get(0).answer().lost("the connection was closed");
-    time.advance(Forwarder.PAUSE);
+    time.advance(Forwarder.RETRY_DELAY);
     asked.get(1).answer().notSent("no connection");
-    forwarder.followNobody();
+    forwarder.clearLeader();
     batcher.follow();
     time.advance(PATIENCE);
-    batcher.giveUpHeld();
+    batcher.expireOverdue();
     assertFalse(answer.isDone());
 
-    forwarder.giveUpOld();
+    forwarder.expireOverdue();
 
     failure(IndeterminateException.class, answer);
   }
@@ -285,10 +285,10 @@ class ForwarderTest {
     asked.get(0).answer().lost("the connection was closed");
     time.advance(PATIENCE.minusNanos(1));
 
-    forwarder.giveUpOld();
+    forwarder.expireOverdue();
     assertFalse(lost.isDone(), "before its time");
     time.advance(Duration.ofNanos(1));
-    forwarder.giveUpOld();
+    forwarder.expireOverdue();
 
     failure(IndeterminateException.class, lost);
     assertEquals(0, batcher.waiting());
@@ -300,7 +300,7 @@ class ForwarderTest {
     var answer = submit();
     assertEquals(List.of(), asked);
     batcher.lead(4);
-    time.advance(Forwarder.PAUSE);
+    time.advance(Forwarder.RETRY_DELAY);
 
     assertEquals(4, asked.get(0).request().term());
     assertFalse(answer.isDone());

@@ -29,16 +29,16 @@ class LeaderWithoutRoomTest {
   private final WaitLimit waitLimit = new WaitLimit(time.clock(), Duration.ofSeconds(4));
   private final Batcher leader =
       new Batcher(BatchLimits.DEFAULT, waitLimit, () -> false, batch -> {});
-  private final List<ForwardForm.Request> proposed = new ArrayList<>();
-  private final ForwardDesk desk =
-      new ForwardDesk(
+  private final List<ForwardCodec.Request> proposed = new ArrayList<>();
+  private final ForwardedWriteHandler desk =
+      new ForwardedWriteHandler(
           term -> true, leader::refusal, (request, batch) -> proposed.add(request), () -> 7);
   private final Batcher follower =
       new Batcher(BatchLimits.DEFAULT, waitLimit, () -> true, batch -> this.send(batch));
   private final Forwarder forwarder =
       new Forwarder(
           follower,
-          (to, request, answer) -> desk.ask(ForwardForm.request(request), answer::answered),
+          (to, request, answer) -> desk.handle(ForwardCodec.request(request), answer::answered),
           (member, term, committed) -> {},
           time,
           waitLimit,

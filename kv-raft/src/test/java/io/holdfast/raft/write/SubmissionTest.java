@@ -39,7 +39,7 @@ class SubmissionTest {
 
   @Test
   void shouldNotCallVitalWhatIsLarge() {
-    Bytes large = Bytes.wrap(new byte[Submission.MOST_VITAL_BYTES]);
+    Bytes large = Bytes.wrap(new byte[Submission.MAX_VITAL_BYTES]);
 
     assertTrue(isVital(renewal(Bytes.EMPTY)));
     assertFalse(isVital(renewal(large)));
@@ -54,6 +54,6 @@ class SubmissionTest {
   }
 
   private static boolean isVital(Operation operation) {
-    return Submission.isVital(Command.Write.of("bucket", operation, AT_ONE));
+    return Submission.isPriority(Command.Write.of("bucket", operation, AT_ONE));
   }
 }

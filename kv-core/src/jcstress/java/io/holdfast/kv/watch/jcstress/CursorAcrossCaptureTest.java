@@ -23,7 +23,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
 @Outcome(id = "1, 1", expect = FORBIDDEN, desc = "told of what was read")
 @State
 public class CursorAcrossCaptureTest {
-  private final Stage stage = new Stage();
+  private final WatchFixture stage = new WatchFixture();
   private final AtomicInteger told = new AtomicInteger();
   private final Cursor cursor;
   private int read;

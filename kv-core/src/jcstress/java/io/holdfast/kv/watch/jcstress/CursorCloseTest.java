@@ -20,7 +20,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
 @Outcome(expect = FORBIDDEN, desc = "told after it was closed, or twice")
 @State
 public class CursorCloseTest {
-  private final Stage stage = new Stage();
+  private final WatchFixture stage = new WatchFixture();
   private final AtomicInteger told = new AtomicInteger();
   private final Cursor cursor = stage.table.open(WatchOptions.key("a"), told::incrementAndGet);
 

@@ -17,7 +17,7 @@ import org.openjdk.jcstress.infra.results.JI_Result;
 @Outcome(id = "1, 0", expect = FORBIDDEN, desc = "a revision without its entry")
 @State
 public class EntryPublicationBroken {
-  private final Stage stage = new Stage();
+  private final WatchFixture stage = new WatchFixture();
 
   @Actor
   public void write() {

@@ -15,7 +15,7 @@ import org.openjdk.jcstress.infra.results.I_Result;
 @Outcome(expect = FORBIDDEN, desc = "lost while the table grew")
 @State
 public class KeyGrowthTest {
-  private final Stage stage = new Stage();
+  private final WatchFixture stage = new WatchFixture();
 
   {
     for (int i = 1; i <= 5; i++) {

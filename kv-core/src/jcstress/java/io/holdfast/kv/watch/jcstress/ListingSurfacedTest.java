@@ -22,7 +22,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
 @Outcome(expect = FORBIDDEN, desc = "a live key was left out, and nobody said so")
 @State
 public class ListingSurfacedTest {
-  private final Stage stage = new Stage();
+  private final WatchFixture stage = new WatchFixture();
   private final Cursor cursor;
 
   {

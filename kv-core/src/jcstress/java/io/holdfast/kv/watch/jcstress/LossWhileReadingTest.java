@@ -21,7 +21,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
 @Outcome(expect = FORBIDDEN, desc = "an entry was left out, and nobody said so")
 @State
 public class LossWhileReadingTest {
-  private final Stage stage = new Stage();
+  private final WatchFixture stage = new WatchFixture();
   private final Cursor cursor;
 
   {

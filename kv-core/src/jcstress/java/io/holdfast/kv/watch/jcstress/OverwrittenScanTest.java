@@ -17,7 +17,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
 @Outcome(expect = FORBIDDEN, desc = "lost while it was overwritten")
 @State
 public class OverwrittenScanTest {
-  private final Stage stage = new Stage();
+  private final WatchFixture stage = new WatchFixture();
 
   {
     stage.insert("a", 1);

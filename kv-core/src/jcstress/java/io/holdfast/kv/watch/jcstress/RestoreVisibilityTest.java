@@ -20,7 +20,7 @@ import org.openjdk.jcstress.infra.results.JJ_Result;
 @Outcome(expect = FORBIDDEN, desc = "a key that both states have was missed, or seen too old")
 @State
 public class RestoreVisibilityTest {
-  private final Stage stage = new Stage();
+  private final WatchFixture stage = new WatchFixture();
 
   {
     stage.insert("a", 1);

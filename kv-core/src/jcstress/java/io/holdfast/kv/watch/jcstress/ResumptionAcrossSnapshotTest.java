@@ -19,7 +19,7 @@ import org.openjdk.jcstress.infra.results.I_Result;
 @Outcome(id = "0", expect = FORBIDDEN, desc = "goes on behind a gap")
 @State
 public class ResumptionAcrossSnapshotTest {
-  private final Stage stage = new Stage();
+  private final WatchFixture stage = new WatchFixture();
   private Cursor cursor;
   private boolean told;
 

@@ -17,7 +17,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
 @Outcome(id = "1, 0", expect = FORBIDDEN, desc = "half a transaction")
 @State
 public class TransactionVisibilityBroken {
-  private final Stage stage = new Stage();
+  private final WatchFixture stage = new WatchFixture();
 
   @Actor
   public void write() {

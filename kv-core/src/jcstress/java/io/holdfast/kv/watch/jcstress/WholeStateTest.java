@@ -23,7 +23,7 @@ import org.openjdk.jcstress.infra.results.III_Result;
 @Outcome(expect = FORBIDDEN, desc = "a part of a transaction, told as a whole state")
 @State
 public class WholeStateTest {
-  private final Stage stage = new Stage();
+  private final WatchFixture stage = new WatchFixture();
 
   {
     stage.insert("a", 1);

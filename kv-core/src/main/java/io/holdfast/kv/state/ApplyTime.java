@@ -1,0 +1,8 @@
+package io.holdfast.kv.state;
+
+/**
+ * The time at which a command is applied. Neither part ever decreases.
+ * @param wallNanos the wall-clock time in epoch nanoseconds
+ * @param leaseNanos the lease time in nanoseconds
+ */
+record ApplyTime(long wallNanos, long leaseNanos) {}

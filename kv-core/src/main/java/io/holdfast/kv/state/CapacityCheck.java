@@ -1,0 +1,210 @@
+package io.holdfast.kv.state;
+
+import io.holdfast.kv.Names;
+import io.holdfast.kv.Operation;
+import io.holdfast.kv.Operation.Rollup;
+import io.holdfast.kv.StoredEntry;
+import io.holdfast.kv.Ttl;
+import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.watch.KeyTrace;
+import io.holdfast.kv.watch.StateUsage;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks a write against the bucket size limit and the state quota. Markers, renewals and values no larger than those they replace are allowed, so that space can be freed and locks keep working. Each exemption is bounded and cannot be used to bypass the quota.
+ */
+final class CapacityCheck {
+  /**
+ * Markers that expire within this time, such as those cancelling an acquire, are exempt.
+ */
+  static final long BRIEF_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+  /**
+ * Message IDs retained for at most this time count as usage but never cause a rejection.
+ */
+  private static final Duration BRIEF_MEMORY = MessageId.Request.SHORTEST_MEMORY;
+
+  /**
+ * The header bytes of a marker that are exempt; any excess counts like a value.
+ */
+  static final int MARKER_HEADERS = 256;
+
+  private static final Freed NOTHING = new Freed(0, 0);
+
+  private final BucketState bucket;
+  private final Quota quota;
+
+  CapacityCheck(BucketState bucket, Quota quota) {
+    this.bucket = bucket;
+    this.quota = quota;
+  }
+
+  /**
+ * The entries and bytes that an operation frees.
+ */
+  private record Freed(long entries, long bytes) {}
+
+  /**
+ * Returns a rejection if the write does not fit, otherwise null.
+ */
+  @Nullable Refusal refusal(List<Operation> operations, MessageId id) {
+    Refusal full = bucket.config().maxBytes() >= 0 ? inBucket(operations) : null;
+    return full == null && quota.isSet() ? inQuota(operations, id) : full;
+  }
+
+  /**
+ * Applies the NATS discard policy, except that markers are always allowed.
+ */
+  private @Nullable Refusal inBucket(List<Operation> operations) {
+    long limit = bucket.config().maxBytes();
+    boolean discardNew = bucket.config().flags().discardNew();
+    long total = bucket.table.bytes();
+    var step = new Step(operations);
+    String grows = null;
+    for (Operation operation : operations) {
+      boolean first = step.touches(operation);
+      long size = size(operation);
+      long freed = step.freed(operation, first).bytes();
+      total += size - freed;
+      if (operation instanceof Operation.Put put) {
+        if (size > limit) {
+          return new Refusal(Refusal.Code.BUCKET_FULL, put.key(), -1, limit, size);
+        }
+        if (grows == null && size > freed && !(first && isRenewal(put))) {
+          grows = put.key();
+        }
+      }
+    }
+    return discardNew && grows != null && total > limit && total > bucket.table.bytes()
+        ? new Refusal(Refusal.Code.BUCKET_FULL, grows, -1, limit, total)
+        : null;
+  }
+
+  /**
+ * Checks net growth, so that a lock hand-over can reuse the space of the waiter's queue entry.
+ */
+  private @Nullable Refusal inQuota(List<Operation> operations, MessageId id) {
+    long growth = growth(id);
+    var step = new Step(operations);
+    String grows = growth > 0 ? operations.get(0).key() : null;
+    for (Operation operation : operations) {
+      boolean first = step.touches(operation);
+      long more = growth(operation, first, step.freed(operation, first));
+      growth += more;
+      if (grows == null && more > 0) {
+        grows = operation.key();
+      }
+    }
+    return grows == null ? null : quota.refusal(grows, growth);
+  }
+
+  /**
+ * Exempts short-lived message IDs so that deletes and renewals can carry them.
+ */
+  private long growth(MessageId id) {
+    boolean stays = bucket.config().duplicateWindow().compareTo(BRIEF_MEMORY) > 0;
+    return stays && id instanceof MessageId.Foreign foreign ? DeduplicationTable.bytes(foreign.id()) : 0;
+  }
+
+  /**
+ * Returns the permanent growth in bytes, which is negative if space is freed.
+ */
+  private long growth(Operation operation, boolean first, Freed freed) {
+    long less = StateUsage.ofEntries(freed.entries(), freed.bytes());
+    long net = StateUsage.ofEntries(1, size(operation)) - less;
+    if (operation instanceof Operation.Put put) {
+      return first && isRenewal(put) ? Math.min(0, net) : net;
+    }
+    int headers = operation.headers().block().length();
+    long uncounted = size(operation) - Math.max(0, headers - MARKER_HEADERS);
+    long marker = StateUsage.ofEntries(1, uncounted);
+    if (isBrief(operation)) {
+      return net - marker;
+    }
+    StoredEntry newest = bucket.newest(operation.key());
+    boolean ends = first && newest != null && newest.isLive();
+    return ends && net > 0 ? Math.max(0, net - marker) : net;
+  }
+
+  /**
+ * Returns whether a marker expires soon, including the limit marker that follows an expired delete.
+ */
+  private boolean isBrief(Operation marker) {
+    Ttl ttl = bucket.effective(marker.ttl());
+    long then = marker instanceof Operation.Purge ? 0 : bucket.config().limitMarkerTtl().toNanos();
+    return ttl.isFinite() && ttl.nanos() <= BRIEF_NANOS - then;
+  }
+
+  private boolean isRenewal(Operation.Put put) {
+    StoredEntry before = bucket.newest(put.key());
+    return before != null
+        && before.isLive()
+        && before.ttl().isFinite()
+        && put.ttl().isFinite()
+        && (size(put) <= before.size() || RenewalCheck.differsOnlyInNumbers(before, put));
+  }
+
+  private static long size(Operation operation) {
+    long value = operation instanceof Operation.Put put ? put.value().length() : 0;
+    return Names.utf8Length(operation.key()) + operation.headers().block().length() + value;
+  }
+
+  /**
+ * Tracks the space freed by one write, counting each entry only once.
+ */
+  private final class Step {
+    /**
+ * The keys seen so far, or null for a single-operation write.
+ */
+    private final @Nullable Set<String> keys;
+
+    private final boolean endsAll;
+    private boolean begun;
+
+    Step(List<Operation> operations) {
+      keys = operations.size() > 1 ? new HashSet<>() : null;
+      endsAll = operations.stream().anyMatch(Step::isRollup);
+    }
+
+    private static boolean isRollup(Operation operation) {
+      return operation instanceof Operation.Put put && put.rollup() == Rollup.BUCKET;
+    }
+
+    /**
+ * Returns whether {@code operation} is the first in this write to affect its key.
+ */
+    boolean touches(Operation operation) {
+      return !endsAll && (keys == null || keys.add(operation.key()));
+    }
+
+    Freed freed(Operation operation, boolean first) {
+      if (endsAll && !begun) {
+        begun = true;
+        return new Freed(bucket.table.entries(), bucket.table.bytes());
+      }
+      KeyTrace trace = first ? bucket.table.trace(operation.key()) : null;
+      if (trace == null) {
+        return NOTHING;
+      }
+      boolean alone =
+          operation instanceof Operation.Purge
+              || (operation instanceof Operation.Put put && put.rollup() == Rollup.KEY);
+      if (alone) {
+        long all = 0;
+        for (StoredEntry kept : trace.all()) {
+          all += kept.size();
+        }
+        return new Freed(trace.count(), all);
+      }
+      return trace.count() >= bucket.config().history()
+          ? new Freed(1, trace.oldest().size())
+          : NOTHING;
+    }
+  }
+}

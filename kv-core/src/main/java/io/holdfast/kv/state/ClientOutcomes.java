@@ -1,0 +1,100 @@
+package io.holdfast.kv.state;
+
+import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.command.Outcome;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcomes of requests that one Holdfast client may still retry, in apply order.
+ */
+final class ClientOutcomes {
+  /**
+ * A request's sequence number, content hash and outcome.
+ */
+  record Answer(long sequence, long contentHash, long leaseNanos, Outcome outcome) {}
+
+  /**
+ * An immutable snapshot of one client's outcomes.
+ */
+  record Captured(
+      String client,
+      long greatestSequence,
+      long forgottenBelow,
+      long lastLeaseNanos,
+      Collection<Answer> answers) {}
+
+  private final ChunkedQueue<Answer> answers = new ChunkedQueue<>();
+  private long greatestSequence;
+  private long forgottenBelow;
+  private long lastLeaseNanos;
+
+  ClientOutcomes() {}
+
+  
+  ClientOutcomes(Captured captured) {
+    this.greatestSequence = captured.greatestSequence();
+    this.forgottenBelow = captured.forgottenBelow();
+    this.lastLeaseNanos = captured.lastLeaseNanos();
+    captured.answers().forEach(answers::add);
+  }
+
+  
+  Captured capture(String client) {
+    return new Captured(
+        client, greatestSequence, forgottenBelow, lastLeaseNanos, answers.capture());
+  }
+
+  /**
+ * Returns the stored outcome, a rejection if the ID was reused or has expired, or null for a new request. First evicts outcomes up to {@code untilLeaseNanos}.
+ */
+  @Nullable Outcome find(MessageId.Request request, long contentHash, long untilLeaseNanos) {
+    forgetUntil(untilLeaseNanos);
+    long sequence = request.sequence();
+    if (sequence < forgottenBelow) {
+      return DeduplicationTable.reused(request);
+    }
+    if (sequence > greatestSequence) {
+      return null;
+    }
+    Answer first = answers.findNewest(answer -> answer.sequence() == sequence);
+    if (first == null) {
+      return null;
+    }
+    return first.contentHash() == contentHash
+        ? DeduplicationTable.asDuplicate(first.outcome())
+        : DeduplicationTable.reused(request);
+  }
+
+  void add(MessageId.Request request, long contentHash, Outcome outcome, long leaseNanos) {
+    lastLeaseNanos = leaseNanos;
+    greatestSequence = Math.max(greatestSequence, request.sequence());
+    forgottenBelow = Math.max(forgottenBelow, request.settledBelow());
+    answers.add(new Answer(request.sequence(), contentHash, leaseNanos, outcome));
+    for (Answer oldest = answers.peek();
+        oldest != null && oldest.sequence() < forgottenBelow;
+        oldest = answers.peek()) {
+      answers.remove();
+    }
+  }
+
+  /**
+ * Evicts old outcomes. Later retries of those requests are rejected rather than applied twice.
+ */
+  private void forgetUntil(long leaseNanos) {
+    for (Answer oldest = answers.peek();
+        oldest != null && oldest.leaseNanos() <= leaseNanos;
+        oldest = answers.peek()) {
+      forgottenBelow = Math.max(forgottenBelow, answers.remove().sequence() + 1);
+    }
+  }
+
+  
+  int size() {
+    return answers.size();
+  }
+
+  long lastLeaseNanos() {
+    return lastLeaseNanos;
+  }
+}

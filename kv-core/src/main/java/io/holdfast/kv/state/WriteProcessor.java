@@ -1,0 +1,58 @@
+package io.holdfast.kv.state;
+
+import io.holdfast.kv.command.Command;
+import io.holdfast.kv.command.LeaseTime;
+import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.command.Refusal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deduplicates, validates and applies the writes to one bucket.
+ */
+final class WriteProcessor {
+  private final BucketState bucket;
+  private final WriteCheck check;
+
+  WriteProcessor(BucketState bucket, WriteCheck check) {
+    this.bucket = bucket;
+    this.check = check;
+  }
+
+  /**
+ * Deduplicates before validating, so that a retry cannot conflict with its own first attempt.
+ */
+  Outcome apply(Command.Write write, ApplyTime now) {
+    MessageId id = write.id();
+    if (id instanceof MessageId.None) {
+      return perform(write, now);
+    }
+    long hash = ContentHash.of(write);
+    long window = bucket.config().duplicateWindow().toNanos();
+    Outcome before = bucket.ids.lookup(id, hash, now.leaseNanos(), window);
+    bucket.count(); // The lookup may have evicted old IDs and freed quota.
+    if (before != null) {
+      return before;
+    }
+    Outcome outcome = perform(write, now);
+    bucket.ids.store(id, hash, outcome, now.leaseNanos());
+    bucket.count();
+    return outcome;
+  }
+
+  /**
+ * Returns the rejection if the write would fail without recording an outcome, otherwise null. Only writes with conditions or a deadline are checked, since others rarely fail.
+ */
+  @Nullable Refusal refusalWithoutTrace(Command.Write write, ApplyTime now) {
+    boolean limited = !write.conditions().isEmpty() || !write.notAfter().equals(LeaseTime.NEVER);
+    return limited && write.id() instanceof MessageId.None
+        ? check.refusal(write, HandOvers.resolved(write, bucket), now)
+        : null;
+  }
+
+  private Outcome perform(Command.Write asked, ApplyTime now) {
+    Command.Write write = HandOvers.resolved(asked, bucket);
+    Refusal refusal = check.refusal(asked, write, now);
+    return refusal == null ? bucket.perform(write, now) : new Outcome.Refused(refusal);
+  }
+}

@@ -1,0 +1,188 @@
+package io.holdfast.raft;
+
+import io.holdfast.raft.internal.disk.FaultRelay;
+import io.holdfast.raft.internal.node.LogContext;
+import io.holdfast.raft.internal.node.NodeIdentity;
+import io.holdfast.raft.internal.disk.NodeStorage;
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.holdfast.raft.cluster.AddressBook;
+import io.holdfast.kv.Capabilities.Durability;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.raft.cluster.Birth;
+import io.holdfast.raft.cluster.Founding;
+import io.holdfast.raft.cluster.JoinToken;
+import io.holdfast.raft.cluster.Joining;
+import io.holdfast.raft.engine.ConsensusGroup;
+import io.holdfast.raft.engine.GroupSettings;
+import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.link.Belonging;
+import io.holdfast.raft.link.LinkOptions;
+import io.holdfast.raft.link.LinkSecurity;
+import io.holdfast.raft.link.LinkTls;
+import io.holdfast.raft.link.NettyLink;
+import io.holdfast.raft.link.NoPeers;
+import io.holdfast.raft.link.PeerLink;
+import io.holdfast.raft.storage.DataDirectory;
+import io.holdfast.raft.storage.DirectoryRefusedException;
+import io.holdfast.raft.storage.Disk;
+import io.holdfast.raft.storage.Fsync;
+import io.holdfast.raft.storage.StorageFaultException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens what the log depends on: data directory, cluster identity, peer transport and storage. Confined to the opening thread.
+ */
+final class NodeBootstrap {
+  private final DurableStoreOptions options;
+  private final FaultRelay faults;
+  private final @Nullable NodeIdentity place;
+  private final Member self;
+  private final PeerLink link;
+  private final NodeStorage storage;
+
+  private NodeBootstrap(
+      DurableStoreOptions options,
+      FaultRelay faults,
+      @Nullable NodeIdentity place,
+      Member self,
+      PeerLink link,
+      NodeStorage storage) {
+    this.options = options;
+    this.faults = faults;
+    this.place = place;
+    this.self = self;
+    this.link = link;
+    this.storage = storage;
+  }
+
+  /**
+ * Opens the components in order, closing earlier ones on failure.
+ */
+  static NodeBootstrap of(
+      DurableStoreOptions options, Disk disk, FaultRelay faults, Scheduler scheduler) {
+    ClusterOptions cluster = options.cluster();
+    var found = DataDirectory.identityAt(options.dataDirectory(), disk);
+    var expected =
+        cluster == null
+            ? NodeIdentity.standalone(found)
+            : NodeIdentity.expected(cluster, options.dataDirectory(), found);
+    var directory = DataDirectory.open(options.dataDirectory(), expected, disk);
+    PeerLink link = new NoPeers();
+    try {
+      NodeIdentity place = null;
+      if (cluster != null) {
+        place = NodeIdentity.of(cluster, directory, faults);
+        Birth birth = place.birth(cluster, directory);
+        // Report faults on the scheduler, because stopping the node shuts down the transport threads.
+        var founding =
+            new Founding(
+                place.self().number(),
+                place.book().numbers(),
+                birth,
+                text -> persistBootstrapState(directory, text, faults),
+                reason -> scheduler.execute(() -> faults.accept(reason)));
+        link = link(cluster, place, new NamedMembers(founding, place.book()));
+        JoinToken token = cluster.token();
+        // Persist the cluster ID only after the cluster has admitted this directory.
+        if (token != null && !directory.birth().equals(birth.text())) {
+          Joining.await(link, token, directory.stamp(), options.openWait());
+          directory.born(birth.text());
+        }
+      }
+      var storage = NodeStorage.open(directory, options.fsync(), faults);
+      if (place == null) {
+        rejectEmptyClusterDirectory(storage);
+      }
+      var self = place == null ? new Member(1, 0) : place.self();
+      return new NodeBootstrap(options, faults, place, self, link, storage);
+    } catch (RuntimeException e) {
+      link.close();
+      directory.close();
+      throw e;
+    }
+  }
+
+  /**
+ * Prevents an empty cluster directory from opening standalone, since it could later bring its own writes into the cluster (guarantee G13).
+ */
+  private static void rejectEmptyClusterDirectory(NodeStorage storage) {
+    DataDirectory directory = storage.directory();
+    boolean ofCluster = !directory.birth().isEmpty() || directory.identity().incarnation() > 0;
+    if (ofCluster && storage.log().lastIndex() == 0 && storage.snapshots().latest().isEmpty()) {
+      storage.close();
+      throw new DirectoryRefusedException(
+          ("%s was created for a cluster node and cannot be opened standalone: start it as" + " that node, or use another directory")
+              .formatted(directory.folder()));
+    }
+  }
+
+  /**
+ * Persists the bootstrap state, stopping the node on failure (guarantee G16).
+ */
+  private static void persistBootstrapState(
+      DataDirectory directory, String text, Consumer<? super HoldfastException> faults) {
+    try {
+      directory.born(text);
+    } catch (StorageFaultException e) {
+      faults.accept(e);
+      throw e;
+    }
+  }
+
+  private static PeerLink link(ClusterOptions cluster, NodeIdentity place, Belonging belonging) {
+    InetSocketAddress own = cluster.own();
+    var listen = new InetSocketAddress(own.getHostString(), own.getPort());
+    if (listen.isUnresolved()) {
+      throw new InvalidArgumentException(
+          ("node '%s' cannot resolve its peer address %s: use a host name or address of " + "this machine")
+              .formatted(cluster.self(), own));
+    }
+    LinkOptions options =
+        LinkOptions.of(belonging, place.self().endpoint(), listen, place.book()::find)
+            .refusing(place.book()::refusal)
+            .pausesOf(cluster.electionTimeout());
+    PeerTls tls = cluster.tls();
+    return NettyLink.open(
+        tls == null
+            ? options
+            : options.secured(
+                new LinkSecurity(
+                    LinkTls.load(tls.authorities(), tls.certificate(), tls.key()), place.book())));
+  }
+
+  
+  LogContext spec(
+      ConsensusGroup.Opener opener,
+      Scheduler scheduler,
+      StorageListener listener,
+      Consumer<? super Throwable> onFatal) {
+    var settings = options.log();
+    var group =
+        new GroupSettings(
+            // Two nodes of one cluster may live in one JVM.
+            "holdfast-" + storage.directory().identity().clusterId(),
+            self,
+            place == null ? List.of(self) : place.founders(),
+            settings.electionTimeout(),
+            options.maxCommandBytes() + options.batches().batchBytes());
+    return new LogContext(
+        group,
+        place,
+        storage,
+        faults,
+        options.fsync() == Fsync.SYNC ? Durability.SYNCED : Durability.RELAXED,
+        settings,
+        link,
+        opener,
+        scheduler,
+        listener,
+        onFatal);
+  }
+
+/** Adds the configured node names to the handshake check. */ private record NamedMembers(Belonging check, AddressBook book) implements Belonging { @Override public String told() { return check.told(); } @Override public Verdict hear(Endpoint peer, String identity) { return check.hear(peer, identity); } @Override public String nameOf(Endpoint node) { return book.nameOf(node); } }
+}

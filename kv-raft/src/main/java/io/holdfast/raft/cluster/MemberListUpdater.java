@@ -1,0 +1,74 @@
+package io.holdfast.raft.cluster;
+
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.command.Command;
+import io.holdfast.kv.command.Outcome;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/**
+ * Updates the replicated member list with a compare-and-set loop. Thread-safe.
+ */
+final class MemberListUpdater {
+  private static final int ATTEMPTS = 5;
+
+  private final AddressBook book;
+  private final ClusterLog log;
+
+  MemberListUpdater(AddressBook book, ClusterLog log) {
+    this.book = book;
+    this.log = log;
+  }
+
+  /**
+ * Applies {@code change} and completes with the new list, or with the exception it throws.
+ */
+  CompletableFuture<Roster> edit(UnaryOperator<Roster> change) {
+    return edit(change, ATTEMPTS);
+  }
+
+  /**
+ * Reads the member list linearizably.
+ */
+  CompletableFuture<Roster> read() {
+    return log.readBarrier()
+        .thenApply(
+            fresh -> {
+              Roster now = book.roster();
+              if (now.version() == 0) {
+                throw new UnavailableException(
+                    "the member list has not been written yet: try again when the cluster has a " + "leader");
+              }
+              return now;
+            });
+  }
+
+  private CompletableFuture<Roster> edit(UnaryOperator<Roster> change, int attempts) {
+    return read()
+        .thenCompose(
+            now -> {
+              Roster next = change.apply(now);
+              return next.equals(now)
+                  ? CompletableFuture.completedFuture(now)
+                  : write(next).thenCompose(done -> done ? written(next) : again(change, attempts));
+            });
+  }
+
+  private CompletableFuture<Boolean> write(Roster next) {
+    return log.submit(new Command.SetMembers(next.version(), next.text()))
+        .thenApply(outcome -> outcome instanceof Outcome.MembersSet);
+  }
+
+  private static CompletableFuture<Roster> written(Roster next) {
+    return CompletableFuture.completedFuture(
+        new Roster(next.version() + 1, next.nextNumber(), next.nodes()));
+  }
+
+  private CompletableFuture<Roster> again(UnaryOperator<Roster> change, int attempts) {
+    return attempts > 1
+        ? edit(change, attempts - 1)
+        : CompletableFuture.failedFuture(
+            new UnavailableException(
+                "the member list keeps being modified concurrently; this change was not " + "applied: try again"));
+  }
+}

@@ -1,0 +1,141 @@
+package io.holdfast.raft.engine;
+
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.option.LogStorageOptions;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.raft.storage.LogRecord;
+import io.holdfast.raft.storage.SegmentedLog;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adapts {@link SegmentedLog} to JRaft, which writes from one thread and reads from any. JRaft keeps running briefly after a failed append, so {@link GuardedLog} stops the node before the call returns.
+ */
+final class JRaftLogStorage implements LogStorage {
+  private final SegmentedLog log;
+  private final Replica replica;
+  private final SoleVoter sole;
+  private final GuardedLog guarded;
+
+  JRaftLogStorage(SegmentedLog log, Replica replica, SoleVoter sole) {
+    this.log = log;
+    this.replica = replica;
+    this.sole = sole;
+    this.guarded = new GuardedLog(log, replica);
+  }
+
+  @Override
+  public boolean init(LogStorageOptions options) {
+    try {
+      var members = options.getConfigurationManager();
+      log.forEach(
+          LogEntryCodec.CONFIGURATION,
+          found -> {
+            trackConfiguration(LogEntryCodec.entry(found));
+            members.add(LogEntryCodec.configuration(found));
+          });
+      return true;
+    } catch (HoldfastException e) {
+      replica.stopped(e);
+      return false;
+    }
+  }
+
+  @Override
+  public void shutdown() {
+    // The log is closed by its owner.
+  }
+
+  /**
+ * Aborts an append that is waiting for disk space.
+ */
+  void stopWaiting() {
+    guarded.stopWaiting();
+  }
+
+  @Override
+  public long getFirstLogIndex() {
+    return log.firstIndex();
+  }
+
+  @Override
+  public long getLastLogIndex() {
+    return log.lastIndex();
+  }
+
+  /**
+ * Returns null for a missing or corrupt entry, as JRaft expects.
+ */
+  @Override
+  @SuppressWarnings(
+      "NullAway") // JRaft's interface is not annotated, but its callers check for null
+  public LogEntry getEntry(long index) {
+    return read(index);
+  }
+
+  private @Nullable LogEntry read(long index) {
+    try {
+      LogRecord found = log.read(index);
+      return found == null ? null : LogEntryCodec.entry(found);
+    } catch (HoldfastException e) {
+      replica.stopped(e);
+      return null;
+    } catch (RuntimeException | Error e) {
+      replica.stopped(new UnavailableException("the log could not be read: " + e, e));
+      return null;
+    }
+  }
+
+  @Override
+  @Deprecated
+  public long getTerm(long index) {
+    return log.termAt(index);
+  }
+
+  @Override
+  public boolean appendEntry(LogEntry entry) {
+    return appendEntries(List.of(entry)) == 1;
+  }
+
+  @Override
+  public int appendEntries(List<LogEntry> entries) {
+    entries.forEach(this::trackConfiguration);
+    return guarded.append(() -> records(entries)) ? entries.size() : 0;
+  }
+
+  private static List<LogRecord> records(List<LogEntry> entries) {
+    var records = new ArrayList<LogRecord>(entries.size());
+    entries.forEach(entry -> records.add(LogEntryCodec.record(entry)));
+    return records;
+  }
+
+  private void trackConfiguration(LogEntry entry) {
+    if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {
+      sole.onConfiguration(entry.getPeers(), entry.getOldPeers());
+    }
+  }
+
+  @Override
+  public boolean truncatePrefix(long firstKept) {
+    return guarded.truncateBefore(firstKept);
+  }
+
+  @Override
+  public boolean truncateSuffix(long lastKept) {
+    return guarded.truncateAfter(lastKept);
+  }
+
+  @Override
+  public boolean reset(long nextIndex) {
+    return guarded.reset(nextIndex);
+  }
+
+  /** See {@link GuardedLog#allowCompactionBefore}. */
+  void allowCompactionBefore(long firstKept) {
+    guarded.allowCompactionBefore(firstKept);
+  }
+}

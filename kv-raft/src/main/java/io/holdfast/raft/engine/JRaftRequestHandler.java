@@ -1,0 +1,126 @@
+package io.holdfast.raft.engine;
+
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.rpc.Connection;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+import com.google.protobuf.Message;
+import io.holdfast.raft.link.PeerRequests;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Dispatches peer requests to JRaft or the replica. Thread-safe.
+ */
+final class JRaftRequestHandler implements PeerRequests {
+  private final RaftServerService node;
+  private final SnapshotChunks snapshots;
+  private final Replica replica;
+
+  JRaftRequestHandler(RaftServerService node, SnapshotChunks snapshots, Replica replica) {
+    this.node = node;
+    this.snapshots = snapshots;
+    this.replica = replica;
+  }
+
+  @Override
+  public boolean takesLong(Message request) {
+    return request instanceof RpcRequests.InstallSnapshotRequest
+        || request instanceof RpcRequests.GetFileRequest;
+  }
+
+  @Override
+  public void handle(Message request, Consumer<Message> answer) {
+    Message reply = begin(request, answer);
+    if (reply != null) {
+      answer.accept(reply);
+    }
+  }
+
+  /**
+ * Returns the response, or null if it will be sent asynchronously.
+ */
+  private @Nullable Message begin(Message request, Consumer<Message> answer) {
+    if (request instanceof RpcRequests.AppendEntriesRequest append) {
+      return node.handleAppendEntriesRequest(
+          append, later(answer, RpcRequests.AppendEntriesResponse.getDefaultInstance()));
+    }
+    if (request instanceof RpcRequests.RequestVoteRequest vote) {
+      return vote.getPreVote()
+          ? node.handlePreVoteRequest(vote)
+          : node.handleRequestVoteRequest(vote);
+    }
+    if (request instanceof RpcRequests.ReadIndexRequest read) {
+      node.handleReadIndexRequest(read, new ReadAnswer(answer));
+      return null;
+    }
+    if (request instanceof RpcRequests.TimeoutNowRequest now) {
+      return node.handleTimeoutNowRequest(
+          now, later(answer, RpcRequests.TimeoutNowResponse.getDefaultInstance()));
+    }
+    if (request instanceof RpcRequests.InstallSnapshotRequest install) {
+      return node.handleInstallSnapshot(
+          install, later(answer, RpcRequests.InstallSnapshotResponse.getDefaultInstance()));
+    }
+    if (request instanceof RpcRequests.GetFileRequest file) {
+      return snapshots.answer(file);
+    }
+    if (request instanceof BytesValue question) {
+      replica.asked(
+          question.getValue().toByteArray(),
+          reply -> answer.accept(BytesValue.of(ByteString.copyFrom(reply))));
+      return null;
+    }
+    throw new IllegalArgumentException(
+        request.getClass().getSimpleName() + " is not a supported peer request");
+  }
+
+  private static RpcRequestClosure later(Consumer<Message> answer, Message kind) {
+    return new RpcRequestClosure(new AnswerContext(answer), kind);
+  }
+
+  /**
+ * Lets JRaft send a response without access to the connection.
+ */
+  private record AnswerContext(Consumer<Message> answer) implements RpcContext {
+    @Override
+    public void sendResponse(Object response) {
+      answer.accept((Message) response);
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // these handlers never use the connection
+    public Connection getConnection() {
+      return null;
+    }
+
+    @Override
+    public String getRemoteAddress() {
+      return "peer";
+    }
+  }
+
+  private static final class ReadAnswer
+      extends RpcResponseClosureAdapter<RpcRequests.ReadIndexResponse> {
+    private final Consumer<Message> answer;
+
+    ReadAnswer(Consumer<Message> answer) {
+      this.answer = answer;
+    }
+
+    @Override
+    public void run(Status status) {
+      answer.accept(
+          status.isOk() && getResponse() != null
+              ? getResponse()
+              : RpcFactoryHelper.responseFactory()
+                  .newResponse(RpcRequests.ReadIndexResponse.getDefaultInstance(), status));
+    }
+  }
+}

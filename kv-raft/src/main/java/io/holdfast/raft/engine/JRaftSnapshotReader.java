@@ -1,0 +1,78 @@
+package io.holdfast.raft.engine;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.holdfast.raft.storage.DamagedFileException;
+import io.holdfast.raft.storage.SnapshotFolder.Snapshot;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Exposes a stored snapshot to JRaft. Immutable.
+ */
+final class JRaftSnapshotReader extends SnapshotReader {
+  private final Snapshot snapshot;
+  private final SoleVoter sole;
+  private final Member self;
+
+  JRaftSnapshotReader(Snapshot snapshot, SoleVoter sole, Member self) {
+    this.snapshot = snapshot;
+    this.sole = sole;
+    this.self = self;
+  }
+
+  InputStream content() {
+    return snapshot.content();
+  }
+
+  @Override
+  public boolean init(Void options) {
+    return true;
+  }
+
+  @Override
+  public void shutdown() {}
+
+  @Override
+  public SnapshotMeta load() {
+    try {
+      var meta = SnapshotMeta.parseFrom(snapshot.meta().opaque());
+      sole.onConfiguration(peers(meta.getPeersList()), peers(meta.getOldPeersList()));
+      return meta;
+    } catch (InvalidProtocolBufferException e) {
+      throw new DamagedFileException(snapshot.file(), 0, "its list of members is not readable", e);
+    }
+  }
+
+  private static List<PeerId> peers(List<String> names) {
+    return names.stream().map(PeerId::parsePeer).toList();
+  }
+
+  @Override
+  public String generateURIForCopy() {
+    return new SnapshotSource(self, snapshot.meta().lastIncludedIndex()).uri();
+  }
+
+  @Override
+  public String getPath() {
+    return snapshot.file().toString();
+  }
+
+  @Override
+  public Set<String> listFiles() {
+    return Set.of();
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // JRaft uses null for a missing file
+  public Message getFileMeta(String fileName) {
+    return null;
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,337 @@
+package io.holdfast.raft.internal.apply;
+
+import io.holdfast.raft.StorageListener;
+import io.holdfast.raft.SnapshotReport;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.command.Command;
+import io.holdfast.kv.command.CommandBatch;
+import io.holdfast.kv.command.CommandCodec;
+import io.holdfast.kv.command.EntryHeader;
+import io.holdfast.kv.command.LeaseTime;
+import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.log.AppliedState;
+import io.holdfast.kv.log.ClockPolicy;
+import io.holdfast.kv.log.MemberList;
+import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.engine.Proposal;
+import io.holdfast.raft.engine.Replica;
+import io.holdfast.raft.storage.DiskFullException;
+import io.holdfast.raft.write.LeaseClock;
+import io.holdfast.raft.write.OwnBatch;
+import io.holdfast.raft.write.WritePath;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies committed entries to the state machine and completes this node's batches. State is accessed only under the {@link ApplyLock}; other shared fields are volatile.
+ */
+ public final class AppliedReplica implements Replica {
+  /**
+ * Handles peer requests; see {@link Replica#asked}.
+ */
+  @FunctionalInterface public 
+  interface PeerHandler {
+    void asked(byte[] request, Consumer<byte[]> answer);
+  }
+
+  private static final Logger logger = LoggerFactory.getLogger(AppliedReplica.class);
+
+  private final LeaderState leaderState;
+  private final AppliedState state;
+  private final LeaseClock clock;
+  private final WritePath writes;
+  private final boolean hasPeers;
+  private final PeerHandler peerHandler;
+  private final SnapshotTrigger snapshots;
+  private final StateCheckpoints checkpoints;
+  private final StorageListener listener;
+  private final Consumer<? super HoldfastException> onStop;
+  private final Consumer<MemberList> onMembers;
+  private final Consumer<Set<Member>> onVoters;
+  private final Runnable onLeader;
+  private final ApplyLock applyLock = new ApplyLock();
+  private final AtomicBoolean full = new AtomicBoolean();
+  private final CompletableFuture<Void> serving = new CompletableFuture<>();
+
+  private volatile LeaseTime nextDeadline = LeaseTime.NEVER;
+
+  /**
+ * The lease time at which an expiry entry is due even if there are no writes.
+ */
+  private volatile LeaseTime nextTick = LeaseTime.NEVER;
+
+  private volatile long appliedIndex;
+
+  /**
+ * Confined to the apply thread.
+ */
+  private MemberList members = MemberList.NONE;
+
+  /**
+ * Creates a replica.
+ * @param hasPeers whether this is a cluster node, which forwards writes and compares state hashes
+ * @param onMembers receives member list changes on the apply thread
+ * @param onVoters receives the voter set on any thread
+ * @param onLeader runs whenever a leader becomes known
+ */
+   public AppliedReplica(
+      LeaderState leaderState,
+      AppliedState state,
+      LeaseClock clock,
+      WritePath writes,
+      boolean hasPeers,
+      PeerHandler peerHandler,
+      SnapshotTrigger snapshots,
+      StateCheckpoints checkpoints,
+      StorageListener listener,
+      Consumer<? super HoldfastException> onStop,
+      Consumer<MemberList> onMembers,
+      Consumer<Set<Member>> onVoters,
+      Runnable onLeader) {
+    this.leaderState = leaderState;
+    this.state = state;
+    this.clock = clock;
+    this.writes = writes;
+    this.hasPeers = hasPeers;
+    this.peerHandler = peerHandler;
+    this.snapshots = snapshots;
+    this.checkpoints = checkpoints;
+    this.listener = listener;
+    this.onStop = onStop;
+    this.onMembers = onMembers;
+    this.onVoters = onVoters;
+    this.onLeader = onLeader;
+  }
+
+  /**
+ * Completes when this node first becomes leader and has applied all earlier entries. Fails if it stops first.
+ */
+   public CompletableFuture<Void> serving() {
+    return serving;
+  }
+
+  /**
+ * Returns the current term if this node is leader and an expiry entry is due, otherwise 0.
+ */
+   public long termOfTickDue(LeaseTime now) {
+    return nextTick.compareTo(now) <= 0 ? leaderState.leaderTerm() : 0;
+  }
+
+  /**
+ * Recomputes deadlines. Call under the apply lock after each state change.
+ */
+  private void updateDeadlines() {
+    LeaseTime deadline = state.nextDeadline();
+    LeaseTime noted = state.leaseTime().plusNanos(ClockPolicy.NOTED_EVERY.toNanos());
+    boolean soon = deadline.equals(LeaseTime.NEVER) || deadline.compareTo(noted) < 0;
+    nextDeadline = deadline;
+    nextTick = soon ? deadline : noted;
+  }
+
+  
+   public long appliedIndex() {
+    return appliedIndex;
+  }
+
+   public <T> CompletableFuture<T> query(Supplier<T> query) {
+    return applyLock.query(query);
+  }
+
+  @Override
+  public void apply(long index, long term, ByteBuffer entry, @Nullable Proposal own) {
+    OwnBatch mine = own instanceof OwnBatch known ? known : null;
+    CommandBatch content = mine != null ? mine.content() : CommandCodec.decode(entry);
+    var header = new EntryHeader(index, term, content.wall(), content.lease());
+    LeaseTime deadlineBefore = nextDeadline;
+    List<Outcome> outcomes =
+        applyLock.apply(
+            () -> {
+              LeaseTime before = state.leaseTime();
+              var made = state.apply(header, content.commands());
+              updateDeadlines();
+              appliedIndex = index;
+              if (hasPeers) {
+                checkpoints.applied(before, state.leaseTime(), state::capture);
+              }
+              return made;
+            });
+    snapshots.applied(entry.remaining());
+    if (hasPeers) {
+      if (!leaderState.isLeader()) {
+        // Keep the follower's lease clock in step with the leader's.
+        clock.resume(content.wall(), content.lease());
+      }
+      writes.applied(term, content.origin(), outcomes);
+      checkMembers();
+    }
+    if (mine != null) {
+      mine.applied(outcomes);
+      continueExpiry(content, outcomes, deadlineBefore);
+    }
+  }
+
+  private void checkMembers() {
+    MemberList now = state.members();
+    if (now.version() != members.version()) {
+      members = now;
+      onMembers.accept(now);
+    }
+  }
+
+  /**
+ * Continues a large expiry behind the queued commands, so that it does not delay them.
+ */
+  private void continueExpiry(CommandBatch content, List<Outcome> outcomes, LeaseTime before) {
+    int last = outcomes.size() - 1;
+    long term = leaderState.leaderTerm();
+    if (term != 0
+        && last >= 0
+        && content.commands().get(last) instanceof Command.Expire
+        && outcomes.get(last) instanceof Outcome.Advanced advanced
+        && advanced.leavesMoreDue(before, nextDeadline, content.lease())) {
+      writes.submitLast(Command.Expire.in(term));
+    }
+  }
+
+  @Override
+  public boolean refused(Proposal own) {
+    OwnBatch mine = (OwnBatch) own;
+    CommandBatch content = mine.content();
+    List<Outcome> outcomes = applyLock.apply(() -> state.refusals(content.lease(), content.commands()));
+    if (outcomes == null) {
+      return false;
+    }
+    mine.applied(outcomes);
+    return true;
+  }
+
+  @Override
+  public void leading(long term) {
+    applyLock.apply(
+        () -> {
+          clock.resume(state.wallTime(), state.leaseTime());
+          return term;
+        });
+    leaderState.setLeader(leaderState.self(), term);
+    writes.leading(term);
+    onLeader.run();
+    serving.complete(null);
+    if (hasPeers) {
+      // An entry of the new term lets followers conclude which forwarded writes were never committed.
+      writes.submitLast(Command.Expire.in(term));
+    }
+  }
+
+  @Override
+  public void notLeading() {
+    leaderState.clearLeader();
+    writes.leaderless();
+  }
+
+  @Override
+  public void following(Member leader, long term) {
+    leaderState.setLeader(leader, term);
+    writes.following(leader, term);
+    onLeader.run();
+    logger.info("Following leader {} in term {}", leaderState.nameOf(leader), term); }
+
+  @Override
+  public void notFollowing() {
+    leaderState.clearLeader();
+    writes.leaderless();
+  }
+
+  @Override
+  public void voting(Set<Member> voters) {
+    onVoters.accept(voters);
+  }
+
+  @Override
+  public void asked(byte[] request, Consumer<byte[]> answer) {
+    peerHandler.asked(request, answer);
+  }
+
+  @Override
+  public AppliedState.Captured capture() {
+    long startNanos = System.nanoTime();
+    AppliedState.Captured captured = applyLock.apply(state::capture);
+    listener.captured(Duration.ofNanos(System.nanoTime() - startNanos));
+    return captured;
+  }
+
+  @Override
+  public void snapshotTaken(long index, long bytes, Duration took) {
+    logger.info(
+        "Saved a snapshot at log index {}: {} bytes in {}",
+        index,
+        bytes,
+        DurationText.display(took));
+    snapshots.taken(bytes);
+    listener.snapshotTaken(new SnapshotReport(index, bytes, took));
+  }
+
+  @Override
+  public void restore(InputStream snapshot) throws IOException {
+    try {
+      applyLock.apply(
+          () -> {
+            read(snapshot);
+            updateDeadlines();
+            appliedIndex = state.appliedIndex();
+            clock.resume(state.wallTime(), state.leaseTime());
+            return nextDeadline;
+          });
+      checkMembers();
+      writes.restored();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private void read(InputStream snapshot) {
+    try {
+      state.restore(snapshot);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void stopped(HoldfastException cause) {
+    onStop.accept(cause);
+    serving.completeExceptionally(cause);
+  }
+
+  @Override
+  public void diskFull(DiskFullException cause) {
+    writes.pause(cause);
+    if (full.compareAndSet(false, true)) {
+      logger.warn(
+          "The disk is full; rejecting writes until space is freed, but still serving " + "reads: {}",
+          cause.getMessage());
+      listener.diskFull(true);
+    }
+  }
+
+  @Override
+  public void diskHasRoom() {
+    writes.resume();
+    if (full.compareAndSet(true, false)) {
+      logger.info("The disk has space again; accepting writes");
+      listener.diskFull(false);
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package io.holdfast.raft.internal.node;
+
+import io.holdfast.raft.StorageView;
+import io.holdfast.raft.internal.disk.BackgroundScrub;
+import io.holdfast.raft.internal.apply.AppliedReplica;
+import io.holdfast.raft.internal.disk.SpaceReclaimer;
+import io.holdfast.raft.internal.apply.LeaderState;
+import io.holdfast.raft.internal.apply.StateComparison;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.command.Command;
+import io.holdfast.kv.log.ClockPolicy;
+import io.holdfast.kv.time.Repeating;
+import io.holdfast.raft.engine.ConsensusGroup;
+import io.holdfast.raft.write.LeaseClock;
+import io.holdfast.raft.write.WritePath;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Runs a log's periodic tasks on the scheduler: expiry, write timeouts, space reclamation, scrubbing, disk sampling and state comparison. Any thread may start or close it.
+ */
+ public final class MaintenanceTasks implements AutoCloseable {
+  /**
+ * The retry interval for missing hashes. Checkpoints are less frequent.
+ */
+  private static final Duration COMPARED_EVERY = Duration.ofSeconds(1);
+
+  private final LogContext spec;
+  private final LeaseClock clock;
+  private final WritePath writes;
+  private final LeaderState leaderState;
+  private final AppliedReplica replica;
+  private final StateComparison comparison;
+  private final Supplier<ConsensusGroup> group;
+  private final SpaceReclaimer reclaimer;
+  private final Repeating ticks;
+  private final BackgroundScrub scrub;
+  private final Repeating samples;
+  private final Repeating comparisons;
+
+  /**
+ * Creates the tasks.
+ * @param group not called before {@link #start}
+ * @param stop called if a scrub finds corruption
+ */
+   public MaintenanceTasks(
+      LogContext spec,
+      LeaseClock clock,
+      WritePath writes,
+      LeaderState leaderState,
+      AppliedReplica replica,
+      StateComparison comparison,
+      Runnable sampleDisk,
+      Supplier<ConsensusGroup> group,
+      Consumer<HoldfastException> stop) {
+    this.spec = spec;
+    this.clock = clock;
+    this.writes = writes;
+    this.leaderState = leaderState;
+    this.replica = replica;
+    this.comparison = comparison;
+    this.group = group;
+    var scheduler = spec.scheduler();
+    this.reclaimer =
+        new SpaceReclaimer(scheduler.clock(), spec.storage().log()::hasRoomAhead, this::makeRoom);
+    this.ticks = new Repeating("expire leases", scheduler, ClockPolicy.TICK, this::tick);
+    this.scrub =
+        new BackgroundScrub(
+            scheduler, spec.settings().scrub(), spec.storage()::scrub, spec.listener(), stop);
+    this.samples =
+        new Repeating("measure disk usage", scheduler, StorageView.SAMPLED_EVERY, sampleDisk);
+    this.comparisons =
+        new Repeating("compare replica states", scheduler, COMPARED_EVERY, this::compareStates);
+  }
+
+   public void start() {
+    ticks.start();
+    scrub.start();
+    samples.start();
+    if (spec.hasPeers()) {
+      comparisons.start();
+    }
+  }
+
+  private void tick() {
+    var now = clock.stamp();
+    long term = replica.termOfTickDue(now.lease());
+    if (term != 0) {
+      writes.submitLast(Command.Expire.in(term));
+    }
+    reclaimer.poll();
+    writes.giveUpOld();
+  }
+
+  private void makeRoom(Runnable over) {
+    spec.scheduler().execute(() -> group.get().makeRoom(over));
+  }
+
+  /**
+ * Runs only on the leader, which knows the voter set (guarantee G7).
+ */
+  private void compareStates() {
+    if (leaderState.isLeader()) {
+      group.get().voters().ifPresent(voters -> comparison.poll(voters.now()));
+    }
+  }
+
+  @Override
+  public void close() {
+    ticks.close();
+    scrub.close();
+    samples.close();
+    comparisons.close();
+  }
+}

@@ -1,0 +1,90 @@
+package io.holdfast.raft.internal.node;
+
+import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.log.MemberList;
+import io.holdfast.kv.time.Repeating;
+import io.holdfast.raft.cluster.Birth;
+import io.holdfast.raft.cluster.Cluster;
+import io.holdfast.raft.cluster.ClusterLog;
+import io.holdfast.raft.cluster.Roster;
+import io.holdfast.raft.storage.DiskFullException;
+import io.holdfast.raft.storage.PeersFile;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Persists member list changes and runs periodic membership maintenance for one node. Thread-safe.
+ */
+ public final class MembershipService implements AutoCloseable {
+  private static final Logger logger = LoggerFactory.getLogger(MembershipService.class);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  private final LogContext spec;
+  private final NodeIdentity place;
+  private final Cluster cluster;
+  private final Repeating poller;
+
+   public MembershipService(LogContext spec, NodeIdentity place, ClusterLog log) {
+    this.spec = spec;
+    this.place = place;
+    this.cluster =
+        new Cluster(
+            spec.storage().directory().identity().clusterId(),
+            () -> Birth.idIn(spec.storage().directory().birth()),
+            place.book(),
+            log,
+            place.own());
+    this.poller = new Repeating("run cluster maintenance", spec.scheduler(), POLL_INTERVAL, cluster::look);
+  }
+
+   public void start() {
+    poller.start();
+  }
+
+   public void announce(String address) {
+    cluster.announce(address);
+  }
+
+   public int size() {
+    return place.book().roster().nodes().size();
+  }
+
+   public ClusterControl control() {
+    return cluster;
+  }
+
+  /**
+ * Handles a new member list, on the apply thread.
+ */
+   public void onMembers(MemberList members) {
+    Roster roster = Roster.of(members);
+    if (place.book().learn(roster)) {
+      logger.info("Cluster member list is now version {}: {}", roster.version(), roster.names());
+      spec.scheduler().execute(this::persist);
+    }
+  }
+
+  /**
+ * Persists the latest list. Overlapping updates may write the same list twice.
+ */
+  private void persist() {
+    Roster roster = place.book().roster();
+    try {
+      place.peers().write(new PeersFile.Peers(roster.version(), roster.text()));
+    } catch (DiskFullException e) {
+      logger.warn("Could not cache the member list on disk: {}", e.getMessage());
+    }
+  }
+
+  void answer(byte[] question, Consumer<byte[]> to) {
+    cluster.desk().answer(question, to);
+  }
+
+  @Override
+  public void close() {
+    poller.close();
+    cluster.close();
+  }
+}

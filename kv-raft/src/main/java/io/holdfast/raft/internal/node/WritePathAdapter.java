@@ -1,0 +1,49 @@
+package io.holdfast.raft.internal.node;
+
+import io.holdfast.raft.internal.read.ReadBarrier;
+import io.holdfast.raft.internal.apply.LeaderState;
+import io.holdfast.raft.engine.ConsensusGroup;
+import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.write.WritePath;
+import java.util.function.Supplier;
+
+/**
+ * Adapts the node for the write path. Thread-safe.
+ */
+ public record WritePathAdapter(
+    LogContext spec, LeaderState leaderState, ReadBarrier barrier, Supplier<ConsensusGroup> joined)
+    implements WritePath.Node {
+  @Override
+  public ConsensusGroup group() {
+    return joined.get();
+  }
+
+  /**
+ * A standalone node never forwards writes.
+ */
+  @Override
+  public boolean leadsIn(long term) {
+    return !spec.hasPeers() || leaderState.isLeaderIn(term);
+  }
+
+  @Override
+  public boolean hasRoom() {
+    return spec.storage().log().hasRoomAhead();
+  }
+
+  @Override
+  public void batched(int commands, long bytes) {
+    spec.listener().batched(commands, bytes);
+  }
+
+  /**
+ * Falls back to a read barrier, which also advances the commit index but needs more messages. Its result is irrelevant here.
+ */
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored")
+  public void catchUp(Member leader, long term, long committed) {
+    if (committed == 0 || !group().learnCommitted(leader, term, committed)) {
+      barrier.await();
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.holdfast.raft.internal.read;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.raft.engine.ReadConfirmation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("G1")
+class ReadBarrierTest {
+  private final List<ReadConfirmation> rounds = new ArrayList<>();
+  private boolean alone;
+  private final ReadBarrier fence = new ReadBarrier(() -> alone, rounds::add);
+
+  @Test
+  void shouldPassAtOnceOnlyWhileThisNodeIsAlone() {
+    alone = true;
+    assertTrue(fence.await().isDone());
+    assertEquals(0, rounds.size());
+
+    alone = false;
+    assertFalse(fence.await().isDone(), "others may have acknowledged writes: they must be asked");
+    assertEquals(1, rounds.size());
+  }
+
+  @Test
+  void shouldNotPassOnceClosedEvenWhenAlone() {
+    alone = true;
+    fence.close(new UnavailableException("closed"));
+
+    assertThrows(CompletionException.class, fence.await()::join);
+  }
+
+  @Test
+  void shouldServeEverybodyWhoCameDuringARoundByTheNextOne() {
+    var first = fence.await();
+    var second = fence.await();
+    var third = fence.await();
+    assertEquals(1, rounds.size());
+
+    rounds.get(0).confirmed();
+
+    assertTrue(first.isDone());
+    assertFalse(
+        second.isDone() || third.isDone(),
+        "a round under way must not serve who came after it began");
+    assertEquals(2, rounds.size());
+    rounds.get(1).confirmed();
+    assertTrue(second.isDone() && third.isDone());
+    assertEquals(2, rounds.size());
+  }
+
+  @Test
+  void shouldFailOnlyThoseOfTheFailedRound() {
+    var first = fence.await();
+    var second = fence.await();
+
+    rounds.get(0).failed(() -> new UnavailableException("no leader"));
+    rounds.get(1).confirmed();
+
+    assertThrows(CompletionException.class, first::join);
+    second.join();
+  }
+
+  @Test
+  void shouldGiveEachCallerAnExceptionOfItsOwn() {
+    var first = fence.await();
+    var second = fence.await();
+    var third = fence.await();
+    rounds.get(0).confirmed();
+    first.join();
+
+    rounds.get(1).failed(() -> new UnavailableException("no leader"));
+
+    var seconds = assertThrows(CompletionException.class, second::join).getCause();
+    var thirds = assertThrows(CompletionException.class, third::join).getCause();
+    assertNotSame(seconds, thirds, "waiting adds traces to an exception");
+  }
+
+  @Test
+  void shouldFailThoseWhoWaitAndThoseWhoComeWhenClosed() {
+    var underWay = fence.await();
+    var waiting = fence.await();
+
+    fence.close(new UnavailableException("closed"));
+
+    assertThrows(CompletionException.class, waiting::join);
+    assertThrows(CompletionException.class, fence.await()::join);
+    rounds.get(0).confirmed();
+    underWay.join();
+  }
+}

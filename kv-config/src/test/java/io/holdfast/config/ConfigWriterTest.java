@@ -109,7 +109,7 @@ class ConfigWriterTest {
     var refused = assertThrows(CompletionException.class, late::join);
     var why = assertInstanceOf(WrongRevisionException.class, refused.getCause());
     assertEquals(
-        "bucket '%s' is at revision 2, expected 1: look at what was written since, and try again"
+        "bucket '%s' is at revision 2, expected 1: review the newer changes and try again"
             .formatted(world.bucket.name()),
         why.getMessage());
     assertEquals(Optional.of("1"), world.get(writer.nowAsync()).get("a"));

@@ -1,8 +1,6 @@
 package io.holdfast.kv;
 
-/**
- * Thrown when a bucket or key cannot be created because it already exists.
- */
+/** Thrown when a bucket or key cannot be created because it already exists. */
 public class AlreadyExistsException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
@@ -11,9 +9,10 @@ public class AlreadyExistsException extends HoldfastException {
   private final long revision;
 
   /**
- * Creates an exception.
- * @param message the detail message
- */
+   * Creates an exception.
+   *
+   * @param message the detail message
+   */
   public AlreadyExistsException(String message) {
     super(message);
     this.bucket = "";
@@ -38,33 +37,30 @@ public class AlreadyExistsException extends HoldfastException {
   }
 
   /**
- * Creates an exception for an existing key.
- * @param bucket the bucket name
- * @param key the key
- * @param revision the key's current revision, or 0 if unknown
- * @return the exception
- */
+   * Creates an exception for an existing key.
+   *
+   * @param bucket the bucket name
+   * @param key the key
+   * @param revision the key's current revision, or 0 if unknown
+   * @return the exception
+   */
   public static AlreadyExistsException ofKey(String bucket, String key, long revision) {
     return new AlreadyExistsException(bucket, key, revision);
   }
 
   /**
- * Returns the bucket of the existing key, or an empty string if the conflict is not about a key.
- */
+   * Returns the bucket of the existing key, or an empty string if the conflict is not about a key.
+   */
   public String bucket() {
     return bucket;
   }
 
-  /**
- * Returns the existing key, or an empty string if the conflict is not about a key.
- */
+  /** Returns the existing key, or an empty string if the conflict is not about a key. */
   public String key() {
     return key;
   }
 
-  /**
- * Returns the key's current revision, or 0 if unknown.
- */
+  /** Returns the key's current revision, or 0 if unknown. */
   public long revision() {
     return revision;
   }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The immutable configuration of a bucket. Create one with {@link #builder} or {@link #of}.
+ *
  * @param name the bucket name; see {@link Names#checkBucket}
  * @param description free text, possibly empty; a store accepts up to 4096 UTF-8 bytes
  * @param history the number of entries retained per key, 1 to {@value #MAX_HISTORY}
@@ -20,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param storage the requested storage type; Holdfast only records it
  * @param replicas the requested replica count, 1 to 5; Holdfast only records it
  * @param limitMarkerTtl how long the marker of an expired key is retained, or zero for no marker
- * @param duplicateWindow how long NATS message IDs are retained for deduplication; at most one day and at most a nonzero {@code ttl}. Requests from Holdfast clients are always retained for at least 2 minutes
+ * @param duplicateWindow how long NATS message IDs are retained for deduplication; at most one day
+ *     and at most a nonzero {@code ttl}. Requests from Holdfast clients are always retained for at
+ *     least 2 minutes
  * @param compressed whether compression is requested; Holdfast only records it
  * @param metadata application-defined properties, at most 128 KiB of UTF-8
  * @param flags the settings of the underlying JetStream stream
@@ -44,28 +47,27 @@ public record BucketConfig(
     @Nullable Republish republish,
     List<BucketSource> sources) {
 
-  /**
- * The maximum number of entries retained per key.
- */
+  /** The maximum number of entries retained per key. */
   public static final int MAX_HISTORY = 64;
 
   private static final Duration MIN_TTL = Duration.ofMillis(100);
 
-  /**
- * The longest duration that fits in a long of nanoseconds.
- */
+  /** The longest duration that fits in a long of nanoseconds. */
   private static final Duration MAX_DURATION = Duration.ofNanos(Long.MAX_VALUE);
 
   /**
- * Settings of the JetStream stream behind a bucket (NATS ADR-8). The defaults match the official Java client, with per-key TTL enabled.
- * @param allowDirect whether direct gets are allowed
- * @param denyDelete whether deleting a single revision is forbidden
- * @param denyPurge whether purging is forbidden
- * @param allowRollup whether rollups, including purge markers, are allowed
- * @param perKeyTtl whether entries may have their own TTL
- * @param discardNew whether a full bucket rejects writes instead of dropping its oldest entries
- * @param atomicBatches whether NATS clients may publish atomic batches (NATS ADR-50); transactions are always allowed
- */
+   * Settings of the JetStream stream behind a bucket (NATS ADR-8). The defaults match the official
+   * Java client, with per-key TTL enabled.
+   *
+   * @param allowDirect whether direct gets are allowed
+   * @param denyDelete whether deleting a single revision is forbidden
+   * @param denyPurge whether purging is forbidden
+   * @param allowRollup whether rollups, including purge markers, are allowed
+   * @param perKeyTtl whether entries may have their own TTL
+   * @param discardNew whether a full bucket rejects writes instead of dropping its oldest entries
+   * @param atomicBatches whether NATS clients may publish atomic batches (NATS ADR-50);
+   *     transactions are always allowed
+   */
   public record StreamFlags(
       boolean allowDirect,
       boolean denyDelete,
@@ -74,14 +76,10 @@ public record BucketConfig(
       boolean perKeyTtl,
       boolean discardNew,
       boolean atomicBatches) {
-    /**
- * The defaults: all flags set except {@code denyPurge} and {@code atomicBatches}.
- */
+    /** The defaults: all flags set except {@code denyPurge} and {@code atomicBatches}. */
     public static final StreamFlags DEFAULT = new StreamFlags(true, true, false, true, true, true);
 
-    /**
- * Creates flags with atomic batches disabled.
- */
+    /** Creates flags with atomic batches disabled. */
     public StreamFlags(
         boolean allowDirect,
         boolean denyDelete,
@@ -92,9 +90,7 @@ public record BucketConfig(
       this(allowDirect, denyDelete, denyPurge, allowRollup, perKeyTtl, discardNew, false);
     }
 
-    /**
- * Returns a copy with atomic batches enabled.
- */
+    /** Returns a copy with atomic batches enabled. */
     public StreamFlags withAtomicBatches() {
       return new StreamFlags(
           allowDirect, denyDelete, denyPurge, allowRollup, perKeyTtl, discardNew, true);
@@ -102,9 +98,10 @@ public record BucketConfig(
   }
 
   /**
- * Validates the configuration.
- * @throws InvalidArgumentException if a value is out of range
- */
+   * Validates the configuration.
+   *
+   * @throws InvalidArgumentException if a value is out of range
+   */
   public BucketConfig {
     Names.checkBucket(name);
     check(
@@ -118,7 +115,8 @@ public record BucketConfig(
     check(
         limitMarkerTtl.isZero() || limitMarkerTtl.compareTo(Duration.ofSeconds(1)) >= 0,
         name,
-        "limit marker ttl must be zero or at least 1 s, got " + DurationText.display(limitMarkerTtl));
+        "limit marker ttl must be zero or at least 1 s, got "
+            + DurationText.display(limitMarkerTtl));
     check(
         maxValueBytes == -1 || maxValueBytes > 0,
         name,
@@ -144,27 +142,27 @@ public record BucketConfig(
   }
 
   /**
- * Creates a default configuration: a history of 1 and no limits.
- * @param name the bucket name
- * @return the configuration
- * @throws InvalidArgumentException if the name is invalid
- */
+   * Creates a default configuration: a history of 1 and no limits.
+   *
+   * @param name the bucket name
+   * @return the configuration
+   * @throws InvalidArgumentException if the name is invalid
+   */
   public static BucketConfig of(String name) {
     return builder(name).build();
   }
 
   /**
- * Creates a builder with default settings.
- * @param name the bucket name
- * @return the builder
- */
+   * Creates a builder with default settings.
+   *
+   * @param name the bucket name
+   * @return the builder
+   */
   public static Builder builder(String name) {
     return new Builder(name);
   }
 
-  /**
- * Returns a builder initialized from this configuration.
- */
+  /** Returns a builder initialized from this configuration. */
   public Builder toBuilder() {
     var builder = new Builder(name);
     builder.description = description;
@@ -192,9 +190,7 @@ public record BucketConfig(
     }
   }
 
-  /**
- * Builds a {@link BucketConfig}. Not thread-safe.
- */
+  /** Builds a {@link BucketConfig}. Not thread-safe. */
   public static final class Builder {
     private static final Duration DEFAULT_WINDOW = Duration.ofMinutes(2);
 
@@ -219,140 +215,154 @@ public record BucketConfig(
     }
 
     /**
- * Sets the description.
- * @param text up to 4096 UTF-8 bytes
- * @return this builder
- */
+     * Sets the description.
+     *
+     * @param text up to 4096 UTF-8 bytes
+     * @return this builder
+     */
     public Builder description(String text) {
       description = text;
       return this;
     }
 
     /**
- * Sets how many entries are retained per key.
- * @param entriesPerKey 1 (the default) to {@value BucketConfig#MAX_HISTORY}
- * @return this builder
- */
+     * Sets how many entries are retained per key.
+     *
+     * @param entriesPerKey 1 (the default) to {@value BucketConfig#MAX_HISTORY}
+     * @return this builder
+     */
     public Builder history(int entriesPerKey) {
       history = entriesPerKey;
       return this;
     }
 
     /**
- * Sets the age at which entries expire.
- * @param age at least 100 ms, or zero (the default) for no expiry
- * @return this builder
- */
+     * Sets the age at which entries expire.
+     *
+     * @param age at least 100 ms, or zero (the default) for no expiry
+     * @return this builder
+     */
     public Builder ttl(Duration age) {
       ttl = age;
       return this;
     }
 
     /**
- * Limits the size of a value and its headers.
- * @param bytes the limit, or -1 (the default) for the store's limit
- * @return this builder
- */
+     * Limits the size of a value and its headers.
+     *
+     * @param bytes the limit, or -1 (the default) for the store's limit
+     * @return this builder
+     */
     public Builder maxValueBytes(long bytes) {
       maxValueBytes = bytes;
       return this;
     }
 
     /**
- * Limits the total size of the bucket.
- * @param bytes the limit, or -1 (the default) for none
- * @return this builder
- */
+     * Limits the total size of the bucket.
+     *
+     * @param bytes the limit, or -1 (the default) for none
+     * @return this builder
+     */
     public Builder maxBytes(long bytes) {
       maxBytes = bytes;
       return this;
     }
 
     /**
- * Sets the requested storage type, which Holdfast only records.
- * @param kind the type; {@link StorageKind#FILE} by default
- * @return this builder
- */
+     * Sets the requested storage type, which Holdfast only records.
+     *
+     * @param kind the type; {@link StorageKind#FILE} by default
+     * @return this builder
+     */
     public Builder storage(StorageKind kind) {
       storage = kind;
       return this;
     }
 
     /**
- * Sets the requested replica count, which Holdfast only records.
- * @param count 1 (the default) to 5
- * @return this builder
- */
+     * Sets the requested replica count, which Holdfast only records.
+     *
+     * @param count 1 (the default) to 5
+     * @return this builder
+     */
     public Builder replicas(int count) {
       replicas = count;
       return this;
     }
 
     /**
- * Sets how long the marker of an expired key is retained.
- * @param age at least 1 s, or zero (the default) to leave no marker
- * @return this builder
- */
+     * Sets how long the marker of an expired key is retained.
+     *
+     * @param age at least 1 s, or zero (the default) to leave no marker
+     * @return this builder
+     */
     public Builder limitMarkerTtl(Duration age) {
       limitMarkerTtl = age;
       return this;
     }
 
     /**
- * Sets how long NATS message IDs are retained for deduplication.
- * @param window the duration, or zero (the default) for the shorter of 2 minutes and the TTL
- * @return this builder
- */
+     * Sets how long NATS message IDs are retained for deduplication.
+     *
+     * @param window the duration, or zero (the default) for the shorter of 2 minutes and the TTL
+     * @return this builder
+     */
     public Builder duplicateWindow(Duration window) {
       duplicateWindow = window;
       return this;
     }
 
     /**
- * Sets the compression flag, which Holdfast only records.
- * @param asked whether to request compression
- * @return this builder
- */
+     * Sets the compression flag, which Holdfast only records.
+     *
+     * @param asked whether to request compression
+     * @return this builder
+     */
     public Builder compressed(boolean asked) {
       compressed = asked;
       return this;
     }
 
     /**
- * Sets application-defined properties.
- * @param namesAndValues at most 128 KiB of UTF-8 in total
- * @return this builder
- */
+     * Sets application-defined properties.
+     *
+     * @param namesAndValues at most 128 KiB of UTF-8 in total
+     * @return this builder
+     */
     public Builder metadata(Map<String, String> namesAndValues) {
       metadata = Map.copyOf(namesAndValues);
       return this;
     }
 
     /**
- * Sets the flags of the underlying stream.
- * @param streamFlags the flags
- * @return this builder
- */
+     * Sets the flags of the underlying stream.
+     *
+     * @param streamFlags the flags
+     * @return this builder
+     */
     public Builder flags(StreamFlags streamFlags) {
       flags = streamFlags;
       return this;
     }
 
     /**
- * Sets the rule for republishing writes to NATS subscribers.
- * @param rule the rule, or null (the default) for none
- * @return this builder
- */
+     * Sets the rule for republishing writes to NATS subscribers.
+     *
+     * @param rule the rule, or null (the default) for none
+     * @return this builder
+     */
     public Builder republish(@Nullable Republish rule) {
       republish = rule;
       return this;
     }
 
     /**
- * Sets the buckets whose entries are copied into this one.
- * @param others the sources
- * @return this builder
- */
+     * Sets the buckets whose entries are copied into this one.
+     *
+     * @param others the sources
+     * @return this builder
+     */
     public Builder sources(List<BucketSource> others) {
       sources = List.copyOf(others);
       return this;
@@ -363,10 +373,11 @@ public record BucketConfig(
     }
 
     /**
- * Builds the configuration.
- * @return the configuration
- * @throws InvalidArgumentException if a value is out of range
- */
+     * Builds the configuration.
+     *
+     * @return the configuration
+     * @throws InvalidArgumentException if a value is out of range
+     */
     public BucketConfig build() {
       Duration window = duplicateWindow.isZero() ? defaultWindow(ttl) : duplicateWindow;
       return new BucketConfig(

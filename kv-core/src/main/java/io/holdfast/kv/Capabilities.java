@@ -3,7 +3,9 @@ package io.holdfast.kv;
 import java.util.ArrayList;
 
 /**
- * The features and durability of a store, which determine what locks and other recipes can guarantee.
+ * The features and durability of a store, which determine what locks and other recipes can
+ * guarantee.
+ *
  * @param description the store's type and location, for messages
  * @param ownedKeys whether leases can own keys and appear in conditions
  * @param transactions whether several conditions and operations can be applied atomically
@@ -17,10 +19,11 @@ public record Capabilities(
     TtlPrecision perKeyTtl,
     Durability durability) {
   /**
- * Checks that the store supports lease-owned keys and transactions.
- * @param what the feature that needs them, as a plural noun for the error message
- * @throws InvalidArgumentException if either is unsupported
- */
+   * Checks that the store supports lease-owned keys and transactions.
+   *
+   * @param what the feature that needs them, as a plural noun for the error message
+   * @throws InvalidArgumentException if either is unsupported
+   */
   public void requireOwnedKeysAndTransactions(String what) {
     var missing = new ArrayList<String>();
     if (!ownedKeys) {
@@ -34,17 +37,15 @@ public record Capabilities(
           what
               + " need "
               + String.join(" and ", missing)
-              + ", which '" + description + "' does not support: use a Holdfast store or server");
+              + ", which '"
+              + description
+              + "' does not support: use a Holdfast store or server");
     }
   }
 
-  /**
- * The precision of per-key TTLs.
- */
+  /** The precision of per-key TTLs. */
   public enum TtlPrecision {
-    /**
- * Per-key TTLs are not supported.
- */
+    /** Per-key TTLs are not supported. */
     NONE,
     /** Whole seconds, at least one. */
     SECONDS,
@@ -52,23 +53,15 @@ public record Capabilities(
     MILLIS
   }
 
-  /**
- * The durability of an acknowledged write.
- */
+  /** The durability of an acknowledged write. */
   public enum Durability {
     /** Memory only. */
     MEMORY,
-    /**
- * Written to the operating system, but not yet synced to disk.
- */
+    /** Written to the operating system, but not yet synced to disk. */
     RELAXED,
-    /**
- * Synced to disk on a quorum (guarantee G8).
- */
+    /** Synced to disk on a quorum (guarantee G8). */
     SYNCED,
-    /**
- * Depends on the configuration of a third-party server.
- */
+    /** Depends on the configuration of a third-party server. */
     UNKNOWN
   }
 }

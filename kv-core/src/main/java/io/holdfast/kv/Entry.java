@@ -7,23 +7,22 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One revision of a key: either a value or a deletion marker (tombstone). Immutable. <p>{@link #revision} orders all entries in a bucket and is never reused (guarantee G2). {@link #created} is informational and does not affect ordering or expiry.
+ * One revision of a key: either a value or a deletion marker (tombstone). Immutable.
+ *
+ * <p>{@link #revision} orders all entries in a bucket and is never reused (guarantee G2). {@link
+ * #created} is informational and does not affect ordering or expiry.
  */
 public sealed class Entry permits StoredEntry {
   private final Traits traits;
   private final String key;
 
-  /**
- * Never modified. A {@link Bytes} wrapper would add 16 bytes to each of millions of entries.
- */
+  /** Never modified. A {@link Bytes} wrapper would add 16 bytes to each of millions of entries. */
   private final byte[] value;
 
   private final long revision;
   private final long createdEpochNanos;
 
-  /**
- * Attributes that are usually identical across entries, shared to save memory.
- */
+  /** Attributes that are usually identical across entries, shared to save memory. */
   private record Traits(
       BucketId bucket,
       EntryKind kind,
@@ -31,9 +30,7 @@ public sealed class Entry permits StoredEntry {
       Headers headers,
       Ttl ttl,
       @Nullable LeaseRef owner) {
-    /**
- * Replaces the generated {@code equals}, whose runtime linking slows log replay at startup.
- */
+    /** Replaces the generated {@code equals}, whose runtime linking slows log replay at startup. */
     boolean same(Traits other) {
       return kind == other.kind
           && reason == other.reason
@@ -46,18 +43,19 @@ public sealed class Entry permits StoredEntry {
   }
 
   /**
- * Creates an entry.
- * @param bucket the containing bucket
- * @param key the key
- * @param kind whether this is a value or a marker
- * @param reason why the marker was written; ignored for values
- * @param value the value, empty for markers
- * @param headers the stored headers
- * @param revision the bucket-wide revision
- * @param createdEpochNanos the wall-clock creation time
- * @param ttl the entry's TTL
- * @param owner the owning lease, or null
- */
+   * Creates an entry.
+   *
+   * @param bucket the containing bucket
+   * @param key the key
+   * @param kind whether this is a value or a marker
+   * @param reason why the marker was written; ignored for values
+   * @param value the value, empty for markers
+   * @param headers the stored headers
+   * @param revision the bucket-wide revision
+   * @param createdEpochNanos the wall-clock creation time
+   * @param ttl the entry's TTL
+   * @param owner the owning lease, or null
+   */
   public Entry(
       BucketId bucket,
       String key,
@@ -76,9 +74,7 @@ public sealed class Entry permits StoredEntry {
     this.createdEpochNanos = createdEpochNanos;
   }
 
-  /**
- * Copies {@code entry}, sharing attributes with {@code like} if they are equal.
- */
+  /** Copies {@code entry}, sharing attributes with {@code like} if they are equal. */
   Entry(Entry entry, @Nullable Entry like) {
     this.traits = like != null && like.traits.same(entry.traits) ? like.traits : entry.traits;
     this.key = entry.key;
@@ -87,109 +83,79 @@ public sealed class Entry permits StoredEntry {
     this.createdEpochNanos = entry.createdEpochNanos;
   }
 
-  /**
- * Returns the bucket's name and incarnation.
- */
+  /** Returns the bucket's name and incarnation. */
   public final BucketId bucket() {
     return traits.bucket;
   }
 
-  /**
- * Returns the key.
- */
+  /** Returns the key. */
   public final String key() {
     return key;
   }
 
-  /**
- * Returns the entry type: value, delete marker or purge marker.
- */
+  /** Returns the entry type: value, delete marker or purge marker. */
   public final EntryKind kind() {
     return traits.kind;
   }
 
-  /**
- * Returns why the marker was written, or {@link MarkerReason#CLIENT} for a value.
- */
+  /** Returns why the marker was written, or {@link MarkerReason#CLIENT} for a value. */
   public final MarkerReason reason() {
     return traits.reason;
   }
 
-  /**
- * Returns whether this is a delete or purge marker.
- */
+  /** Returns whether this is a delete or purge marker. */
   public final boolean isMarker() {
     return traits.kind.isMarker();
   }
 
-  /**
- * Returns the value, which is empty for a marker.
- */
+  /** Returns the value, which is empty for a marker. */
   public final Bytes value() {
     return Bytes.wrap(value);
   }
 
-  /**
- * Returns the headers stored with the entry.
- */
+  /** Returns the headers stored with the entry. */
   public final Headers headers() {
     return traits.headers;
   }
 
-  /**
- * Returns the bucket-wide revision, which is at least 1.
- */
+  /** Returns the bucket-wide revision, which is at least 1. */
   public final long revision() {
     return revision;
   }
 
-  /**
- * Returns the wall-clock time of the write.
- */
+  /** Returns the wall-clock time of the write. */
   public final Instant created() {
     return Instant.ofEpochSecond(
         Math.floorDiv(createdEpochNanos, 1_000_000_000L),
         Math.floorMod(createdEpochNanos, 1_000_000_000L));
   }
 
-  /**
- * Returns {@link #created} in nanoseconds since the epoch.
- */
+  /** Returns {@link #created} in nanoseconds since the epoch. */
   public final long createdEpochNanos() {
     return createdEpochNanos;
   }
 
-  /**
- * Returns the TTL that the entry was written with.
- */
+  /** Returns the TTL that the entry was written with. */
   public final Ttl ttl() {
     return traits.ttl;
   }
 
-  /**
- * Returns the lease that owns the key at this revision, if any.
- */
+  /** Returns the lease that owns the key at this revision, if any. */
   public final Optional<LeaseRef> owner() {
     return Optional.ofNullable(traits.owner);
   }
 
-  /**
- * Returns the fencing token of this revision.
- */
+  /** Returns the fencing token of this revision. */
   public final FencingToken token() {
     return new FencingToken(traits.bucket.incarnation(), revision);
   }
 
-  /**
- * Returns the total size of the UTF-8 key, headers and value, in bytes.
- */
+  /** Returns the total size of the UTF-8 key, headers and value, in bytes. */
   public final long size() {
     return (long) Names.utf8Length(key) + traits.headers.block().length() + value.length;
   }
 
-  /**
- * Compares by content, ignoring the extra fields of {@link StoredEntry}.
- */
+  /** Compares by content, ignoring the extra fields of {@link StoredEntry}. */
   @Override
   public final boolean equals(@Nullable Object other) {
     return other instanceof Entry that

@@ -4,16 +4,21 @@ import java.io.Serializable;
 import java.util.Locale;
 
 /**
- * A token that increases with every grant of a lock or leadership (guarantee G28). Tokens are ordered by incarnation, then revision. Pass the token to the protected resource, which must reject tokens lower than the highest it has seen. Immutable.
- * @param incarnation the bucket incarnation, which increases on each creation, restore or forced recovery
+ * A token that increases with every grant of a lock or leadership (guarantee G28). Tokens are
+ * ordered by incarnation, then revision. Pass the token to the protected resource, which must
+ * reject tokens lower than the highest it has seen. Immutable.
+ *
+ * @param incarnation the bucket incarnation, which increases on each creation, restore or forced
+ *     recovery
  * @param revision the revision of the grant, which increases within an incarnation
  */
 public record FencingToken(long incarnation, long revision)
     implements Comparable<FencingToken>, Serializable {
   /**
- * Validates the token.
- * @throws InvalidArgumentException if either part is negative
- */
+   * Validates the token.
+   *
+   * @throws InvalidArgumentException if either part is negative
+   */
   public FencingToken {
     if (incarnation < 0 || revision < 0) {
       throw new InvalidArgumentException(
@@ -22,11 +27,12 @@ public record FencingToken(long incarnation, long revision)
   }
 
   /**
- * Parses the format of {@link #toString}.
- * @param text two decimal numbers separated by a dot
- * @return the token
- * @throws InvalidArgumentException if the text is malformed
- */
+   * Parses the format of {@link #toString}.
+   *
+   * @param text two decimal numbers separated by a dot
+   * @return the token
+   * @throws InvalidArgumentException if the text is malformed
+   */
   public static FencingToken parse(String text) {
     int dot = text.indexOf('.');
     try {
@@ -39,10 +45,11 @@ public record FencingToken(long incarnation, long revision)
   }
 
   /**
- * Compares the grant order of two tokens.
- * @param other the token to compare with
- * @return whether this token is greater
- */
+   * Compares the grant order of two tokens.
+   *
+   * @param other the token to compare with
+   * @return whether this token is greater
+   */
   public boolean isAfter(FencingToken other) {
     return compareTo(other) > 0;
   }
@@ -53,9 +60,7 @@ public record FencingToken(long incarnation, long revision)
     return byIncarnation != 0 ? byIncarnation : Long.compare(revision, other.revision);
   }
 
-  /**
- * Returns zero-padded text whose lexicographic order matches the token order.
- */
+  /** Returns zero-padded text whose lexicographic order matches the token order. */
   @Override
   public String toString() {
     return String.format(Locale.ROOT, "%019d.%019d", incarnation, revision);

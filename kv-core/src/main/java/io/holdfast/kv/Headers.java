@@ -6,23 +6,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The immutable headers of an entry, stored byte for byte as a NATS header block (NATS ADR-4): {@code NATS/1.0}, then {@code Name: value} lines, then an empty line, each terminated by CR LF. Names are case-sensitive. Order and duplicates are preserved. <p>{@code KV-Operation} and names starting with {@code Nats-} or {@code Holdfast-} are reserved, ignoring case, because they carry entry metadata on the wire. Entries written by NATS clients may contain them, but {@link Bucket} rejects them in writes.
+ * The immutable headers of an entry, stored byte for byte as a NATS header block (NATS ADR-4):
+ * {@code NATS/1.0}, then {@code Name: value} lines, then an empty line, each terminated by CR LF.
+ * Names are case-sensitive. Order and duplicates are preserved.
+ *
+ * <p>{@code KV-Operation} and names starting with {@code Nats-} or {@code Holdfast-} are reserved,
+ * ignoring case, because they carry entry metadata on the wire. Entries written by NATS clients may
+ * contain them, but {@link Bucket} rejects them in writes.
  */
 public final class Headers {
   /** No headers. */
   public static final Headers NONE = new Headers(Bytes.EMPTY);
 
-  /**
- * The maximum size of a header block, in bytes.
- */
+  /** The maximum size of a header block, in bytes. */
   public static final int MAX_BLOCK_BYTES = 65_535;
 
   private static final String LINE_END = "\r\n";
   private static final String VERSION_LINE = "NATS/1.0";
 
-  /**
- * Possible first characters of a reserved header line. Names may have leading whitespace.
- */
+  /** Possible first characters of a reserved header line. Names may have leading whitespace. */
   private static final String RESERVED_BEGIN = "nNhHkK \t";
 
   private static final List<String> RESERVED = List.of("Nats-", "Holdfast-");
@@ -35,11 +37,13 @@ public final class Headers {
   }
 
   /**
- * Wraps a raw header block.
- * @param block the block, possibly empty
- * @return the headers
- * @throws InvalidArgumentException if a nonempty block does not start with {@code NATS/1.0} and end with an empty line
- */
+   * Wraps a raw header block.
+   *
+   * @param block the block, possibly empty
+   * @return the headers
+   * @throws InvalidArgumentException if a nonempty block does not start with {@code NATS/1.0} and
+   *     end with an empty line
+   */
   public static Headers ofBlock(Bytes block) {
     if (block.isEmpty()) {
       return NONE;
@@ -68,11 +72,12 @@ public final class Headers {
   }
 
   /**
- * Creates headers, for example {@code of("Content-Type", "text/plain")}.
- * @param namesAndValues alternating names and values
- * @return the headers
- * @throws InvalidArgumentException if the count is odd or a name or value is invalid
- */
+   * Creates headers, for example {@code of("Content-Type", "text/plain")}.
+   *
+   * @param namesAndValues alternating names and values
+   * @return the headers
+   * @throws InvalidArgumentException if the count is odd or a name or value is invalid
+   */
   public static Headers of(String... namesAndValues) {
     if (namesAndValues.length % 2 != 0) {
       throw new InvalidArgumentException(
@@ -89,12 +94,13 @@ public final class Headers {
   }
 
   /**
- * Appends a header.
- * @param name the header name
- * @param value the header value
- * @return a copy with the additional header
- * @throws InvalidArgumentException if the name or value is invalid
- */
+   * Appends a header.
+   *
+   * @param name the header name
+   * @param value the header value
+   * @return a copy with the additional header
+   * @throws InvalidArgumentException if the name or value is invalid
+   */
   public Headers plus(String name, String value) {
     String old = isEmpty() ? VERSION_LINE + LINE_END : text(block).substring(0, block.length() - 2);
     var text = new StringBuilder(old);
@@ -114,20 +120,22 @@ public final class Headers {
   }
 
   /**
- * Finds the first value of a header.
- * @param name the case-sensitive name
- * @return the value without surrounding whitespace, or empty if absent
- */
+   * Finds the first value of a header.
+   *
+   * @param name the case-sensitive name
+   * @return the value without surrounding whitespace, or empty if absent
+   */
   public Optional<String> first(String name) {
     var values = all(name);
     return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
   }
 
   /**
- * Finds all values of a header.
- * @param name the case-sensitive name
- * @return the values in order
- */
+   * Finds all values of a header.
+   *
+   * @param name the case-sensitive name
+   * @return the values in order
+   */
   public List<String> all(String name) {
     if (block.isEmpty()) {
       return List.of();
@@ -142,9 +150,7 @@ public final class Headers {
     return values;
   }
 
-  /**
- * Returns all header names in order, including duplicates.
- */
+  /** Returns all header names in order, including duplicates. */
   public List<String> names() {
     var names = new ArrayList<String>();
     for (String line : lines()) {
@@ -156,18 +162,14 @@ public final class Headers {
     return names;
   }
 
-  /**
- * Returns the first reserved header name, if any.
- */
+  /** Returns the first reserved header name, if any. */
   public Optional<String> firstReserved() {
     return mayHaveReserved()
         ? lines().stream().map(Headers::name).filter(Headers::isReserved).findFirst()
         : Optional.empty();
   }
 
-  /**
- * A cheap prefilter: every write is checked, but few have reserved headers.
- */
+  /** A cheap prefilter: every write is checked, but few have reserved headers. */
   private boolean mayHaveReserved() {
     for (int i = 0; i < block.length() - 1; i++) {
       if (block.at(i) == '\n' && RESERVED_BEGIN.indexOf(block.at(i + 1)) >= 0) {
@@ -177,9 +179,7 @@ public final class Headers {
     return false;
   }
 
-  /**
- * Returns a copy without reserved headers, suitable for writing back an entry that was read.
- */
+  /** Returns a copy without reserved headers, suitable for writing back an entry that was read. */
   public Headers withoutReserved() {
     if (firstReserved().isEmpty()) {
       return this;
@@ -208,16 +208,12 @@ public final class Headers {
     return name.regionMatches(true, 0, start, 0, start.length());
   }
 
-  /**
- * Returns whether there are no headers.
- */
+  /** Returns whether there are no headers. */
   public boolean isEmpty() {
     return block.isEmpty();
   }
 
-  /**
- * Returns the raw block, which is empty if there are no headers.
- */
+  /** Returns the raw block, which is empty if there are no headers. */
   public Bytes block() {
     return block;
   }
@@ -254,9 +250,7 @@ public final class Headers {
     return lines;
   }
 
-  /**
- * Decodes as Latin-1, which round-trips arbitrary bytes.
- */
+  /** Decodes as Latin-1, which round-trips arbitrary bytes. */
   private static String text(Bytes block) {
     return new String(block.toArray(), StandardCharsets.ISO_8859_1);
   }

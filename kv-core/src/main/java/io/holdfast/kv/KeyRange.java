@@ -37,30 +37,33 @@ public record KeyRange(String filter, boolean newestFirst, int limit, long befor
   }
 
   /**
- * Selects the live entry of one key.
- * @param key the key
- * @return the range
- */
+   * Selects the live entry of one key.
+   *
+   * @param key the key
+   * @return the range
+   */
   public static KeyRange key(String key) {
     return new KeyRange(Names.checkKey(key), false, 1, 0);
   }
 
   /**
- * Selects the oldest live entries under a prefix.
- * @param prefix a key prefix that ends with a dot
- * @param limit the maximum number of entries
- * @return the range
- */
+   * Selects the oldest live entries under a prefix.
+   *
+   * @param prefix a key prefix that ends with a dot
+   * @param limit the maximum number of entries
+   * @return the range
+   */
   public static KeyRange oldest(String prefix, int limit) {
     return new KeyRange(under(prefix), false, limit, 0);
   }
 
   /**
- * Selects the newest live entries under a prefix.
- * @param prefix a key prefix that ends with a dot
- * @param limit the maximum number of entries
- * @return the range
- */
+   * Selects the newest live entries under a prefix.
+   *
+   * @param prefix a key prefix that ends with a dot
+   * @param limit the maximum number of entries
+   * @return the range
+   */
   public static KeyRange newest(String prefix, int limit) {
     return new KeyRange(under(prefix), true, limit, 0);
   }
@@ -73,10 +76,11 @@ public record KeyRange(String filter, boolean newestFirst, int limit, long befor
   }
 
   /**
- * Restricts this range to older entries.
- * @param revision the exclusive upper bound, or 0 for none
- * @return a copy with the new setting
- */
+   * Restricts this range to older entries.
+   *
+   * @param revision the exclusive upper bound, or 0 for none
+   * @return a copy with the new setting
+   */
   public KeyRange before(long revision) {
     return new KeyRange(filter, newestFirst, limit, revision);
   }

@@ -1,8 +1,6 @@
 package io.holdfast.kv;
 
-/**
- * Thrown when a write would exceed a bucket or store limit. Nothing was written.
- */
+/** Thrown when a write would exceed a bucket or store limit. Nothing was written. */
 public class LimitExceededException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
@@ -10,19 +8,21 @@ public class LimitExceededException extends HoldfastException {
   private final long found;
 
   /**
- * Creates an exception.
- * @param message the detail message
- */
+   * Creates an exception.
+   *
+   * @param message the detail message
+   */
   public LimitExceededException(String message) {
     this(message, -1, -1);
   }
 
   /**
- * Creates an exception.
- * @param message the detail message
- * @param limit the limit, usually in bytes
- * @param found the size that the write would have reached
- */
+   * Creates an exception.
+   *
+   * @param message the detail message
+   * @param limit the limit, usually in bytes
+   * @param found the size that the write would have reached
+   */
   public LimitExceededException(String message, long limit, long found) {
     super(message);
     this.limit = limit;
@@ -30,15 +30,14 @@ public class LimitExceededException extends HoldfastException {
   }
 
   /**
- * Returns the limit, or -1 if unknown. Third-party servers do not report it, nor does the JetStream API for creating or updating a bucket.
- */
+   * Returns the limit, or -1 if unknown. Third-party servers do not report it, nor does the
+   * JetStream API for creating or updating a bucket.
+   */
   public long limit() {
     return limit;
   }
 
-  /**
- * Returns the size that the write would have reached, or -1 if unknown.
- */
+  /** Returns the size that the write would have reached, or -1 if unknown. */
   public long found() {
     return found;
   }

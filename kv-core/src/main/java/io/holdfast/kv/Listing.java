@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * A list read at a single bucket revision (guarantee G4).
+ *
  * @param <T> the item type
  * @param items the items, in the order specified by the method that returned them
  * @param revision the bucket's last revision at the time of the read

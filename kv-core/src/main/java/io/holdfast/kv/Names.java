@@ -2,39 +2,30 @@ package io.holdfast.kv;
 
 import java.nio.charset.StandardCharsets;
 
-/**
- * Validates bucket names, keys and filters (NATS ADR-6 and ADR-8).
- */
+/** Validates bucket names, keys and filters (NATS ADR-6 and ADR-8). */
 public final class Names {
-  /**
- * The maximum length of a bucket name, in characters.
- */
+  /** The maximum length of a bucket name, in characters. */
   public static final int MAX_BUCKET_LENGTH = 250;
 
-  /**
- * The maximum length of a key, in UTF-8 bytes.
- */
+  /** The maximum length of a key, in UTF-8 bytes. */
   public static final int MAX_KEY_BYTES = 512;
 
-  /**
- * The maximum number of dot-separated tokens in a key.
- */
+  /** The maximum number of dot-separated tokens in a key. */
   public static final int MAX_KEY_TOKENS = 32;
 
-  /**
- * A description, for error messages, of the key characters that all clients support.
- */
+  /** A description, for error messages, of the key characters that all clients support. */
   public static final String KEY_CHARACTERS =
       "a key is made of letters, digits, '-', '_', '/' and '=', in parts joined by '.'";
 
   private Names() {}
 
   /**
- * Validates a bucket name, which consists of letters, digits, {@code _} and {@code -}.
- * @param name the name to check
- * @return the name
- * @throws InvalidArgumentException if the name is invalid
- */
+   * Validates a bucket name, which consists of letters, digits, {@code _} and {@code -}.
+   *
+   * @param name the name to check
+   * @return the name
+   * @throws InvalidArgumentException if the name is invalid
+   */
   public static String checkBucket(String name) {
     if (name.isEmpty() || name.length() > MAX_BUCKET_LENGTH || !isBucketName(name)) {
       throw new InvalidArgumentException(
@@ -48,30 +39,35 @@ public final class Names {
   }
 
   /**
- * Validates a key: nonempty dot-separated tokens without spaces, control characters or wildcards. This is more permissive than the NATS ADR because official clients send other characters too.
- * @param key the key to check
- * @return the key
- * @throws InvalidArgumentException if the key is invalid
- */
+   * Validates a key: nonempty dot-separated tokens without spaces, control characters or wildcards.
+   * This is more permissive than the NATS ADR because official clients send other characters too.
+   *
+   * @param key the key to check
+   * @return the key
+   * @throws InvalidArgumentException if the key is invalid
+   */
   public static String checkKey(String key) {
     return checkTokens(key, "key", false);
   }
 
   /**
- * Validates a key or pattern, in which {@code *} matches one token and a final {@code >} matches one or more.
- * @param filter the filter to check
- * @return the filter
- * @throws InvalidArgumentException if the filter is invalid
- */
+   * Validates a key or pattern, in which {@code *} matches one token and a final {@code >} matches
+   * one or more.
+   *
+   * @param filter the filter to check
+   * @return the filter
+   * @throws InvalidArgumentException if the filter is invalid
+   */
   public static String checkFilter(String filter) {
     return checkTokens(filter, "key filter", true);
   }
 
   /**
- * Measures a string, without allocating if it is ASCII.
- * @param text the string
- * @return its length in UTF-8 bytes
- */
+   * Measures a string, without allocating if it is ASCII.
+   *
+   * @param text the string
+   * @return its length in UTF-8 bytes
+   */
   public static int utf8Length(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) >= 0x80) {
@@ -119,7 +115,8 @@ public final class Names {
       }
     }
     if (!ascii && !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw new InvalidArgumentException(what + " contains an unpaired surrogate and cannot be encoded as UTF-8");
+      throw new InvalidArgumentException(
+          what + " contains an unpaired surrogate and cannot be encoded as UTF-8");
     }
     int bytes = ascii ? text.length() : text.getBytes(StandardCharsets.UTF_8).length;
     if (bytes > MAX_KEY_BYTES || tokens > MAX_KEY_TOKENS) {
@@ -140,9 +137,7 @@ public final class Names {
     return text;
   }
 
-  /**
- * Treats a character as a wildcard only if it is a whole token.
- */
+  /** Treats a character as a wildcard only if it is a whole token. */
   private static void checkWildcard(String text, String what, int at, boolean allowed) {
     boolean last = at == text.length() - 1;
     boolean wholeToken =

@@ -1,27 +1,27 @@
 package io.holdfast.kv;
 
-/**
- * Thrown when a bucket, key or revision does not exist.
- */
+/** Thrown when a bucket, key or revision does not exist. */
 public class NotFoundException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
   private final String bucket;
 
   /**
- * Creates an exception.
- * @param message the detail message
- */
+   * Creates an exception.
+   *
+   * @param message the detail message
+   */
   public NotFoundException(String message) {
     super(message);
     this.bucket = "";
   }
 
   /**
- * Creates an exception with a cause.
- * @param message the detail message
- * @param cause the underlying failure
- */
+   * Creates an exception with a cause.
+   *
+   * @param message the detail message
+   * @param cause the underlying failure
+   */
   public NotFoundException(String message, Throwable cause) {
     super(message, cause);
     this.bucket = "";
@@ -33,17 +33,16 @@ public class NotFoundException extends HoldfastException {
   }
 
   /**
- * Creates an exception for a missing bucket.
- * @param bucket the bucket name
- * @return the exception
- */
+   * Creates an exception for a missing bucket.
+   *
+   * @param bucket the bucket name
+   * @return the exception
+   */
   public static NotFoundException ofBucket(String bucket) {
     return new NotFoundException(bucket, "bucket '" + bucket + "' does not exist: create it first");
   }
 
-  /**
- * Returns the name of the missing bucket, or an empty string if something else is missing.
- */
+  /** Returns the name of the missing bucket, or an empty string if something else is missing. */
   public String bucket() {
     return bucket;
   }

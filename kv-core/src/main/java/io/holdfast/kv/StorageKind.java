@@ -1,7 +1,8 @@
 package io.holdfast.kv;
 
 /**
- * The storage type requested for a bucket. A durable Holdfast store reports the requested type but persists every bucket.
+ * The storage type requested for a bucket. A durable Holdfast store reports the requested type but
+ * persists every bucket.
  */
 public enum StorageKind {
   /** On disk. */

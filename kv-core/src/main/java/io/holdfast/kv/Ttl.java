@@ -4,24 +4,23 @@ import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 
 /**
- * The time to live of an entry, measured on the store's logical lease clock (guarantee G25). Immutable.
+ * The time to live of an entry, measured on the store's logical lease clock (guarantee G25).
+ * Immutable.
+ *
  * @param nanos the TTL in nanoseconds, 0 to use the bucket's TTL, or -1 to never expire
  */
 public record Ttl(long nanos) {
-  /**
- * Uses the bucket's TTL.
- */
+  /** Uses the bucket's TTL. */
   public static final Ttl NONE = new Ttl(0);
 
-  /**
- * Never expires, regardless of the bucket's TTL.
- */
+  /** Never expires, regardless of the bucket's TTL. */
   public static final Ttl NEVER = new Ttl(-1);
 
   /**
- * Validates the TTL.
- * @throws InvalidArgumentException if {@code nanos} is below -1
- */
+   * Validates the TTL.
+   *
+   * @throws InvalidArgumentException if {@code nanos} is below -1
+   */
   public Ttl {
     if (nanos < -1) {
       throw new InvalidArgumentException("time to live must not be negative: " + nanos + " ns");
@@ -29,11 +28,12 @@ public record Ttl(long nanos) {
   }
 
   /**
- * Creates a TTL.
- * @param duration from 1 ms to 292 years
- * @return the TTL
- * @throws InvalidArgumentException if the duration is out of range
- */
+   * Creates a TTL.
+   *
+   * @param duration from 1 ms to 292 years
+   * @return the TTL
+   * @throws InvalidArgumentException if the duration is out of range
+   */
   public static Ttl of(Duration duration) {
     if (duration.compareTo(Duration.ofMillis(1)) < 0) {
       throw new InvalidArgumentException(
@@ -47,9 +47,7 @@ public record Ttl(long nanos) {
     }
   }
 
-  /**
- * Returns whether this is an explicit duration rather than {@link #NONE} or {@link #NEVER}.
- */
+  /** Returns whether this is an explicit duration rather than {@link #NONE} or {@link #NEVER}. */
   public boolean isFinite() {
     return nanos > 0;
   }

@@ -592,7 +592,7 @@ class MutexTest {
 
       assertEquals(
           "semaphores need keys owned by a lease and transactions, which 'nats://example' does not"
-              + " give: use a Holdfast store or server",
+              + " support: use a Holdfast store or server",
           refusal.getMessage());
     }
   }

@@ -13,15 +13,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Builds and validates a node's cluster configuration.
- */
+/** Builds and validates a node's cluster configuration. */
 record ClusterSetting(ClusterOptions options) {
   private static final Logger log = LoggerFactory.getLogger(ClusterSetting.class);
 
   /**
- * Combines the builder's cluster settings, or returns null if none were given. Null arguments are unset.
- */
+   * Combines the builder's cluster settings, or returns null if none were given. Null arguments are
+   * unset.
+   */
   static @Nullable ClusterSetting of(
       @Nullable String name,
       Map<String, InetSocketAddress> nodes,
@@ -32,11 +31,13 @@ record ClusterSetting(ClusterOptions options) {
     if (name == null && nodes.isEmpty() && token == null) {
       if (tls != null) {
         throw new InvalidArgumentException(
-            "peer certificates are configured without a cluster: list the cluster's nodes, " + "or remove the certificates");
+            "peer certificates are configured without a cluster: list the cluster's nodes, "
+                + "or remove the certificates");
       }
       if (electionTimeout != null) {
         throw new InvalidArgumentException(
-            "an election timeout is configured without a cluster: list the cluster's nodes," + " or remove the timeout");
+            "an election timeout is configured without a cluster: list the cluster's nodes,"
+                + " or remove the timeout");
       }
       return null;
     }
@@ -45,12 +46,14 @@ record ClusterSetting(ClusterOptions options) {
           "%s: specify this node's name"
               .formatted(
                   token == null
-                      ? "the cluster has the nodes " + String.join(", ", new TreeSet<>(nodes.keySet()))
+                      ? "the cluster has the nodes "
+                          + String.join(", ", new TreeSet<>(nodes.keySet()))
                       : "joining a cluster requires a node name"));
     }
     if (nodes.isEmpty() && token == null) {
       throw new InvalidArgumentException(
-          ("node '%s' has no cluster: list the cluster's nodes and addresses, or provide a" + " join token")
+          ("node '%s' has no cluster: list the cluster's nodes and addresses, or provide a"
+                  + " join token")
               .formatted(name));
     }
     if (token != null && begins) {
@@ -70,29 +73,28 @@ record ClusterSetting(ClusterOptions options) {
     return new ClusterSetting(begins ? options.begin() : options);
   }
 
-  /**
- * Checks that the peer address can be bound and is not exposed without TLS (guarantee G41).
- */
+  /** Checks that the peer address can be bound and is not exposed without TLS (guarantee G41). */
   void check(boolean insecure) {
     InetSocketAddress told = options.own();
     var own = new InetSocketAddress(told.getHostString(), told.getPort());
     InetAddress host = own.getAddress();
     if (host == null) {
       throw new InvalidArgumentException(
-          ("node '%s' cannot resolve its peer address %s: use a host name or address of " + "this machine")
+          ("node '%s' cannot resolve its peer address %s: use a host name or address of "
+                  + "this machine")
               .formatted(options.self(), text(told)));
     }
     if (!host.isLoopbackAddress() && options.tls() == null && !insecure) {
       throw new InvalidArgumentException(
-          ("peer traffic is unencrypted, and address %s of node '%s' can be reached from " + "other machines: give each node a certificate (--cluster-tls-cert), use " + "loopback, or pass --insecure on a trusted network")
+          ("peer traffic is unencrypted, and address %s of node '%s' can be reached from "
+                  + "other machines: give each node a certificate (--cluster-tls-cert), use "
+                  + "loopback, or pass --insecure on a trusted network")
               .formatted(text(own), options.self()));
     }
     new ListenAddress(" for the other nodes", host.getHostAddress(), own).check();
   }
 
-  /**
- * Rejects a client or HTTP address that equals the peer address.
- */
+  /** Rejects a client or HTTP address that equals the peer address. */
   void checkApart(String host, int port, String whom) {
     InetSocketAddress own = options.own();
     if (own.getPort() == port && own.getHostString().equals(host)) {
@@ -102,17 +104,15 @@ record ClusterSetting(ClusterOptions options) {
     }
   }
 
-  /**
- * Warns about a two-node cluster, which tolerates no failure.
- */
+  /** Warns about a two-node cluster, which tolerates no failure. */
   void warn() {
     if (options.nodes().size() == 2) {
       log.warn(
-          "A cluster of two nodes is unavailable if either fails; use three to tolerate " + "one failure");
+          "A cluster of two nodes is unavailable if either fails; use three to tolerate "
+              + "one failure");
     }
   }
 
-  
   private static String text(InetSocketAddress address) {
     return address.getHostString() + ":" + address.getPort();
   }

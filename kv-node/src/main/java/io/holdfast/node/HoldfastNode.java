@@ -28,7 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An embeddable Holdfast node: an in-memory or durable store with an optional NATS server. Thread-safe.
+ * An embeddable Holdfast node: an in-memory or durable store with an optional NATS server.
+ * Thread-safe.
+ *
  * <pre>{@code
  * try (var node = HoldfastNode.builder().data(Path.of("holdfast-data")).listen(4222).start()) {
  *   Bucket settings = node.store().createBucket(BucketConfig.of("settings"));
@@ -62,67 +64,60 @@ public final class HoldfastNode implements AutoCloseable {
     this.http = http;
   }
 
-  
   static String version() {
     String version = HoldfastNode.class.getPackage().getImplementationVersion();
     return version == null ? "of a development build" : version;
   }
 
-  /**
- * Returns a new builder.
- */
+  /** Returns a new builder. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /**
- * Returns the in-process store, which is closed with the node.
- */
+  /** Returns the in-process store, which is closed with the node. */
   public KeyValueStore store() {
     return store;
   }
 
-  /**
- * Returns the cluster controls, or empty for a standalone node.
- */
+  /** Returns the cluster controls, or empty for a standalone node. */
   public Optional<ClusterControl> cluster() {
     return Optional.ofNullable(cluster);
   }
 
-  /**
- * Returns the NATS listen address, or empty if the server is disabled.
- */
+  /** Returns the NATS listen address, or empty if the server is disabled. */
   public Optional<InetSocketAddress> address() {
     return Optional.ofNullable(server).map(NatsServer::address);
   }
 
   /**
- * Returns the client URL, such as {@code nats://127.0.0.1:4222}, or empty if the server is disabled.
- */
+   * Returns the client URL, such as {@code nats://127.0.0.1:4222}, or empty if the server is
+   * disabled.
+   */
   public Optional<String> url() {
     return address().map(at -> "nats://" + hostOf(at) + ":" + at.getPort());
   }
 
-  /**
- * Returns the HTTP listen address, or empty if HTTP is disabled.
- */
+  /** Returns the HTTP listen address, or empty if HTTP is disabled. */
   public Optional<InetSocketAddress> httpAddress() {
     return Optional.ofNullable(http).map(MonitoringServer::address);
   }
 
   /**
- * Returns the HTTP base URL, such as {@code http://127.0.0.1:8222}, or empty if HTTP is disabled.
- */
+   * Returns the HTTP base URL, such as {@code http://127.0.0.1:8222}, or empty if HTTP is disabled.
+   */
   public Optional<String> httpUrl() {
     return httpAddress().map(at -> "http://" + hostOf(at) + ":" + at.getPort());
   }
 
   /**
- * Replaces the access rules and reloads certificates, blocking on file I/O. Clients whose access was revoked or changed are disconnected. Does nothing if the server is disabled.
- * @param access the new rules
- * @param encryption the TLS options, which may differ from startup only in file names, or null if TLS is off
- * @throws InvalidArgumentException if a file is unusable; nothing is changed
- */
+   * Replaces the access rules and reloads certificates, blocking on file I/O. Clients whose access
+   * was revoked or changed are disconnected. Does nothing if the server is disabled.
+   *
+   * @param access the new rules
+   * @param encryption the TLS options, which may differ from startup only in file names, or null if
+   *     TLS is off
+   * @throws InvalidArgumentException if a file is unusable; nothing is changed
+   */
   public void reload(AccessRules access, @Nullable TlsOptions encryption) {
     if (server != null) {
       server.reload(access, encryption);
@@ -148,12 +143,15 @@ public final class HoldfastNode implements AutoCloseable {
       http.close();
     }
     scheduler.close();
-    log.info("Stopped after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
+    log.info(
+        "Stopped after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
   }
 
   /**
- * Simulates a crash for tests by dropping all connections without transferring leadership. Acknowledged writes remain in the data directory, which can be reopened when this returns. Idempotent and bounded in time.
- */
+   * Simulates a crash for tests by dropping all connections without transferring leadership.
+   * Acknowledged writes remain in the data directory, which can be reopened when this returns.
+   * Idempotent and bounded in time.
+   */
   public void halt() {
     cutOff.run();
     if (server != null) {
@@ -167,9 +165,7 @@ public final class HoldfastNode implements AutoCloseable {
     return host.indexOf(':') >= 0 ? "[" + host + "]" : host;
   }
 
-  /**
- * Configures and starts a {@link HoldfastNode}. Not thread-safe.
- */
+  /** Configures and starts a {@link HoldfastNode}. Not thread-safe. */
   public static final class Builder {
     private @Nullable Path data;
     private boolean memory;
@@ -197,39 +193,44 @@ public final class HoldfastNode implements AutoCloseable {
     private Builder() {}
 
     /**
- * Stores data on disk.
- * @param directory the data directory, created if missing
- * @return this builder
- */
+     * Stores data on disk.
+     *
+     * @param directory the data directory, created if missing
+     * @return this builder
+     */
     public Builder data(Path directory) {
       data = directory;
       return this;
     }
 
     /**
- * Stores data in memory only, for tests and experiments.
- * @return this builder
- */
+     * Stores data in memory only, for tests and experiments.
+     *
+     * @return this builder
+     */
     public Builder memory() {
       memory = true;
       return this;
     }
 
     /**
- * Serves NATS clients on the loopback address.
- * @param clientPort the port, or 0 for a free one
- * @return this builder
- */
+     * Serves NATS clients on the loopback address.
+     *
+     * @param clientPort the port, or 0 for a free one
+     * @return this builder
+     */
     public Builder listen(int clientPort) {
       return listen("127.0.0.1", clientPort);
     }
 
     /**
- * Serves NATS clients. A non-loopback address requires both {@link #access} and {@link #tls}, or {@link #insecure}.
- * @param clientHost the host to bind
- * @param clientPort the port, or 0 for a free one
- * @return this builder
- */
+     * Serves NATS clients. A non-loopback address requires both {@link #access} and {@link #tls},
+     * or {@link #insecure}.
+     *
+     * @param clientHost the host to bind
+     * @param clientPort the port, or 0 for a free one
+     * @return this builder
+     */
     public Builder listen(String clientHost, int clientPort) {
       serving = true;
       host = clientHost;
@@ -238,80 +239,90 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
- * Enables authentication and authorization. By default, all clients have full access.
- * @param rules the users and their permissions
- * @return this builder
- */
+     * Enables authentication and authorization. By default, all clients have full access.
+     *
+     * @param rules the users and their permissions
+     * @return this builder
+     */
     public Builder access(AccessRules rules) {
       access = rules;
       return this;
     }
 
     /**
- * Enables TLS for client connections.
- * @param files the certificates and key
- * @return this builder
- */
+     * Enables TLS for client connections.
+     *
+     * @param files the certificates and key
+     * @return this builder
+     */
     public Builder tls(TlsOptions files) {
       tls = files;
       return this;
     }
 
     /**
- * Allows non-loopback addresses without authentication or TLS (guarantee G41).
- * @return this builder
- */
+     * Allows non-loopback addresses without authentication or TLS (guarantee G41).
+     *
+     * @return this builder
+     */
     public Builder insecure() {
       insecure = true;
       return this;
     }
 
     /**
- * Customizes server limits, such as the maximum message size. This builder's address, access, TLS and metrics settings take precedence.
- * @param further modifies the server options
- * @return this builder
- */
+     * Customizes server limits, such as the maximum message size. This builder's address, access,
+     * TLS and metrics settings take precedence.
+     *
+     * @param further modifies the server options
+     * @return this builder
+     */
     public Builder limits(Consumer<ServerOptions.Builder> further) {
       limits = further;
       return this;
     }
 
     /**
- * Enables the read-only HTTP endpoints {@code /metrics}, {@code /healthz}, {@code /readyz} and {@code /status} on the loopback address (guarantee G44).
- * @param httpPort the port, or 0 for a free one
- * @return this builder
- */
+     * Enables the read-only HTTP endpoints {@code /metrics}, {@code /healthz}, {@code /readyz} and
+     * {@code /status} on the loopback address (guarantee G44).
+     *
+     * @param httpPort the port, or 0 for a free one
+     * @return this builder
+     */
     public Builder http(int httpPort) {
       return http("127.0.0.1", httpPort);
     }
 
     /**
- * Enables the HTTP endpoints. A non-loopback address requires {@link #insecure}.
- * @param httpHost the host to bind
- * @param httpPort the port, or 0 for a free one
- * @return this builder
- */
+     * Enables the HTTP endpoints. A non-loopback address requires {@link #insecure}.
+     *
+     * @param httpHost the host to bind
+     * @param httpPort the port, or 0 for a free one
+     * @return this builder
+     */
     public Builder http(String httpHost, int httpPort) {
       http = new HttpSettings(httpHost, httpPort);
       return this;
     }
 
     /**
- * Publishes metrics. Two nodes need separate registries or different common tags.
- * @param registry the registry, which the caller remains responsible for closing
- * @return this builder
- */
+     * Publishes metrics. Two nodes need separate registries or different common tags.
+     *
+     * @param registry the registry, which the caller remains responsible for closing
+     * @return this builder
+     */
     public Builder meters(MeterRegistry registry) {
       meters = registry;
       return this;
     }
 
     /**
- * Sets the delay between background checks for file corruption (guarantee G12).
- * @param period the delay; 1 hour by default
- * @return this builder
- * @throws InvalidArgumentException if it is below 1 ms
- */
+     * Sets the delay between background checks for file corruption (guarantee G12).
+     *
+     * @param period the delay; 1 hour by default
+     * @return this builder
+     * @throws InvalidArgumentException if it is below 1 ms
+     */
     public Builder scrubEvery(Duration period) {
       if (period.toMillis() < 1) {
         throw new InvalidArgumentException(
@@ -322,11 +333,13 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
- * Sets how long a disk operation may take before the node stops (guarantee G17). Operations are logged after 1 s or half this limit, whichever is shorter.
- * @param limit the limit; 20 s by default
- * @return this builder
- * @throws InvalidArgumentException if it is below 10 ms
- */
+     * Sets how long a disk operation may take before the node stops (guarantee G17). Operations are
+     * logged after 1 s or half this limit, whichever is shorter.
+     *
+     * @param limit the limit; 20 s by default
+     * @return this builder
+     * @throws InvalidArgumentException if it is below 10 ms
+     */
     public Builder hungDiskAfter(Duration limit) {
       if (limit.toMillis() < 10) {
         throw new InvalidArgumentException(
@@ -337,50 +350,62 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
- * Limits the size of the in-memory state. Writes that would exceed it are rejected. The quota persists until changed.
- * @param bytes the limit, as measured by {@link io.holdfast.kv.watch.StateUsage}
- * @return this builder
- * @throws InvalidArgumentException if it is below 1
- */
+     * Limits the size of the in-memory state. Writes that would exceed it are rejected. The quota
+     * persists until changed.
+     *
+     * @param bytes the limit, as measured by {@link io.holdfast.kv.watch.StateUsage}
+     * @return this builder
+     * @throws InvalidArgumentException if it is below 1
+     */
     public Builder quota(long bytes) {
       quota = QuotaSetting.of(bytes);
       return this;
     }
 
     /**
- * Removes any stored quota, so that only memory limits the state.
- * @return this builder
- */
+     * Removes any stored quota, so that only memory limits the state.
+     *
+     * @return this builder
+     */
     public Builder noQuota() {
       quota = QuotaSetting.NONE;
       return this;
     }
 
     /**
- * Sets this node's name in the {@link #cluster}.
- * @param own the name
- * @return this builder
- */
+     * Sets this node's name in the {@link #cluster}.
+     *
+     * @param own the name
+     * @return this builder
+     */
     public Builder node(String own) {
       name = own;
       return this;
     }
 
     /**
- * Makes this node a member of a Raft cluster, which is available while a majority of its nodes are. The node starts before a leader is elected; requests wait for one until they time out. A node that loses its data must be replaced with {@link ClusterControl#heal}. <p>A single address converts a standalone store into a cluster that others can join. Non-loopback addresses require {@link #peerTls} or {@link #insecure}.
- * @param addresses all peer addresses by node name, identical on every node; change one at a time
- * @return this builder
- */
+     * Makes this node a member of a Raft cluster, which is available while a majority of its nodes
+     * are. The node starts before a leader is elected; requests wait for one until they time out. A
+     * node that loses its data must be replaced with {@link ClusterControl#heal}.
+     *
+     * <p>A single address converts a standalone store into a cluster that others can join.
+     * Non-loopback addresses require {@link #peerTls} or {@link #insecure}.
+     *
+     * @param addresses all peer addresses by node name, identical on every node; change one at a
+     *     time
+     * @return this builder
+     */
     public Builder cluster(Map<String, InetSocketAddress> addresses) {
       nodes = Map.copyOf(addresses);
       return this;
     }
 
     /**
- * Sets the address advertised to clients for failover. The default is the listen address.
- * @param address the address as {@code HOST:PORT}
- * @return this builder
- */
+     * Sets the address advertised to clients for failover. The default is the listen address.
+     *
+     * @param address the address as {@code HOST:PORT}
+     * @return this builder
+     */
     public Builder clientAdvertise(String address) {
       var unused = PeerAddress.parse("the advertised client endpoint", address); // validates it
       advertise = address;
@@ -388,60 +413,72 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
- * Enables mutual TLS between cluster nodes. All nodes must enable it.
- * @param files the certificates and key
- * @return this builder
- */
+     * Enables mutual TLS between cluster nodes. All nodes must enable it.
+     *
+     * @param files the certificates and key
+     * @return this builder
+     */
     public Builder peerTls(PeerTls files) {
       peerTls = files;
       return this;
     }
 
     /**
- * Sets the Raft election timeout, which should be equal on all nodes and at least ten network round trips. A longer timeout tolerates slow disks and networks but delays failover.
- * @param time from 100 ms to 1 minute; 300 ms by default
- * @return this builder
- */
+     * Sets the Raft election timeout, which should be equal on all nodes and at least ten network
+     * round trips. A longer timeout tolerates slow disks and networks but delays failover.
+     *
+     * @param time from 100 ms to 1 minute; 300 ms by default
+     * @return this builder
+     */
     public Builder electionTimeout(Duration time) {
       electionTimeout = time;
       return this;
     }
 
     /**
- * Bootstraps a new {@link #cluster} from empty directories. Omit this on later starts, so that a lost directory is detected.
- * @return this builder
- */
+     * Bootstraps a new {@link #cluster} from empty directories. Omit this on later starts, so that
+     * a lost directory is detected.
+     *
+     * @return this builder
+     */
     public Builder newCluster() {
       begins = true;
       return this;
     }
 
     /**
- * Joins an existing cluster at the address registered for this node. The token can be reused on restarts with the same directory.
- * @param token the result of {@link ClusterControl#add} or {@link ClusterControl#heal}
- * @return this builder
- */
+     * Joins an existing cluster at the address registered for this node. The token can be reused on
+     * restarts with the same directory.
+     *
+     * @param token the result of {@link ClusterControl#add} or {@link ClusterControl#heal}
+     * @return this builder
+     */
     public Builder join(String token) {
       joinToken = token;
       return this;
     }
 
     /**
- * Sets the handler for fatal storage failures, after which all calls fail (guarantee G16). A server typically exits here. The default does nothing.
- * @param listener receives the failure
- * @return this builder
- */
+     * Sets the handler for fatal storage failures, after which all calls fail (guarantee G16). A
+     * server typically exits here. The default does nothing.
+     *
+     * @param listener receives the failure
+     * @return this builder
+     */
     public Builder onFatal(Consumer<Throwable> listener) {
       onFatal = listener;
       return this;
     }
 
     /**
- * Starts the node.
- * @return the running node
- * @throws InvalidArgumentException unless exactly one of {@link #data} and {@link #memory} was chosen
- * @throws io.holdfast.kv.HoldfastException if the directory or a port is unusable; nothing is left running
- */
+     * Starts the node.
+     *
+     * @return the running node
+     * @throws InvalidArgumentException unless exactly one of {@link #data} and {@link #memory} was
+     *     chosen
+     * @throws io.holdfast.kv.HoldfastException if the directory or a port is unusable; nothing is
+     *     left running
+     */
     public HoldfastNode start() {
       if (memory == (data != null)) {
         throw new InvalidArgumentException(
@@ -476,7 +513,8 @@ public final class HoldfastNode implements AutoCloseable {
           ProcessHandle.current().pid(),
           Runtime.version().feature());
       HoldfastNode node = assembly.open();
-      log.info("Ready after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
+      log.info(
+          "Ready after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
       return node;
     }
   }

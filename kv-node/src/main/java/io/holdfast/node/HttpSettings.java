@@ -4,9 +4,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/**
- * The HTTP listen address. Port 0 picks a free port.
- */
+/** The HTTP listen address. Port 0 picks a free port. */
 record HttpSettings(String host, int port) {
   HttpSettings {
     if (host.isBlank()) {
@@ -17,9 +15,7 @@ record HttpSettings(String host, int port) {
     }
   }
 
-  /**
- * Resolves the host, which must be loopback unless {@code insecure} (guarantees G41, G44).
- */
+  /** Resolves the host, which must be loopback unless {@code insecure} (guarantees G41, G44). */
   InetAddress address(boolean insecure) {
     InetAddress address;
     try {
@@ -30,7 +26,11 @@ record HttpSettings(String host, int port) {
     }
     if (!address.isLoopbackAddress() && !insecure) {
       throw new InvalidArgumentException(
-          "HTTP host '" + host + "' can be reached from other machines, and the endpoints have no " + "authentication; listen on 127.0.0.1, or pass --insecure (Builder.insecure() in" + " code) on a trusted network");
+          "HTTP host '"
+              + host
+              + "' can be reached from other machines, and the endpoints have no "
+              + "authentication; listen on 127.0.0.1, or pass --insecure (Builder.insecure() in"
+              + " code) on a trusted network");
     }
     return address;
   }

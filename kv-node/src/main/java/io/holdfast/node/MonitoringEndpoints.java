@@ -20,15 +20,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Implements the health, readiness, metrics and status endpoints. Thread-safe.
- */
+/** Implements the health, readiness, metrics and status endpoints. Thread-safe. */
 final class MonitoringEndpoints {
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
 
-  /**
- * The maximum number of buckets listed in the status, which also reports the total.
- */
+  /** The maximum number of buckets listed in the status, which also reports the total. */
   private static final int LISTED_BUCKETS = 100;
 
   private final LocalStore store;
@@ -57,9 +53,7 @@ final class MonitoringEndpoints {
         "/status", () -> now(Answer.json(JsonBody.of(this::status))));
   }
 
-  /**
- * Marks the node as not ready because it is shutting down.
- */
+  /** Marks the node as not ready because it is shutting down. */
   void closing() {
     closing = true;
   }

@@ -39,16 +39,12 @@ final class NodeAssembly {
     this.onFatal = onFatal;
   }
 
-  /**
- * Describes the data location for log messages.
- */
+  /** Describes the data location for log messages. */
   String place() {
     return settings.data() == null ? "in memory" : "in " + settings.data();
   }
 
-  /**
- * Validates the settings first, so that a node that cannot listen creates no directory.
- */
+  /** Validates the settings first, so that a node that cannot listen creates no directory. */
   void check() {
     InetAddress httpHost = settings.httpHost();
     if (settings.serving()) {
@@ -71,7 +67,8 @@ final class NodeAssembly {
     }
     if (settings.quota() != null) {
       throw new InvalidArgumentException(
-          "a quota cannot be set when a cluster node starts, because there is no leader " + "yet: start it without a quota");
+          "a quota cannot be set when a cluster node starts, because there is no leader "
+              + "yet: start it without a quota");
     }
     if (settings.serving()) {
       cluster.checkApart(settings.host(), settings.port(), "clients");
@@ -141,7 +138,8 @@ final class NodeAssembly {
     ServerOptions options = settings.server(registry);
     var services = new ArrayList<RequestService>();
     node.cluster().map(ClusterService::new).ifPresent(services::add);
-    Optional<PeerAdvertiser> others = node.cluster().map(cluster -> new PeerAdvertiser(cluster, scheduler));
+    Optional<PeerAdvertiser> others =
+        node.cluster().map(cluster -> new PeerAdvertiser(cluster, scheduler));
     services.add(
         new ExtensionService(
             node.store(),
@@ -178,9 +176,7 @@ final class NodeAssembly {
     }
   }
 
-  /**
- * Captures the storage view during startup for the HTTP endpoints.
- */
+  /** Captures the storage view during startup for the HTTP endpoints. */
   private static final class OpenedStorage implements StorageListener {
     private volatile @Nullable StorageView view;
 

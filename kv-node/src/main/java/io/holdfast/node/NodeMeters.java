@@ -15,14 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics of a node with HTTP enabled.
+ *
  * @param registry used by all components
  * @param page renders the Prometheus text format
  * @param ours the resources to close with the node
  */
 record NodeMeters(MeterRegistry registry, Supplier<String> page, List<AutoCloseable> ours) {
   /**
- * Uses the caller's registry if it is a Prometheus one. Otherwise creates one with JVM metrics and combines it with the caller's, if any.
- */
+   * Uses the caller's registry if it is a Prometheus one. Otherwise creates one with JVM metrics
+   * and combines it with the caller's, if any.
+   */
   static NodeMeters beside(@Nullable MeterRegistry callers) {
     if (callers instanceof PrometheusMeterRegistry able) {
       return new NodeMeters(able, able::scrape, List.of());

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The settings collected by the node builder.
+ *
  * @param data the data directory, or null for memory
  * @param serving whether to serve NATS clients
  * @param insecure whether unprotected non-loopback addresses are allowed
@@ -41,16 +42,12 @@ record NodeSettings(
     @Nullable String advertise,
     @Nullable QuotaSetting quota) {
 
-  /**
- * Returns the resolved HTTP host, or null if HTTP is disabled.
- */
+  /** Returns the resolved HTTP host, or null if HTTP is disabled. */
   @Nullable InetAddress httpHost() {
     return http == null ? null : http.address(insecure);
   }
 
-  /**
- * Returns the client address to advertise for a server bound to {@code at}.
- */
+  /** Returns the client address to advertise for a server bound to {@code at}. */
   String advertised(InetSocketAddress at) {
     if (advertise != null) {
       return advertise;
@@ -63,7 +60,6 @@ record NodeSettings(
     return (name.indexOf(':') < 0 ? name : "[" + name + "]") + ":" + at.getPort();
   }
 
-  
   ServerOptions server(@Nullable MeterRegistry registry) {
     var builder = ServerOptions.builder();
     limits.accept(builder);

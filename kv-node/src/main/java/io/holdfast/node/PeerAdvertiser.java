@@ -14,7 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Advertises the client addresses of reachable nodes in {@code INFO} {@code connect_urls}, for failover. The leader comes first, so that clients learn of leader changes. Polls until the scheduler closes. Thread-safe.
+ * Advertises the client addresses of reachable nodes in {@code INFO} {@code connect_urls}, for
+ * failover. The leader comes first, so that clients learn of leader changes. Polls until the
+ * scheduler closes. Thread-safe.
  */
 final class PeerAdvertiser {
   private static final Logger log = LoggerFactory.getLogger(PeerAdvertiser.class);
@@ -31,16 +33,15 @@ final class PeerAdvertiser {
   }
 
   /**
- * Starts polling.
- * @param own the client address of {@code server}
- */
+   * Starts polling.
+   *
+   * @param own the client address of {@code server}
+   */
   void start(NatsServer server, String own) {
     scheduler.execute(() -> poll(server, own));
   }
 
-  /**
- * Returns the leader's client address, or an empty string if it is this node or unknown.
- */
+  /** Returns the leader's client address, or an empty string if it is this node or unknown. */
   String leader() {
     return leader;
   }

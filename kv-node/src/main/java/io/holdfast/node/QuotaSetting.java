@@ -12,9 +12,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The quota to set at startup, in bytes or {@link StateUsage#NO_QUOTA}.
- */
+/** The quota to set at startup, in bytes or {@link StateUsage#NO_QUOTA}. */
 record QuotaSetting(long bytes) {
   static final QuotaSetting NONE = new QuotaSetting(StateUsage.NO_QUOTA);
 
@@ -23,14 +21,13 @@ record QuotaSetting(long bytes) {
 
   static QuotaSetting of(long bytes) {
     if (bytes < 1) {
-      throw new InvalidArgumentException("invalid quota of " + bytes + " bytes: expected at least 1");
+      throw new InvalidArgumentException(
+          "invalid quota of " + bytes + " bytes: expected at least 1");
     }
     return new QuotaSetting(bytes);
   }
 
-  /**
- * Sets the store's quota if it differs.
- */
+  /** Sets the store's quota if it differs. */
   void apply(LocalStore store) {
     StateUsage before = store.view().usage();
     if (before.quota() != bytes) {
@@ -39,7 +36,8 @@ record QuotaSetting(long bytes) {
     }
     if (bytes != StateUsage.NO_QUOTA && before.bytes() >= bytes) {
       log.warn(
-          "The state uses {} bytes and its quota is {}; growth is rejected until keys are" + " deleted",
+          "The state uses {} bytes and its quota is {}; growth is rejected until keys are"
+              + " deleted",
           before.bytes(),
           bytes);
     }

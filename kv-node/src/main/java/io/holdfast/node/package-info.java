@@ -1,6 +1,4 @@
-/**
- * An embeddable node that combines the store, Raft replication and the NATS server.
- */
+/** An embeddable node that combines the store, Raft replication and the NATS server. */
 @NullMarked
 package io.holdfast.node;
 

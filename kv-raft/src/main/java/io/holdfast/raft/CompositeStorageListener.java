@@ -6,9 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * Forwards events to several listeners.
- */
+/** Forwards events to several listeners. */
 record CompositeStorageListener(List<StorageListener> listeners) implements StorageListener {
   private void notifyListeners(Consumer<StorageListener> event) {
     listeners.forEach(event);

@@ -8,10 +8,12 @@ import java.util.function.IntSupplier;
 
 /**
  * An open store with its cluster controls. Thread-safe.
+ *
  * @param store the store; closing it stops this node
  * @param cluster the cluster controls, or empty for a standalone store
  * @param announce publishes this node's client address, as {@code HOST:PORT}, in the cluster status
- * @param cutOff permanently drops all peer connections to simulate a crash; the store must still be closed
+ * @param cutOff permanently drops all peer connections to simulate a crash; the store must still be
+ *     closed
  * @param clusterSize returns the current member count without blocking; 1 if standalone
  */
 public record DurableNode(
@@ -30,10 +32,11 @@ public record DurableNode(
   }
 
   /**
- * Wraps a standalone store.
- * @param store the store
- * @return a node without a cluster
- */
+   * Wraps a standalone store.
+   *
+   * @param store the store
+   * @return a node without a cluster
+   */
   public static DurableNode alone(LocalStore store) {
     return new DurableNode(store, Optional.empty(), address -> {}, () -> {});
   }

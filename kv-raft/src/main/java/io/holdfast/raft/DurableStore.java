@@ -1,10 +1,5 @@
 package io.holdfast.raft;
 
-import io.holdfast.raft.internal.disk.DiskWatchdog;
-import io.holdfast.raft.internal.disk.MeteredDisk;
-import io.holdfast.raft.internal.disk.FaultRelay;
-import io.holdfast.raft.internal.disk.LogMeters;
-import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.kv.state.StateMachine;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.store.LogBackedStore;
@@ -12,6 +7,11 @@ import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.EngineGroup;
+import io.holdfast.raft.internal.disk.DiskWatchdog;
+import io.holdfast.raft.internal.disk.FaultRelay;
+import io.holdfast.raft.internal.disk.LogMeters;
+import io.holdfast.raft.internal.disk.MeteredDisk;
+import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.raft.storage.Fsync;
 import io.holdfast.raft.storage.WatchedDisk;
 import java.util.List;
@@ -21,7 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens persistent, in-process stores: either standalone, without any socket, or as a node of a Raft cluster (see {@link DurableStoreOptions#cluster}). <p>All threads are daemons and end with the store, except for a few that JRaft shares across the JVM, which end after a minute of inactivity.
+ * Opens persistent, in-process stores: either standalone, without any socket, or as a node of a
+ * Raft cluster (see {@link DurableStoreOptions#cluster}).
+ *
+ * <p>All threads are daemons and end with the store, except for a few that JRaft shares across the
+ * JVM, which end after a minute of inactivity.
  */
 public final class DurableStore {
   private static final Logger logger = LoggerFactory.getLogger(DurableStore.class);
@@ -29,30 +33,32 @@ public final class DurableStore {
   private DurableStore() {}
 
   /**
- * Opens or creates a store. A standalone store is ready when this returns. A cluster node may return before a leader is elected; requests then wait for one until they time out.
- * @param options the data directory and settings
- * @return the store
- * @throws io.holdfast.raft.storage.DirectoryRefusedException if the directory is in use, belongs to another node, has a newer format or is not writable, or if the cluster rejects the node
- * @throws io.holdfast.kv.DamagedException if stored data is corrupt; nothing is modified
- * @throws io.holdfast.kv.UnavailableException if opening or joining times out, or the disk fails
- */
+   * Opens or creates a store. A standalone store is ready when this returns. A cluster node may
+   * return before a leader is elected; requests then wait for one until they time out.
+   *
+   * @param options the data directory and settings
+   * @return the store
+   * @throws io.holdfast.raft.storage.DirectoryRefusedException if the directory is in use, belongs
+   *     to another node, has a newer format or is not writable, or if the cluster rejects the node
+   * @throws io.holdfast.kv.DamagedException if stored data is corrupt; nothing is modified
+   * @throws io.holdfast.kv.UnavailableException if opening or joining times out, or the disk fails
+   */
   public static LocalStore open(DurableStoreOptions options) {
     return openNode(options).store();
   }
 
   /**
- * Opens a store like {@link #open(DurableStoreOptions)} and exposes its cluster controls.
- * @param options the data directory and settings
- * @return the node
- */
+   * Opens a store like {@link #open(DurableStoreOptions)} and exposes its cluster controls.
+   *
+   * @param options the data directory and settings
+   * @return the node
+   */
   public static DurableNode openNode(DurableStoreOptions options) {
     // Even a one-node cluster needs JRaft, so that other nodes can join.
     return openNode(options, options.cluster() == null ? ConsensusGroup::open : EngineGroup::open);
   }
 
-  /**
- * Opens a store with a specific consensus implementation.
- */
+  /** Opens a store with a specific consensus implementation. */
   static LocalStore open(DurableStoreOptions options, ConsensusGroup.Opener opener) {
     return openNode(options, opener).store();
   }
@@ -114,9 +120,7 @@ public final class DurableStore {
     afterClose.run();
   }
 
-  /**
- * Forwards only the first failure, as {@link DurableStoreOptions#onFatal} requires.
- */
+  /** Forwards only the first failure, as {@link DurableStoreOptions#onFatal} requires. */
   private static final class FirstOnly implements Consumer<Throwable> {
     private final Consumer<? super Throwable> delegate;
     private final AtomicBoolean done = new AtomicBoolean();
@@ -133,7 +137,8 @@ public final class DurableStore {
     }
   }
 
-  private static DurableNode open(DurableStoreOptions options, LogContext spec, Runnable afterClose) {
+  private static DurableNode open(
+      DurableStoreOptions options, LogContext spec, Runnable afterClose) {
     var state = new StateMachine();
     var log = ReplicatedLog.open(spec, state);
     try {
@@ -161,7 +166,8 @@ public final class DurableStore {
         state.view().bucketNames().size());
     if (options.fsync() != Fsync.SYNC) {
       logger.warn(
-          "Writes to {} are acknowledged before they are synced to disk and can be lost " + "in a power failure",
+          "Writes to {} are acknowledged before they are synced to disk and can be lost "
+              + "in a power failure",
           options.dataDirectory());
     }
     var store =

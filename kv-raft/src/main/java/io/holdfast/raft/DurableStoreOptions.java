@@ -1,11 +1,11 @@
 package io.holdfast.raft;
 
-import io.holdfast.raft.internal.node.LogSettings;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.command.CommandRules;
 import io.holdfast.kv.store.LogBackedStore;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.raft.internal.node.LogSettings;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.Fsync;
 import io.holdfast.raft.write.BatchLimits;
@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a {@link DurableStore}. Immutable; start with {@link #at}.
+ *
  * @param dataDirectory the data directory, created if missing and locked while open
  * @param cluster the cluster settings, or null for a standalone store
  * @param fsync the durability of acknowledged writes
@@ -24,14 +25,16 @@ import org.jspecify.annotations.Nullable;
  * @param requestTimeout the request timeout, from 1 ms to 1 day
  * @param maxCommandBytes the maximum size of a write, including keys, headers and conditions
  * @param batches the limits on batching and pending writes
- * @param snapshotBytes the log growth in bytes that triggers a snapshot, raised to the size of the last snapshot if that is larger
+ * @param snapshotBytes the log growth in bytes that triggers a snapshot, raised to the size of the
+ *     last snapshot if that is larger
  * @param snapshotEntries the number of log entries that triggers a snapshot
  * @param openWait the timeout for opening, mostly log replay, from 1 ms to 1 day
  * @param scrub the schedule of background checksum verification
  * @param diskLimits the time limits for disk operations
  * @param listener receives storage events
  * @param meters the metrics registry, or null to disable metrics
- * @param onFatal called once, before the failing operation returns, if the store stops; it may exit the process but must not throw or wait for the store
+ * @param onFatal called once, before the failing operation returns, if the store stops; it may exit
+ *     the process but must not throw or wait for the store
  * @param disk the file system, replaceable for fault injection
  */
 public record DurableStoreOptions(
@@ -51,9 +54,7 @@ public record DurableStoreOptions(
     @Nullable MeterRegistry meters,
     Consumer<? super Throwable> onFatal,
     Disk disk) {
-  /**
- * The maximum peer frame size minus headroom for entry and frame overhead.
- */
+  /** The maximum peer frame size minus headroom for entry and frame overhead. */
   private static final int MAX_CLUSTER_BYTES = 48 << 20;
 
   /** Checks the ranges. */
@@ -65,7 +66,8 @@ public record DurableStoreOptions(
     }
     if (cluster != null && batches.batchesUnderWay() > 1) {
       throw new InvalidArgumentException(
-          ("batchesUnderWay is %d, but must be 1 in a cluster to preserve write order " + "across leader changes")
+          ("batchesUnderWay is %d, but must be 1 in a cluster to preserve write order "
+                  + "across leader changes")
               .formatted(batches.batchesUnderWay()));
     }
     if (cluster != null && (long) maxCommandBytes + batches.batchBytes() > MAX_CLUSTER_BYTES) {
@@ -86,10 +88,12 @@ public record DurableStoreOptions(
   }
 
   /**
- * Creates a builder for a standalone store that syncs every write and takes a snapshot every 64 MiB or 200,000 entries.
- * @param dataDirectory the data directory
- * @return the builder
- */
+   * Creates a builder for a standalone store that syncs every write and takes a snapshot every 64
+   * MiB or 200,000 entries.
+   *
+   * @param dataDirectory the data directory
+   * @return the builder
+   */
   public static Builder at(Path dataDirectory) {
     return new Builder(dataDirectory);
   }
@@ -111,17 +115,15 @@ public record DurableStoreOptions(
   }
 
   /**
- * Keeps the wait for a leader below the request timeout, so that callers get a definite failure.
- */
+   * Keeps the wait for a leader below the request timeout, so that callers get a definite failure.
+   */
   private static Duration hold(Duration request) {
     Duration most = Duration.ofMinutes(1);
     Duration hold = request.multipliedBy(4).dividedBy(5);
     return hold.compareTo(most) < 0 ? hold : most;
   }
 
-  /**
- * Builds {@link DurableStoreOptions}. Not thread-safe.
- */
+  /** Builds {@link DurableStoreOptions}. Not thread-safe. */
   public static final class Builder {
     private final Path dataDirectory;
     private @Nullable ClusterOptions cluster;
@@ -145,71 +147,79 @@ public record DurableStoreOptions(
     }
 
     /**
- * Makes the store a cluster node.
- * @param nodes the cluster settings
- * @return this builder
- */
+     * Makes the store a cluster node.
+     *
+     * @param nodes the cluster settings
+     * @return this builder
+     */
     public Builder cluster(ClusterOptions nodes) {
       cluster = nodes;
       return this;
     }
 
     /**
- * Sets the durability of writes.
- * @param chosen the mode; anything but {@link Fsync#SYNC} logs a warning and is reported in the capabilities
- * @return this builder
- */
+     * Sets the durability of writes.
+     *
+     * @param chosen the mode; anything but {@link Fsync#SYNC} logs a warning and is reported in the
+     *     capabilities
+     * @return this builder
+     */
     public Builder fsync(Fsync chosen) {
       fsync = chosen;
       return this;
     }
 
     /**
- * Uses an existing scheduler.
- * @param shared the scheduler, which the caller closes after the store
- * @return this builder
- */
+     * Uses an existing scheduler.
+     *
+     * @param shared the scheduler, which the caller closes after the store
+     * @return this builder
+     */
     public Builder scheduler(Scheduler shared) {
       scheduler = shared;
       return this;
     }
 
     /**
- * Sets the request timeout.
- * @param timeout from 1 ms to 1 day; 5 s by default
- * @return this builder
- */
+     * Sets the request timeout.
+     *
+     * @param timeout from 1 ms to 1 day; 5 s by default
+     * @return this builder
+     */
     public Builder requestTimeout(Duration timeout) {
       requestTimeout = timeout;
       return this;
     }
 
     /**
- * Limits the size of one write.
- * @param bytes the limit; 16 MiB by default
- * @return this builder
- */
+     * Limits the size of one write.
+     *
+     * @param bytes the limit; 16 MiB by default
+     * @return this builder
+     */
     public Builder maxCommandBytes(int bytes) {
       maxCommandBytes = bytes;
       return this;
     }
 
     /**
- * Limits batching and pending writes.
- * @param limits the limits
- * @return this builder
- */
+     * Limits batching and pending writes.
+     *
+     * @param limits the limits
+     * @return this builder
+     */
     public Builder batches(BatchLimits limits) {
       batches = limits;
       return this;
     }
 
     /**
- * Sets the log growth that triggers a snapshot. Either threshold suffices.
- * @param bytes the threshold in bytes
- * @param entries the threshold in log entries
- * @return this builder
- */
+     * Sets the log growth that triggers a snapshot. Either threshold suffices.
+     *
+     * @param bytes the threshold in bytes
+     * @param entries the threshold in log entries
+     * @return this builder
+     */
     public Builder snapshotEvery(long bytes, long entries) {
       snapshotBytes = bytes;
       snapshotEntries = entries;
@@ -217,80 +227,88 @@ public record DurableStoreOptions(
     }
 
     /**
- * Sets the timeout for opening the store.
- * @param wait from 1 ms to 1 day; 30 s by default
- * @return this builder
- */
+     * Sets the timeout for opening the store.
+     *
+     * @param wait from 1 ms to 1 day; 30 s by default
+     * @return this builder
+     */
     public Builder openWait(Duration wait) {
       openWait = wait;
       return this;
     }
 
     /**
- * Configures background checksum verification.
- * @param chosen the interval and rate
- * @return this builder
- */
+     * Configures background checksum verification.
+     *
+     * @param chosen the interval and rate
+     * @return this builder
+     */
     public Builder scrub(ScrubOptions chosen) {
       scrub = chosen;
       return this;
     }
 
     /**
- * Sets the time limits for disk operations.
- * @param chosen the limits
- * @return this builder
- */
+     * Sets the time limits for disk operations.
+     *
+     * @param chosen the limits
+     * @return this builder
+     */
     public Builder diskLimits(DiskLimits chosen) {
       diskLimits = chosen;
       return this;
     }
 
     /**
- * Registers a listener for storage events.
- * @param hears the listener
- * @return this builder
- */
+     * Registers a listener for storage events.
+     *
+     * @param hears the listener
+     * @return this builder
+     */
     public Builder listener(StorageListener hears) {
       listener = hears;
       return this;
     }
 
     /**
- * Enables metrics. Two stores need separate registries or different common tags.
- * @param registry the registry
- * @return this builder
- */
+     * Enables metrics. Two stores need separate registries or different common tags.
+     *
+     * @param registry the registry
+     * @return this builder
+     */
     public Builder meters(MeterRegistry registry) {
       meters = registry;
       return this;
     }
 
     /**
- * Sets the handler for a failure that stops the store.
- * @param listener called once; must not throw or wait for the store
- * @return this builder
- */
+     * Sets the handler for a failure that stops the store.
+     *
+     * @param listener called once; must not throw or wait for the store
+     * @return this builder
+     */
     public Builder onFatal(Consumer<? super Throwable> listener) {
       onFatal = listener;
       return this;
     }
 
     /**
- * Replaces the file system, for fault injection in tests.
- * @param other the implementation
- * @return this builder
- */
+     * Replaces the file system, for fault injection in tests.
+     *
+     * @param other the implementation
+     * @return this builder
+     */
     public Builder disk(Disk other) {
       disk = other;
       return this;
     }
 
     /**
- * Builds the options.
- * @return the options
- * @throws InvalidArgumentException if a setting is out of range
- */
+     * Builds the options.
+     *
+     * @return the options
+     * @throws InvalidArgumentException if a setting is out of range
+     */
     public DurableStoreOptions build() {
       return new DurableStoreOptions(
           dataDirectory,

@@ -1,15 +1,11 @@
 package io.holdfast.raft;
 
-import io.holdfast.raft.internal.disk.FaultRelay;
-import io.holdfast.raft.internal.node.LogContext;
-import io.holdfast.raft.internal.node.NodeIdentity;
-import io.holdfast.raft.internal.disk.NodeStorage;
 import com.alipay.sofa.jraft.util.Endpoint;
-import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.raft.cluster.Birth;
 import io.holdfast.raft.cluster.Founding;
 import io.holdfast.raft.cluster.JoinToken;
@@ -17,6 +13,10 @@ import io.holdfast.raft.cluster.Joining;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.GroupSettings;
 import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.internal.disk.FaultRelay;
+import io.holdfast.raft.internal.disk.NodeStorage;
+import io.holdfast.raft.internal.node.LogContext;
+import io.holdfast.raft.internal.node.NodeIdentity;
 import io.holdfast.raft.link.Belonging;
 import io.holdfast.raft.link.LinkOptions;
 import io.holdfast.raft.link.LinkSecurity;
@@ -35,7 +35,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens what the log depends on: data directory, cluster identity, peer transport and storage. Confined to the opening thread.
+ * Opens what the log depends on: data directory, cluster identity, peer transport and storage.
+ * Confined to the opening thread.
  */
 final class NodeBootstrap {
   private final DurableStoreOptions options;
@@ -60,9 +61,7 @@ final class NodeBootstrap {
     this.storage = storage;
   }
 
-  /**
- * Opens the components in order, closing earlier ones on failure.
- */
+  /** Opens the components in order, closing earlier ones on failure. */
   static NodeBootstrap of(
       DurableStoreOptions options, Disk disk, FaultRelay faults, Scheduler scheduler) {
     ClusterOptions cluster = options.cluster();
@@ -78,7 +77,8 @@ final class NodeBootstrap {
       if (cluster != null) {
         place = NodeIdentity.of(cluster, directory, faults);
         Birth birth = place.birth(cluster, directory);
-        // Report faults on the scheduler, because stopping the node shuts down the transport threads.
+        // Report faults on the scheduler, because stopping the node shuts down the transport
+        // threads.
         var founding =
             new Founding(
                 place.self().number(),
@@ -108,22 +108,22 @@ final class NodeBootstrap {
   }
 
   /**
- * Prevents an empty cluster directory from opening standalone, since it could later bring its own writes into the cluster (guarantee G13).
- */
+   * Prevents an empty cluster directory from opening standalone, since it could later bring its own
+   * writes into the cluster (guarantee G13).
+   */
   private static void rejectEmptyClusterDirectory(NodeStorage storage) {
     DataDirectory directory = storage.directory();
     boolean ofCluster = !directory.birth().isEmpty() || directory.identity().incarnation() > 0;
     if (ofCluster && storage.log().lastIndex() == 0 && storage.snapshots().latest().isEmpty()) {
       storage.close();
       throw new DirectoryRefusedException(
-          ("%s was created for a cluster node and cannot be opened standalone: start it as" + " that node, or use another directory")
+          ("%s was created for a cluster node and cannot be opened standalone: start it as"
+                  + " that node, or use another directory")
               .formatted(directory.folder()));
     }
   }
 
-  /**
- * Persists the bootstrap state, stopping the node on failure (guarantee G16).
- */
+  /** Persists the bootstrap state, stopping the node on failure (guarantee G16). */
   private static void persistBootstrapState(
       DataDirectory directory, String text, Consumer<? super HoldfastException> faults) {
     try {
@@ -139,7 +139,8 @@ final class NodeBootstrap {
     var listen = new InetSocketAddress(own.getHostString(), own.getPort());
     if (listen.isUnresolved()) {
       throw new InvalidArgumentException(
-          ("node '%s' cannot resolve its peer address %s: use a host name or address of " + "this machine")
+          ("node '%s' cannot resolve its peer address %s: use a host name or address of "
+                  + "this machine")
               .formatted(cluster.self(), own));
     }
     LinkOptions options =
@@ -155,7 +156,6 @@ final class NodeBootstrap {
                     LinkTls.load(tls.authorities(), tls.certificate(), tls.key()), place.book())));
   }
 
-  
   LogContext spec(
       ConsensusGroup.Opener opener,
       Scheduler scheduler,
@@ -184,5 +184,21 @@ final class NodeBootstrap {
         onFatal);
   }
 
-/** Adds the configured node names to the handshake check. */ private record NamedMembers(Belonging check, AddressBook book) implements Belonging { @Override public String told() { return check.told(); } @Override public Verdict hear(Endpoint peer, String identity) { return check.hear(peer, identity); } @Override public String nameOf(Endpoint node) { return book.nameOf(node); } }
+  /** Adds the configured node names to the handshake check. */
+  private record NamedMembers(Belonging check, AddressBook book) implements Belonging {
+    @Override
+    public String told() {
+      return check.told();
+    }
+
+    @Override
+    public Verdict hear(Endpoint peer, String identity) {
+      return check.hear(peer, identity);
+    }
+
+    @Override
+    public String nameOf(Endpoint node) {
+      return book.nameOf(node);
+    }
+  }
 }

@@ -1,20 +1,5 @@
 package io.holdfast.raft;
 
-import io.holdfast.raft.internal.read.ReadIndexRetrier;
-import io.holdfast.raft.internal.node.WritePathAdapter;
-import io.holdfast.raft.internal.node.NodeIdentity;
-import io.holdfast.raft.internal.node.MaintenanceTasks;
-import io.holdfast.raft.internal.node.MembershipService;
-import io.holdfast.raft.internal.node.GroupHandle;
-import io.holdfast.raft.internal.node.ClusterLogAdapter;
-import io.holdfast.raft.internal.read.ReadBarrier;
-import io.holdfast.raft.internal.apply.StateCheckpoints;
-import io.holdfast.raft.internal.apply.AppliedReplica;
-import io.holdfast.raft.internal.node.PeerRequestDispatcher;
-import io.holdfast.raft.internal.apply.SnapshotTrigger;
-import io.holdfast.raft.internal.node.LogContext;
-import io.holdfast.raft.internal.apply.LeaderState;
-import io.holdfast.raft.internal.apply.StateComparison;
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
@@ -32,6 +17,21 @@ import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.ReadConfirmation;
+import io.holdfast.raft.internal.apply.AppliedReplica;
+import io.holdfast.raft.internal.apply.LeaderState;
+import io.holdfast.raft.internal.apply.SnapshotTrigger;
+import io.holdfast.raft.internal.apply.StateCheckpoints;
+import io.holdfast.raft.internal.apply.StateComparison;
+import io.holdfast.raft.internal.node.ClusterLogAdapter;
+import io.holdfast.raft.internal.node.GroupHandle;
+import io.holdfast.raft.internal.node.LogContext;
+import io.holdfast.raft.internal.node.MaintenanceTasks;
+import io.holdfast.raft.internal.node.MembershipService;
+import io.holdfast.raft.internal.node.NodeIdentity;
+import io.holdfast.raft.internal.node.PeerRequestDispatcher;
+import io.holdfast.raft.internal.node.WritePathAdapter;
+import io.holdfast.raft.internal.read.ReadBarrier;
+import io.holdfast.raft.internal.read.ReadIndexRetrier;
 import io.holdfast.raft.storage.StorageFaultException;
 import io.holdfast.raft.write.LeaseClock;
 import io.holdfast.raft.write.WritePath;
@@ -52,7 +52,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A Raft-backed command log that batches commands, persists them on a quorum and applies them in order. <p>A disk failure stops the log before the failing call returns, so nothing that depends on it is acknowledged. In-flight commands fail as indeterminate and later ones as unavailable (guarantee G16). A full disk only rejects writes until space is freed (guarantee G15). <p>Thread-safe. Futures complete on the apply thread, a JRaft thread or, if rejected, the caller's.
+ * A Raft-backed command log that batches commands, persists them on a quorum and applies them in
+ * order.
+ *
+ * <p>A disk failure stops the log before the failing call returns, so nothing that depends on it is
+ * acknowledged. In-flight commands fail as indeterminate and later ones as unavailable (guarantee
+ * G16). A full disk only rejects writes until space is freed (guarantee G15).
+ *
+ * <p>Thread-safe. Futures complete on the apply thread, a JRaft thread or, if rejected, the
+ * caller's.
  */
 final class ReplicatedLog implements CommandLog {
   private static final Logger logger = LoggerFactory.getLogger(ReplicatedLog.class);
@@ -68,14 +76,10 @@ final class ReplicatedLog implements CommandLog {
   private final StorageView view;
   private final MaintenanceTasks maintenance;
 
-  /**
- * Null for a standalone node.
- */
+  /** Null for a standalone node. */
   private final @Nullable MembershipService cluster;
 
-  /**
- * Set by {@link #join}, before any proposal, read or snapshot.
- */
+  /** Set by {@link #join}, before any proposal, read or snapshot. */
   private final GroupHandle<ConsensusGroup> groupHandle = new GroupHandle<>(ConsensusGroup::close);
 
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -95,10 +99,13 @@ final class ReplicatedLog implements CommandLog {
             clock,
             new WritePathAdapter(context, leaderState, barrier, this::group));
     var snapshots =
-        new SnapshotTrigger(settings.snapshotBytes(), settings.snapshotEntries(), this::takeSnapshot);
+        new SnapshotTrigger(
+            settings.snapshotBytes(), settings.snapshotEntries(), this::takeSnapshot);
     var checkpoints = new StateCheckpoints(context.scheduler());
     var comparison =
-        new StateComparison(context.group().self(), context::nameOf,
+        new StateComparison(
+            context.group().self(),
+            context::nameOf,
             checkpoints,
             (peer, question, timeout, answer) -> group().ask(peer, question, timeout, answer),
             this::stop,
@@ -121,7 +128,15 @@ final class ReplicatedLog implements CommandLog {
     this.view = new StorageView(context.storage(), writes);
     this.maintenance =
         new MaintenanceTasks(
-            context, clock, writes, leaderState, replica, comparison, view::sample, this::group, this::stop);
+            context,
+            clock,
+            writes,
+            leaderState,
+            replica,
+            comparison,
+            view::sample,
+            this::group,
+            this::stop);
     NodeIdentity identity = context.identity();
     this.cluster =
         identity == null
@@ -151,18 +166,14 @@ final class ReplicatedLog implements CommandLog {
     }
   }
 
-  /**
- * Publishes this node's client address to its peers.
- */
+  /** Publishes this node's client address to its peers. */
   void announce(String address) {
     if (cluster != null) {
       cluster.announce(address);
     }
   }
 
-  /**
- * Returns the cluster controls, or empty for a standalone node.
- */
+  /** Returns the cluster controls, or empty for a standalone node. */
   Optional<ClusterControl> cluster() {
     return Optional.ofNullable(cluster).map(MembershipService::control);
   }
@@ -172,9 +183,11 @@ final class ReplicatedLog implements CommandLog {
   }
 
   /**
- * Opens the log. A standalone node returns after replay. A cluster node does not wait for a leader, since its peers may start later.
- * @throws HoldfastException if startup fails or times out, after closing all resources
- */
+   * Opens the log. A standalone node returns after replay. A cluster node does not wait for a
+   * leader, since its peers may start later.
+   *
+   * @throws HoldfastException if startup fails or times out, after closing all resources
+   */
   static ReplicatedLog open(LogContext context, AppliedState state) {
     var log = new ReplicatedLog(context, state);
     try {
@@ -200,14 +213,18 @@ final class ReplicatedLog implements CommandLog {
     }
   }
 
-  /**
- * Opens the group. Callbacks start here, so construction must be complete.
- */
+  /** Opens the group. Callbacks start here, so construction must be complete. */
   private void join() {
     context.faults().setListener(this::stop);
     groupHandle.set(
-        context.opener()
-            .open(context.group(), context.storage().forGroup(), context.link(), context.scheduler(), replica));
+        context
+            .opener()
+            .open(
+                context.group(),
+                context.storage().forGroup(),
+                context.link(),
+                context.scheduler(),
+                replica));
   }
 
   private ConsensusGroup group() {
@@ -224,7 +241,9 @@ final class ReplicatedLog implements CommandLog {
     } catch (TimeoutException e) {
       throw new UnavailableException(
           context.description()
-              + " was not ready within " + DurationText.display(wait) + "; log replay may need a longer open timeout",
+              + " was not ready within "
+              + DurationText.display(wait)
+              + "; log replay may need a longer open timeout",
           e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof HoldfastException known
@@ -243,9 +262,7 @@ final class ReplicatedLog implements CommandLog {
     return reportRejection(writes.submit(command, bytes));
   }
 
-  /**
- * Notifies the listener if the command was rejected immediately.
- */
+  /** Notifies the listener if the command was rejected immediately. */
   private CompletableFuture<Outcome> reportRejection(CompletableFuture<Outcome> answer) {
     if (answer.isCompletedExceptionally()) {
       CompletionStage<Outcome> refused = answer;
@@ -265,9 +282,7 @@ final class ReplicatedLog implements CommandLog {
     return Optional.ofNullable(writes.refusal());
   }
 
-  /**
- * Handles a peer request. Never called before the group opens.
- */
+  /** Handles a peer request. Never called before the group opens. */
   private void asked(byte[] request, Consumer<byte[]> answer) {
     dispatcher.asked(request, answer);
   }
@@ -278,8 +293,9 @@ final class ReplicatedLog implements CommandLog {
   }
 
   /**
- * Returns whether this node is leader and has always been the only voter. It applies writes before acknowledging them, so its state is then current.
- */
+   * Returns whether this node is leader and has always been the only voter. It applies writes
+   * before acknowledging them, so its state is then current.
+   */
   private boolean isSoleLeader() {
     return leaderState.isLeader() && group().isSoleVoter();
   }
@@ -288,9 +304,7 @@ final class ReplicatedLog implements CommandLog {
     group().confirmReads(confirmation);
   }
 
-  /**
- * Runs a query between two entries; see {@code ApplyLock}.
- */
+  /** Runs a query between two entries; see {@code ApplyLock}. */
   @Override
   public <T> CompletableFuture<T> atOneRevision(Supplier<T> look) {
     return replica.query(look);
@@ -307,10 +321,12 @@ final class ReplicatedLog implements CommandLog {
   }
 
   /**
- * Requests a snapshot off the apply thread, which JRaft needs to start one. Skipped during startup replay; another will be due soon.
- */
+   * Requests a snapshot off the apply thread, which JRaft needs to start one. Skipped during
+   * startup replay; another will be due soon.
+   */
   private void takeSnapshot(Runnable over) {
-    context.scheduler()
+    context
+        .scheduler()
         .execute(
             () -> {
               ConsensusGroup joined = groupHandle.group();
@@ -353,9 +369,7 @@ final class ReplicatedLog implements CommandLog {
     }
   }
 
-  /**
- * Waits briefly for pending writes, then closes the group and the storage.
- */
+  /** Waits briefly for pending writes, then closes the group and the storage. */
   @Override
   public void close() {
     if (!closed.compareAndSet(false, true)) {

@@ -6,32 +6,31 @@ import java.time.Duration;
 
 /**
  * The schedule for verifying a running node's file checksums (guarantee G12).
+ *
  * @param period the delay before the first pass and between passes, at least 1 ms
  * @param bytesPerSecond the maximum average read rate, at least 4096
  */
 public record ScrubOptions(Duration period, long bytesPerSecond) {
-  /**
- * One pass per hour at 4 MiB/s, which takes about half a minute for 128 MiB of files.
- */
+  /** One pass per hour at 4 MiB/s, which takes about half a minute for 128 MiB of files. */
   public static final ScrubOptions DEFAULT = new ScrubOptions(Duration.ofHours(1), 4L << 20);
 
   /** Checks the ranges. */
   public ScrubOptions {
     if (period.compareTo(Duration.ofMillis(1)) < 0 || bytesPerSecond < 4096) {
       throw new InvalidArgumentException(
-          ("invalid scrub period %s or rate of %d bytes per second: expected at least 1 ms" + " and 4096 bytes")
+          ("invalid scrub period %s or rate of %d bytes per second: expected at least 1 ms"
+                  + " and 4096 bytes")
               .formatted(DurationText.display(period), bytesPerSecond));
     }
   }
 
   /**
- * Sets the delay between passes.
- * @param other at least 1 ms
- * @return a copy with the new setting
- */
+   * Sets the delay between passes.
+   *
+   * @param other at least 1 ms
+   * @return a copy with the new setting
+   */
   public ScrubOptions every(Duration other) {
     return new ScrubOptions(other, bytesPerSecond);
   }
-
-  
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * Describes a completed snapshot.
+ *
  * @param index the last log index included
  * @param bytes the size of the serialized state
  * @param took the time to write and sync it

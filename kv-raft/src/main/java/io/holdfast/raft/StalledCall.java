@@ -5,6 +5,7 @@ import java.time.Duration;
 
 /**
  * A disk operation that has exceeded {@link DiskLimits#slow}.
+ *
  * @param what the operation, such as {@code sync}
  * @param file the file or directory
  * @param elapsed its duration so far

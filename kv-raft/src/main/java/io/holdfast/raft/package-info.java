@@ -1,5 +1,6 @@
 /**
- * Persistent stores, either standalone or replicated with Raft. Start with {@link io.holdfast.raft.DurableStore}.
+ * Persistent stores, either standalone or replicated with Raft. Start with {@link
+ * io.holdfast.raft.DurableStore}.
  */
 @NullMarked
 package io.holdfast.raft;

@@ -113,9 +113,11 @@ class ClusterBirthTest {
     try (var log = new LogText()) {
       open("n3", "old", options("n3"));
       Eventually.until(
-          LONG, "both refuse it", () -> log.lines("refuses node-3:0: it belongs to cluster") >= 2);
+          LONG, "both refuse it", () -> log.lines("rejected n3: the peer belongs to cluster") >= 2);
       Eventually.until(
-          LONG, "it refuses both", () -> log.lines("refuses node-1:0: it belongs to cluster") >= 1);
+          LONG,
+          "it refuses both",
+          () -> log.lines("rejected n1: the peer belongs to cluster") >= 1);
     }
 
     KeyValueStore other = store("n3");
@@ -187,7 +189,7 @@ class ClusterBirthTest {
       Eventually.until(
           LONG,
           "all say why",
-          () -> log.lines("refuses node-3:0: it is to begin another cluster") >= 2);
+          () -> log.lines("rejected n3: the nodes are bootstrapping different clusters") >= 2);
     }
     KeyValueStore early = store("n1");
     assertThrows(UnavailableException.class, () -> early.createBucket(BucketConfig.of("B")));

@@ -210,8 +210,8 @@ class ClusterStoreTest {
   void shouldRefuseNodesThatCannotBeACluster() throws IOException {
     var one = new InetSocketAddress(InetAddress.getLoopbackAddress(), 7001);
     var two = new InetSocketAddress(InetAddress.getLoopbackAddress(), 7002);
-    refused("name it as one of them", Map.of("n1", one));
-    refused("both listen for the others at", Map.of("n3", one, "n2", one));
+    refused("use one of those names", Map.of("n1", one));
+    refused("have the same peer address", Map.of("n3", one, "n2", one));
     refused("port 0", Map.of("n3", new InetSocketAddress(one.getAddress(), 0), "n2", two));
     var wrong =
         assertThrows(
@@ -223,7 +223,7 @@ class ClusterStoreTest {
             .batches(new BatchLimits(8, 1 << 20, 2, 8, 1 << 20, 0, 0));
     var order = assertThrows(InvalidArgumentException.class, reordering::build);
     assertTrue(
-        String.valueOf(order.getMessage()).contains("one after the other"), order.getMessage());
+        String.valueOf(order.getMessage()).contains("must be 1 in a cluster"), order.getMessage());
     var large =
         DurableStoreOptions.at(folder.resolve("x"))
             .cluster(ClusterOptions.of("n1", Map.of("n1", one)))

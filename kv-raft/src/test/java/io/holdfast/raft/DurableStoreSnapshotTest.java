@@ -1,6 +1,5 @@
 package io.holdfast.raft;
 
-import io.holdfast.raft.internal.disk.NodeStorage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +13,7 @@ import io.holdfast.kv.command.MessageId;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.raft.engine.ConsensusGroup;
+import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.storage.DataDirectory;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.Fsync;

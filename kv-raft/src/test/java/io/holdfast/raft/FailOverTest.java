@@ -1,6 +1,5 @@
 package io.holdfast.raft;
 
-import io.holdfast.raft.internal.node.LogSettings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,6 +17,7 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.MessageId;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.raft.internal.node.LogSettings;
 import io.holdfast.testkit.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;

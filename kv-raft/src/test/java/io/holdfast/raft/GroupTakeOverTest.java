@@ -1,6 +1,5 @@
 package io.holdfast.raft;
 
-import io.holdfast.raft.internal.disk.NodeStorage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.EngineGroup;
+import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.storage.DataDirectory;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.Fsync;

@@ -1,6 +1,5 @@
 package io.holdfast.raft;
 
-import io.holdfast.raft.internal.disk.DiskWatchdog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -15,6 +14,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.raft.internal.disk.DiskWatchdog;
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.StorageFaultException;
 import io.holdfast.raft.storage.WatchedDisk;
@@ -122,7 +122,7 @@ class HungDiskTest {
       sync.join();
       scheduler.advance(HUNG.multipliedBy(2));
       assertEquals(List.of(), fatal);
-      assertEquals(1, said.lines("The disk goes on: the sync of " + file), said::all);
+      assertEquals(1, said.lines("The disk has recovered: the sync of " + file), said::all);
     }
   }
 

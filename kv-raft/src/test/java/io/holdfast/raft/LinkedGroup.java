@@ -1,6 +1,5 @@
 package io.holdfast.raft;
 
-import io.holdfast.raft.internal.disk.NodeStorage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -14,6 +13,7 @@ import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.Proposal;
 import io.holdfast.raft.engine.ReadConfirmation;
 import io.holdfast.raft.engine.Replica;
+import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.link.LinkOptions;
 import io.holdfast.raft.link.NettyLink;
 import io.holdfast.raft.storage.DataDirectory;

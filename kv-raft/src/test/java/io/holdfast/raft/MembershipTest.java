@@ -199,7 +199,7 @@ class MembershipTest {
       Eventually.until(
           LONG,
           "both refuse it",
-          () -> log.lines("refuses node-" + back.number() + ":0: another one has taken") >= 2);
+          () -> log.lines("this instance of node '" + back.name() + "' has been replaced") >= 2);
     }
     KeyValueStore old = store(lost);
     assertThrows(UnavailableException.class, () -> old.bucket("B").put("k", "from the dead"));
@@ -316,7 +316,7 @@ class MembershipTest {
     assertTrue(after.nodes().stream().noneMatch(node -> node.name().equals(leader)));
     once(() -> store(left).bucket("B").put("k", "v"));
     var last = assertThrows(InvalidArgumentException.class, () -> now(cluster(left).remove(left)));
-    assertTrue(message(last).contains("leave nobody to go on with"), message(last));
+    assertTrue(message(last).contains("one of the last 2 voters"), message(last));
   }
 
   /** Whoever was told that a node is removed stops it, and may be in a hurry. */
@@ -370,14 +370,14 @@ class MembershipTest {
   void shouldRefuseChangesThatCannotBeOrWouldStopTheCluster() throws Exception {
     startThree();
     refused("already", () -> now(cluster("n1").add("n2", address("n5"))));
-    refused("both listen", () -> now(cluster("n1").add("n9", address("n2"))));
+    refused("same peer address", () -> now(cluster("n1").add("n9", address("n2"))));
     refused("HOST:PORT", () -> now(cluster("n1").add("n9", "nowhere")));
     refused("node name", () -> now(cluster("n1").add("n 9", address("n5"))));
     refused("no node 'n9'", () -> now(cluster("n1").remove("n9")));
-    refused("nothing to heal", () -> now(cluster("n1").heal("n2")));
-    refused("begins with", () -> ClusterOptions.join("n9", "word"));
+    refused("while it is running", () -> now(cluster("n1").heal("n2")));
+    refused("invalid join token", () -> ClusterOptions.join("n9", "word"));
     String token = once(() -> now(cluster("n1").add("n4", address("n4"))));
-    refused("not whole", () -> ClusterOptions.join("n4", token.substring(0, 40)));
+    refused("truncated or corrupt", () -> ClusterOptions.join("n4", token.substring(0, 40)));
     refused("is for 'n4'", () -> ClusterOptions.join("n5", token));
     String gone = follower();
     store(gone).close();

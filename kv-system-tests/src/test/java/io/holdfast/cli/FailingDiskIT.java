@@ -53,7 +53,7 @@ class FailingDiskIT {
     try (var server = start(data, hang, "--hung-disk-after", "1s")) {
       AcknowledgedPuts.use(server, bucket -> puts.putUntilFailure(bucket, 5000));
 
-      assertEnded(server, "the disk hangs: the sync of");
+      assertEnded(server, "the disk is not responding: the sync of");
     }
     try (var server = ServerProcess.start(data, 0)) {
       AcknowledgedPuts.use(server, puts::check);

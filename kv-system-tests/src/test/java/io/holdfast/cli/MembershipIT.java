@@ -245,7 +245,7 @@ class MembershipIT {
     // Nor when the script that starts it still has the words of the first start.
     assertEquals(ExitCode.LOCAL_FAULT, endOf("n2", "--cluster", all, "--new-cluster"));
     String why = Files.readString(directory.resolve("n2.err"));
-    assertTrue(why.contains("have the node replaced by 'holdfast cluster heal'"), why);
+    assertTrue(why.contains("run 'holdfast cluster heal'"), why);
     Files.move(directory.resolve("n2"), directory.resolve("begun-anew"));
 
     String token = done("n1", "heal", "n2");

@@ -40,14 +40,14 @@ class ServerLogIT {
     String first = Files.readString(log);
     assertTold(
         first,
-        "Holdfast .* starts: data in "
+        "Starting Holdfast .*: data in "
             + Pattern.quote(data.toString())
             + ", process \\d+, Java \\d+",
         "Opened " + Pattern.quote(data.toString()) + ": .* log entries \\d+ to \\d+, 0 buckets",
         "Serving NATS clients on 127.0.0.1:\\d+",
-        "Ready after \\d+ ms",
-        "Holdfast stops: data in " + Pattern.quote(data.toString()),
-        "Stopped after \\d+ ms");
+        "Ready after [\\d.]+ m?s",
+        "Stopping Holdfast: data in " + Pattern.quote(data.toString()),
+        "Stopped after [\\d.]+ m?s");
     assertTrue(first.lines().count() < 15, "too many lines for a start and a stop:\n" + first);
 
     try (var server = ServerProcess.start(data, 0)) {
@@ -57,8 +57,8 @@ class ServerLogIT {
     String second = Files.readString(log).substring(first.length());
     assertTold(
         second,
-        "Holdfast .* starts",
-        "A snapshot of everything up to entry \\d+ was taken: \\d+ bytes in \\d+ ms",
+        "Starting Holdfast .*",
+        "Saved a snapshot at log index \\d+: \\d+ bytes in [\\d.]+ m?s",
         "Stopped after");
 
     ServerProcess.start(data, 0).close();
@@ -83,7 +83,7 @@ class ServerLogIT {
   /** It is written in the background. */
   private static void awaitSnapshot(Path log) throws IOException {
     long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    while (!Files.readString(log).contains("A snapshot of everything")) {
+    while (!Files.readString(log).contains("Saved a snapshot")) {
       assertTrue(System.nanoTime() < deadline, () -> "no snapshot within a minute: " + read(log));
       Eventually.pass(Duration.ofMillis(20));
     }

@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /**
  * The status of a cluster as reported by its nodes. Immutable.
+ *
  * @param cluster the cluster ID
  * @param version the member list version, incremented on each change; 0 until first written
  * @param term the highest Raft term reported
@@ -16,44 +17,34 @@ public record ClusterStatus(String cluster, long version, long term, List<NodeSt
     nodes = List.copyOf(nodes);
   }
 
-  /**
- * The role of a node in the cluster.
- */
+  /** The role of a node in the cluster. */
   public enum Role {
-    /**
- * The Raft leader.
- */
+    /** The Raft leader. */
     LEADER,
-    /**
- * A voting member that is not the leader.
- */
+    /** A voting member that is not the leader. */
     FOLLOWER,
-    /**
- * A member that cannot vote yet because it has not started or is catching up.
- */
+    /** A member that cannot vote yet because it has not started or is catching up. */
     JOINING,
-    /**
- * A node that was removed from the member list but is still a voter.
- */
+    /** A node that was removed from the member list but is still a voter. */
     LEAVING,
-    /**
- * The role cannot be determined because there is no leader.
- */
+    /** The role cannot be determined because there is no leader. */
     UNKNOWN
   }
 
   /**
- * The status of one node.
- * @param name the configured name
- * @param number the node's number in the cluster, starting at 1
- * @param incarnation the number of times the node has been replaced
- * @param address the peer address
- * @param role the current role
- * @param answers whether the node responded
- * @param applied the last applied log index, or 0 if unreachable
- * @param release the software version, or empty if unreachable
- * @param clients the NATS client address as {@code HOST:PORT}, or empty if unreachable or not serving clients
- */
+   * The status of one node.
+   *
+   * @param name the configured name
+   * @param number the node's number in the cluster, starting at 1
+   * @param incarnation the number of times the node has been replaced
+   * @param address the peer address
+   * @param role the current role
+   * @param answers whether the node responded
+   * @param applied the last applied log index, or 0 if unreachable
+   * @param release the software version, or empty if unreachable
+   * @param clients the NATS client address as {@code HOST:PORT}, or empty if unreachable or not
+   *     serving clients
+   */
   public record NodeStatus(
       String name,
       int number,
@@ -65,9 +56,7 @@ public record ClusterStatus(String cluster, long version, long term, List<NodeSt
       String release,
       String clients) {}
 
-  /**
- * Returns the leader, if any node reports that role.
- */
+  /** Returns the leader, if any node reports that role. */
   public Optional<NodeStatus> leader() {
     return nodes.stream().filter(node -> node.role() == Role.LEADER).findFirst();
   }

@@ -1,6 +1,4 @@
-/**
- * Cluster administration: status, membership changes and leadership transfer.
- */
+/** Cluster administration: status, membership changes and leadership transfer. */
 @NullMarked
 package io.holdfast.kv.cluster;
 

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reads the binary format written by {@link BinaryWriter} (ADR 002). Not thread-safe. <p>Malformed input throws {@link DamagedException} with the offset. Lengths are checked against the remaining input, so corrupt data cannot cause a large allocation.
+ * Reads the binary format written by {@link BinaryWriter} (ADR 002). Not thread-safe.
+ *
+ * <p>Malformed input throws {@link DamagedException} with the offset. Lengths are checked against
+ * the remaining input, so corrupt data cannot cause a large allocation.
  */
 public final class BinaryReader {
   private static final char REPLACEMENT = '\uFFFD';
@@ -20,26 +23,23 @@ public final class BinaryReader {
   private final int start;
 
   /**
- * Creates a reader over the remaining bytes of {@code source}, without moving its position.
- * @param what the input's name for error messages, such as "snapshot"
- */
+   * Creates a reader over the remaining bytes of {@code source}, without moving its position.
+   *
+   * @param what the input's name for error messages, such as "snapshot"
+   */
   public BinaryReader(String what, ByteBuffer source) {
     this.what = what;
     this.source = source.slice();
     this.start = source.position();
   }
 
-  /**
- * Reads an unsigned byte.
- */
+  /** Reads an unsigned byte. */
   public int u8() {
     need(1);
     return source.get() & 0xff;
   }
 
-  /**
- * Reads a byte that must be 0 or 1.
- */
+  /** Reads a byte that must be 0 or 1. */
   public boolean bool() {
     int found = u8();
     if (found > 1) {
@@ -48,25 +48,21 @@ public final class BinaryReader {
     return found == 1;
   }
 
-  /**
- * Reads a big-endian int.
- */
+  /** Reads a big-endian int. */
   public int fixed32() {
     need(Integer.BYTES);
     return source.getInt();
   }
 
-  /**
- * Reads a big-endian long.
- */
+  /** Reads a big-endian long. */
   public long fixed64() {
     need(Long.BYTES);
     return source.getLong();
   }
 
   /**
- * Reads a minimally encoded unsigned LEB128. Values that need 64 bits are returned as negative.
- */
+   * Reads a minimally encoded unsigned LEB128. Values that need 64 bits are returned as negative.
+   */
   public long varint() {
     long value = 0;
     for (int shift = 0; shift < 70; shift += 7) {
@@ -83,9 +79,7 @@ public final class BinaryReader {
     throw damagedBefore(1, "found a varint of more than 10 bytes");
   }
 
-  /**
- * Reads a varint that must be a non-negative {@code long}.
- */
+  /** Reads a varint that must be a non-negative {@code long}. */
   public long unsigned() {
     int before = source.position();
     long value = varint();
@@ -96,9 +90,7 @@ public final class BinaryReader {
     return value;
   }
 
-  /**
- * Reads a varint that must be a non-negative {@code int}.
- */
+  /** Reads a varint that must be a non-negative {@code int}. */
   public int unsignedInt() {
     int before = source.position();
     long value = varint();
@@ -110,9 +102,7 @@ public final class BinaryReader {
     return (int) value;
   }
 
-  /**
- * Reads a length-prefixed UTF-8 string.
- */
+  /** Reads a length-prefixed UTF-8 string. */
   public String string() {
     int before = source.position();
     var utf8 = new byte[length()];
@@ -133,18 +123,14 @@ public final class BinaryReader {
     }
   }
 
-  /**
- * Reads and copies a length-prefixed byte sequence.
- */
+  /** Reads and copies a length-prefixed byte sequence. */
   public Bytes bytes() {
     var data = new byte[length()];
     source.get(data);
     return Bytes.wrap(data);
   }
 
-  /**
- * Reads a count, then that many elements using {@code item}.
- */
+  /** Reads a count, then that many elements using {@code item}. */
   public <T> List<T> list(Supplier<? extends T> item) {
     int count = length();
     var items = new ArrayList<T>(Math.min(count, 1024));
@@ -154,42 +140,40 @@ public final class BinaryReader {
     return items;
   }
 
-  /**
- * Returns the number of unread bytes.
- */
+  /** Returns the number of unread bytes. */
   public int remaining() {
     return source.remaining();
   }
 
-  /**
- * Checks that all input has been consumed.
- */
+  /** Checks that all input has been consumed. */
   public void end() {
     if (source.hasRemaining()) {
       throw damagedAt(source.position(), "found " + source.remaining() + " bytes after the end");
     }
   }
 
-  /**
- * Creates an exception for an unrecognized value in the last {@code width} bytes read.
- */
+  /** Creates an exception for an unrecognized value in the last {@code width} bytes read. */
   public DamagedException unknown(String element, int width, long found, String known) {
     return damagedBefore(
         width,
-        "found " + element + " " + found + ", expected " + known + "; upgrade to a release that supports it, or restore the data if it is damaged");
+        "found "
+            + element
+            + " "
+            + found
+            + ", expected "
+            + known
+            + "; upgrade to a release that supports it, or restore the data if it is damaged");
   }
 
-  /**
- * Creates an exception for content that was decoded but is invalid.
- */
+  /** Creates an exception for content that was decoded but is invalid. */
   public DamagedException nonsense(RuntimeException cause) {
     return new DamagedException(
         what + " at offset " + (start + source.position()) + ": " + cause.getMessage(), cause);
   }
 
   /**
- * Reads a length or count. Each element takes at least one byte, which bounds the valid range.
- */
+   * Reads a length or count. Each element takes at least one byte, which bounds the valid range.
+   */
   private int length() {
     int before = source.position();
     long length = varint();
@@ -209,7 +193,11 @@ public final class BinaryReader {
     if (source.remaining() < bytes) {
       throw damagedAt(
           source.position(),
-          "unexpected end of input, expected " + bytes + " more bytes but " + source.remaining() + " remain");
+          "unexpected end of input, expected "
+              + bytes
+              + " more bytes but "
+              + source.remaining()
+              + " remain");
     }
   }
 

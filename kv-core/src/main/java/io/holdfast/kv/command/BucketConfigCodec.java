@@ -8,16 +8,14 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * Encodes bucket configurations in commands and snapshots (ADR 002).
- */
+/** Encodes bucket configurations in commands and snapshots (ADR 002). */
 public final class BucketConfigCodec {
   private static final ByteTable<StorageKind> STORAGE =
       new ByteTable<>("storage kind", List.of(StorageKind.FILE, StorageKind.MEMORY));
 
   /**
- * A bit in the last flag byte that indicates optional sections added after the original format.
- */
+   * A bit in the last flag byte that indicates optional sections added after the original format.
+   */
   private static final int PARTS_FOLLOW = 2;
 
   private BucketConfigCodec() {}
@@ -51,10 +49,11 @@ public final class BucketConfigCodec {
   }
 
   /**
- * Reads a configuration.
- * @throws io.holdfast.kv.DamagedException if the bytes are malformed
- * @throws io.holdfast.kv.InvalidArgumentException if the decoded configuration is invalid
- */
+   * Reads a configuration.
+   *
+   * @throws io.holdfast.kv.DamagedException if the bytes are malformed
+   * @throws io.holdfast.kv.InvalidArgumentException if the decoded configuration is invalid
+   */
   public static BucketConfig read(BinaryReader in) {
     BucketConfig.Builder config = readBeforeFlags(in).toBuilder();
     boolean allowDirect = in.bool();

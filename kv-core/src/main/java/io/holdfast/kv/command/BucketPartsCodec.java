@@ -6,7 +6,8 @@ import io.holdfast.kv.BucketSource;
 import io.holdfast.kv.Republish;
 
 /**
- * Encodes the optional sections of a bucket configuration (ADR 002): a count, then a tag byte and fields for each section, in tag order.
+ * Encodes the optional sections of a bucket configuration (ADR 002): a count, then a tag byte and
+ * fields for each section, in tag order.
  */
 final class BucketPartsCodec {
   private static final int REPUBLISH = 1;
@@ -16,9 +17,7 @@ final class BucketPartsCodec {
 
   private BucketPartsCodec() {}
 
-  /**
- * Returns the number of optional sections in {@code config}.
- */
+  /** Returns the number of optional sections in {@code config}. */
   static int count(BucketConfig config) {
     return (config.republish() == null ? 0 : 1)
         + (config.flags().atomicBatches() ? 1 : 0)
@@ -63,9 +62,7 @@ final class BucketPartsCodec {
         in.fixed64());
   }
 
-  /**
- * Reads the optional sections into {@code config}, extending the {@code flags} already read.
- */
+  /** Reads the optional sections into {@code config}, extending the {@code flags} already read. */
   static void read(BinaryReader in, BucketConfig.Builder config, StreamFlags flags) {
     int before = 0;
     for (int left = in.unsignedInt(); left > 0; left--) {

@@ -3,7 +3,9 @@ package io.holdfast.kv.command;
 import java.util.List;
 
 /**
- * Encodes an enum constant as its one-based position in an explicit list, so that reordering the enum cannot change the format. Only append to such lists. Immutable.
+ * Encodes an enum constant as its one-based position in an explicit list, so that reordering the
+ * enum cannot change the format. Only append to such lists. Immutable.
+ *
  * @param what the enum's name for error messages
  * @param values the constants in encoding order
  */
@@ -17,7 +19,8 @@ public record ByteTable<E extends Enum<E>>(String what, List<E> values) {
   public void write(BinaryWriter out, E value) {
     int place = values.indexOf(value);
     if (place < 0) {
-      throw new IllegalArgumentException(what + " " + value + " cannot be encoded; supported values are " + values);
+      throw new IllegalArgumentException(
+          what + " " + value + " cannot be encoded; supported values are " + values);
     }
     out.u8(place + 1);
   }

@@ -8,12 +8,14 @@ import io.holdfast.kv.watch.StateUsage;
 import java.util.List;
 
 /**
- * An immutable change to the replicated state. This is advanced API, exposed by {@link io.holdfast.kv.store.LocalStore}. <p>Constructors validate only structure, because old logs are replayed through them. Limits are checked when a command is applied.
+ * An immutable change to the replicated state. This is advanced API, exposed by {@link
+ * io.holdfast.kv.store.LocalStore}.
+ *
+ * <p>Constructors validate only structure, because old logs are replayed through them. Limits are
+ * checked when a command is applied.
  */
 public sealed interface Command {
-  /**
- * Creates a bucket. Succeeds without effect if it exists with an equal configuration.
- */
+  /** Creates a bucket. Succeeds without effect if it exists with an equal configuration. */
   record CreateBucket(BucketConfig config) implements Command {}
 
   /** Changes the configuration of an existing bucket. */
@@ -23,9 +25,11 @@ public sealed interface Command {
   record DeleteBucket(String bucket) implements Command {}
 
   /**
- * Applies {@code operations} to one bucket at consecutive revisions if every condition holds.
- * @param notAfter the latest lease time at which the write may apply, or {@link LeaseTime#NEVER} for no deadline
- */
+   * Applies {@code operations} to one bucket at consecutive revisions if every condition holds.
+   *
+   * @param notAfter the latest lease time at which the write may apply, or {@link LeaseTime#NEVER}
+   *     for no deadline
+   */
   record Write(
       String bucket,
       List<Condition> conditions,
@@ -43,9 +47,7 @@ public sealed interface Command {
       }
     }
 
-    /**
- * Creates a conditional write with one operation.
- */
+    /** Creates a conditional write with one operation. */
     public static Write of(String bucket, Operation operation, Condition... conditions) {
       return new Write(
           bucket, List.of(conditions), List.of(operation), MessageId.NONE, LeaseTime.NEVER);
@@ -56,50 +58,54 @@ public sealed interface Command {
   record RemoveRevision(String bucket, long revision) implements Command {}
 
   /**
- * Removes entries without leaving markers, like a NATS stream purge.
- * @param filter the keys to purge; {@code >} matches all
- * @param below the exclusive upper revision, or {@link Long#MAX_VALUE} for no bound
- * @param keep the number of newest matching entries to retain
- */
+   * Removes entries without leaving markers, like a NATS stream purge.
+   *
+   * @param filter the keys to purge; {@code >} matches all
+   * @param below the exclusive upper revision, or {@link Long#MAX_VALUE} for no bound
+   * @param keep the number of newest matching entries to retain
+   */
   record PurgeEntries(String bucket, String filter, long below, long keep) implements Command {}
 
   /**
- * Expires up to 100,000 overdue entries. Retained for replaying old logs; {@link Expire} replaced it because such large batches delay writes.
- */
+   * Expires up to 100,000 overdue entries. Retained for replaying old logs; {@link Expire} replaced
+   * it because such large batches delay writes.
+   */
   record AdvanceTime(long term) implements Command {}
 
   /**
- * Expires entries due at the log entry's lease time, in (deadline, revision) order. Ignored unless {@code term} equals the log entry's term, so a deposed leader's late tick has no effect.
- * @param most the number of removals after which expiry stops, at least 1; a lease's keys count toward it but are always removed with the lease
- */
+   * Expires entries due at the log entry's lease time, in (deadline, revision) order. Ignored
+   * unless {@code term} equals the log entry's term, so a deposed leader's late tick has no effect.
+   *
+   * @param most the number of removals after which expiry stops, at least 1; a lease's keys count
+   *     toward it but are always removed with the lease
+   */
   record Expire(long term, int most) implements Command {
-    /**
- * The default batch size, which takes a few milliseconds to apply.
- */
+    /** The default batch size, which takes a few milliseconds to apply. */
     public static final int USUALLY = 1_000;
 
     /** Checks the range. */
     public Expire {
       if (most < 1) {
-        throw new InvalidArgumentException("invalid expiry batch size " + most + ": expected at least 1");
+        throw new InvalidArgumentException(
+            "invalid expiry batch size " + most + ": expected at least 1");
       }
     }
 
-    /**
- * Creates an expiry command with the default batch size.
- */
+    /** Creates an expiry command with the default batch size. */
     public static Expire in(long term) {
       return new Expire(term, USUALLY);
     }
   }
 
   /**
- * Writes entries copied from a source bucket at consecutive revisions, and atomically advances the copy position from {@code after} to {@code upTo}.
- * @param source the {@link io.holdfast.kv.BucketSource#id}
- * @param incarnation the source's incarnation; a new one resets the position to 0
- * @param after the expected position, or 0 if nothing has been copied
- * @param upTo the source revision of the last operation, greater than {@code after}
- */
+   * Writes entries copied from a source bucket at consecutive revisions, and atomically advances
+   * the copy position from {@code after} to {@code upTo}.
+   *
+   * @param source the {@link io.holdfast.kv.BucketSource#id}
+   * @param incarnation the source's incarnation; a new one resets the position to 0
+   * @param after the expected position, or 0 if nothing has been copied
+   * @param upTo the source revision of the last operation, greater than {@code after}
+   */
   record Copy(
       String bucket,
       String source,
@@ -119,9 +125,11 @@ public sealed interface Command {
   }
 
   /**
- * Sets the quota for the whole state. Existing data is kept even if it exceeds the quota, but further growth is rejected.
- * @param bytes the quota as measured by {@link StateUsage}, or {@link StateUsage#NO_QUOTA}
- */
+   * Sets the quota for the whole state. Existing data is kept even if it exceeds the quota, but
+   * further growth is rejected.
+   *
+   * @param bytes the quota as measured by {@link StateUsage}, or {@link StateUsage#NO_QUOTA}
+   */
   record SetQuota(long bytes) implements Command {
     /** Checks the range. */
     public SetQuota {
@@ -133,8 +141,10 @@ public sealed interface Command {
   }
 
   /**
- * Replaces the member list and increments its version, if the current version is {@code expected}.
- * @param list the new {@link io.holdfast.kv.log.MemberList#text}
- */
+   * Replaces the member list and increments its version, if the current version is {@code
+   * expected}.
+   *
+   * @param list the new {@link io.holdfast.kv.log.MemberList#text}
+   */
   record SetMembers(long expected, String list) implements Command {}
 }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The payload of a log entry: commands and the time at which they were batched. Immutable.
+ *
  * @param wall the leader's wall-clock time
  * @param lease the lease time
  * @param commands the commands in apply order; may be empty
@@ -17,9 +18,7 @@ public record CommandBatch(
     commands = List.copyOf(commands);
   }
 
-  /**
- * Creates a batch that originated on the leader.
- */
+  /** Creates a batch that originated on the leader. */
   public CommandBatch(WallTime wall, LeaseTime lease, List<Command> commands) {
     this(wall, lease, commands, null);
   }

@@ -5,26 +5,21 @@ import io.holdfast.kv.InvalidArgumentException;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes commands and command batches (ADR 002). Every batch round-trips exactly. Malformed or truncated input and unknown versions are rejected, never skipped.
+ * Encodes commands and command batches (ADR 002). Every batch round-trips exactly. Malformed or
+ * truncated input and unknown versions are rejected, never skipped.
  */
 public final class CommandCodec {
-  /**
- * The newest format version, used for batches with an {@link Origin}.
- */
+  /** The newest format version, used for batches with an {@link Origin}. */
   public static final int VERSION = 2;
 
-  /**
- * The format version for batches without an origin, which is otherwise identical.
- */
+  /** The format version for batches without an origin, which is otherwise identical. */
   private static final int WITHOUT_ORIGIN = 1;
 
   private static final int TYPICAL_COMMAND_BYTES = 128;
 
   private CommandCodec() {}
 
-  /**
- * Encodes {@code batch} into a new array.
- */
+  /** Encodes {@code batch} into a new array. */
   public static byte[] encode(CommandBatch batch) {
     var out = new BinaryWriter(32 + TYPICAL_COMMAND_BYTES * batch.commands().size());
     Origin origin = batch.origin();
@@ -40,9 +35,11 @@ public final class CommandCodec {
   }
 
   /**
- * Decodes the remaining bytes of {@code source} without moving its position or retaining the buffer.
- * @throws DamagedException if the bytes are not exactly one valid batch
- */
+   * Decodes the remaining bytes of {@code source} without moving its position or retaining the
+   * buffer.
+   *
+   * @throws DamagedException if the bytes are not exactly one valid batch
+   */
   public static CommandBatch decode(ByteBuffer source) {
     var in = new BinaryReader("command batch", source);
     try {
@@ -116,10 +113,11 @@ public final class CommandCodec {
   }
 
   /**
- * Reads one command.
- * @throws DamagedException if the bytes are malformed
- * @throws InvalidArgumentException if the decoded command is invalid
- */
+   * Reads one command.
+   *
+   * @throws DamagedException if the bytes are malformed
+   * @throws InvalidArgumentException if the decoded command is invalid
+   */
   public static Command read(BinaryReader in) {
     int tag = in.u8();
     return switch (tag) {

@@ -19,50 +19,41 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Validates commands before they enter the log, so that each one can be encoded within a bounded size. Immutable. <p>Log replay bypasses these rules, so tightening them does not affect stored data.
- * @param maxCommandBytes the maximum encoded command size, from 1 KiB to {@value #MOST_COMMAND_BYTES} bytes
+ * Validates commands before they enter the log, so that each one can be encoded within a bounded
+ * size. Immutable.
+ *
+ * <p>Log replay bypasses these rules, so tightening them does not affect stored data.
+ *
+ * @param maxCommandBytes the maximum encoded command size, from 1 KiB to {@value
+ *     #MOST_COMMAND_BYTES} bytes
  */
 public record CommandRules(int maxCommandBytes) {
-  /**
- * The maximum length of a bucket description in UTF-8 bytes, as in NATS.
- */
+  /** The maximum length of a bucket description in UTF-8 bytes, as in NATS. */
   public static final int MAX_DESCRIPTION_BYTES = 4096;
 
-  /**
- * The maximum total size of bucket metadata in UTF-8 bytes, as in NATS.
- */
+  /** The maximum total size of bucket metadata in UTF-8 bytes, as in NATS. */
   public static final int MAX_METADATA_BYTES = 128 << 10;
 
   /**
- * The maximum length of a message ID in UTF-8 bytes. IDs are retained for the duplicate window.
- */
+   * The maximum length of a message ID in UTF-8 bytes. IDs are retained for the duplicate window.
+   */
   public static final int MAX_MESSAGE_ID_BYTES = 1024;
 
-  /**
- * The maximum length of a subject or pattern in a bucket configuration, in UTF-8 bytes.
- */
+  /** The maximum length of a subject or pattern in a bucket configuration, in UTF-8 bytes. */
   public static final int MAX_SUBJECT_BYTES = 1024;
 
-  /**
- * The maximum number of sources per bucket, and of mappings per source.
- */
+  /** The maximum number of sources per bucket, and of mappings per source. */
   public static final int MAX_SOURCES = 64;
 
-  /**
- * The maximum duplicate window of a bucket.
- */
+  /** The maximum duplicate window of a bucket. */
   public static final Duration MAX_DUPLICATE_WINDOW = Duration.ofDays(1);
 
-  /**
- * The upper bound of {@link #maxCommandBytes}, since a command must fit in one log entry.
- */
+  /** The upper bound of {@link #maxCommandBytes}, since a command must fit in one log entry. */
   public static final int MOST_COMMAND_BYTES = 256 << 20;
 
   private static final int MIN_COMMAND_BYTES = 1 << 10;
 
-  /**
- * Allows commands of up to 16 MiB.
- */
+  /** Allows commands of up to 16 MiB. */
   public static final CommandRules DEFAULT = new CommandRules(16 << 20);
 
   /** Checks the range. */
@@ -70,9 +61,7 @@ public record CommandRules(int maxCommandBytes) {
     checkMaxCommandBytes(maxCommandBytes);
   }
 
-  /**
- * Checks that a command size limit is within the supported range.
- */
+  /** Checks that a command size limit is within the supported range. */
   public static void checkMaxCommandBytes(int maxCommandBytes) {
     if (maxCommandBytes < MIN_COMMAND_BYTES || maxCommandBytes > MOST_COMMAND_BYTES) {
       throw new InvalidArgumentException(
@@ -86,10 +75,11 @@ public record CommandRules(int maxCommandBytes) {
   }
 
   /**
- * Validates {@code command} and returns its encoded size in bytes.
- * @throws InvalidArgumentException if the command is invalid
- * @throws LimitExceededException if it is too large
- */
+   * Validates {@code command} and returns its encoded size in bytes.
+   *
+   * @throws InvalidArgumentException if the command is invalid
+   * @throws LimitExceededException if it is too large
+   */
   public long check(Command command) {
     if (command instanceof Command.Write write) {
       write.conditions().forEach(CommandRules::check);
@@ -107,7 +97,11 @@ public record CommandRules(int maxCommandBytes) {
     long bytes = CommandSize.of(command);
     if (bytes > maxCommandBytes) {
       throw new LimitExceededException(
-          "a command of " + bytes + " bytes exceeds the store's limit of " + maxCommandBytes + ": split it into smaller writes",
+          "a command of "
+              + bytes
+              + " bytes exceeds the store's limit of "
+              + maxCommandBytes
+              + ": split it into smaller writes",
           maxCommandBytes,
           bytes);
     }
@@ -162,7 +156,11 @@ public record CommandRules(int maxCommandBytes) {
       checkText("key prefix", handOver.queue(), Names.MAX_KEY_BYTES);
       if (handOver.key().startsWith(handOver.queue())) {
         throw new InvalidArgumentException(
-            "cannot hand over key '" + handOver.key() + "': it lies under its own queue prefix '" + handOver.queue() + "'");
+            "cannot hand over key '"
+                + handOver.key()
+                + "': it lies under its own queue prefix '"
+                + handOver.queue()
+                + "'");
       }
     }
     return operation;
@@ -198,17 +196,23 @@ public record CommandRules(int maxCommandBytes) {
   private static void checkCount(Condition.FewerUnder fewer) {
     if (fewer.count() < 1) {
       throw new InvalidArgumentException(
-          "the condition 'fewer than " + fewer.count() + " live keys' under '" + fewer.prefix() + "' can never hold: the count must be at least 1");
+          "the condition 'fewer than "
+              + fewer.count()
+              + " live keys' under '"
+              + fewer.prefix()
+              + "' can never hold: the count must be at least 1");
     }
   }
 
-  /**
- * Checks that {@code revision} is at least 1 and returns it.
- */
+  /** Checks that {@code revision} is at least 1 and returns it. */
   public static long checkRevision(String key, long revision) {
     if (revision < 1) {
       throw new InvalidArgumentException(
-          "expected revision " + revision + " of key '" + key + "' must be at least 1; use create for a new key");
+          "expected revision "
+              + revision
+              + " of key '"
+              + key
+              + "' must be at least 1; use create for a new key");
     }
     return revision;
   }
@@ -258,7 +262,10 @@ public record CommandRules(int maxCommandBytes) {
       }
       if (ids.size() > MAX_SOURCES || source.mappings().size() > MAX_SOURCES) {
         throw new InvalidArgumentException(
-            bucket + "more than " + MAX_SOURCES + " sources, or mappings per source, are not allowed");
+            bucket
+                + "more than "
+                + MAX_SOURCES
+                + " sources, or mappings per source, are not allowed");
       }
     }
   }
@@ -271,12 +278,11 @@ public record CommandRules(int maxCommandBytes) {
     }
   }
 
-  /**
- * Validates {@code text} and returns its UTF-8 length.
- */
+  /** Validates {@code text} and returns its UTF-8 length. */
   private static int checkText(String what, String text, int maxBytes) {
     if (!isAscii(text) && !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw new InvalidArgumentException(what + " contains an unpaired surrogate and cannot be encoded as UTF-8");
+      throw new InvalidArgumentException(
+          what + " contains an unpaired surrogate and cannot be encoded as UTF-8");
     }
     int bytes = Names.utf8Length(text);
     if (bytes > maxBytes) {

@@ -3,25 +3,23 @@ package io.holdfast.kv.command;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Names;
 
-/**
- * Measures the encoded size of a command by running the codec against a counting writer.
- */
+/** Measures the encoded size of a command by running the codec against a counting writer. */
 public final class CommandSize {
   private CommandSize() {}
 
   /**
- * Returns the encoded size of {@code command} in bytes.
- * @throws io.holdfast.kv.InvalidArgumentException if it cannot be encoded; see {@link BinaryWriter#string}
- */
+   * Returns the encoded size of {@code command} in bytes.
+   *
+   * @throws io.holdfast.kv.InvalidArgumentException if it cannot be encoded; see {@link
+   *     BinaryWriter#string}
+   */
   public static long of(Command command) {
     var counter = new Counter();
     CommandCodec.write(counter, command);
     return counter.bytes;
   }
 
-  /**
- * Counts bytes instead of storing them.
- */
+  /** Counts bytes instead of storing them. */
   private static final class Counter extends BinaryWriter {
     private long bytes;
 

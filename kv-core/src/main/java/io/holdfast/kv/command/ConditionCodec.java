@@ -2,9 +2,7 @@ package io.holdfast.kv.command;
 
 import io.holdfast.kv.Condition;
 
-/**
- * Encodes a {@link Condition} as a tag byte followed by the record's fields (ADR 002).
- */
+/** Encodes a {@link Condition} as a tag byte followed by the record's fields (ADR 002). */
 final class ConditionCodec {
   private ConditionCodec() {}
 

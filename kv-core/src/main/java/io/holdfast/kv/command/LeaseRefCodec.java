@@ -3,9 +3,7 @@ package io.holdfast.kv.command;
 import io.holdfast.kv.LeaseRef;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Encodes a {@link LeaseRef} in commands and snapshots (ADR 002).
- */
+/** Encodes a {@link LeaseRef} in commands and snapshots (ADR 002). */
 public final class LeaseRefCodec {
   private LeaseRefCodec() {}
 
@@ -20,9 +18,7 @@ public final class LeaseRefCodec {
     return new LeaseRef(in.string(), in.varint());
   }
 
-  /**
- * Writes a presence flag followed by the owner, if any.
- */
+  /** Writes a presence flag followed by the owner, if any. */
   public static void writeOwner(BinaryWriter out, @Nullable LeaseRef owner) {
     out.bool(owner != null);
     if (owner != null) {

@@ -1,8 +1,6 @@
 package io.holdfast.kv.command;
 
-/**
- * Encodes a {@link MessageId} in commands and snapshots (ADR 002).
- */
+/** Encodes a {@link MessageId} in commands and snapshots (ADR 002). */
 public final class MessageIdCodec {
   private MessageIdCodec() {}
 

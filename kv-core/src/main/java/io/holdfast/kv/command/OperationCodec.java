@@ -6,9 +6,7 @@ import io.holdfast.kv.Operation.Rollup;
 import io.holdfast.kv.Ttl;
 import java.util.List;
 
-/**
- * Encodes an {@link Operation} as a tag byte followed by the record's fields (ADR 002).
- */
+/** Encodes an {@link Operation} as a tag byte followed by the record's fields (ADR 002). */
 final class OperationCodec {
   private static final ByteTable<Rollup> ROLLUP =
       new ByteTable<>("rollup", List.of(Rollup.NONE, Rollup.KEY, Rollup.BUCKET));

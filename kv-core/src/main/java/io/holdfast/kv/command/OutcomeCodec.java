@@ -4,7 +4,8 @@ import io.holdfast.kv.command.Refusal.Code;
 import java.util.List;
 
 /**
- * Encodes an {@link Outcome} for snapshots and peer messages: a tag byte (1 Written, 2 BucketReady, 3 Removed, 4 Advanced, 5 Refused, 6 QuotaSet, 7 MembersSet), then the record's fields.
+ * Encodes an {@link Outcome} for snapshots and peer messages: a tag byte (1 Written, 2 BucketReady,
+ * 3 Removed, 4 Advanced, 5 Refused, 6 QuotaSet, 7 MembersSet), then the record's fields.
  */
 public final class OutcomeCodec {
   private static final ByteTable<Code> CODES =

@@ -2,6 +2,7 @@ package io.holdfast.kv.command;
 
 /**
  * The reason a command was rejected, identical on every replica.
+ *
  * @param code the type of rejection
  * @param subject the affected bucket, key, lease or limit
  * @param conditionIndex the zero-based index of the failed condition, or -1
@@ -9,17 +10,13 @@ package io.holdfast.kv.command;
  * @param actual the actual revision or size, or 0 if not applicable
  */
 public record Refusal(Code code, String subject, int conditionIndex, long expected, long actual) {
-  /**
- * The types of rejection. Their order is part of the binary format, so only append.
- */
+  /** The types of rejection. Their order is part of the binary format, so only append. */
   public enum Code {
     /** No such bucket. */
     BUCKET_NOT_FOUND,
     /** The bucket exists with another configuration. */
     BUCKET_EXISTS,
-    /**
- * The update would change an immutable setting, named by the subject.
- */
+    /** The update would change an immutable setting, named by the subject. */
     BUCKET_UPDATE_FORBIDDEN,
     /** A condition did not hold. */
     CONDITION_FAILED,
@@ -41,23 +38,15 @@ public record Refusal(Code code, String subject, int conditionIndex, long expect
     REVISION_NOT_FOUND,
     /** Lease time had passed the command's {@code notAfter}. */
     TOO_LATE,
-    /**
- * The request ID was used for a different command, or its outcome is no longer retained.
- */
+    /** The request ID was used for a different command, or its outcome is no longer retained. */
     REQUEST_ID_REUSED,
-    /**
- * The write would exceed the state quota.
- */
+    /** The write would exceed the state quota. */
     QUOTA_EXCEEDED,
-    /**
- * The member list is not at the expected version.
- */
+    /** The member list is not at the expected version. */
     MEMBERS_CHANGED
   }
 
-  /**
- * Creates a rejection without a condition index, revision or size.
- */
+  /** Creates a rejection without a condition index, revision or size. */
   public static Refusal of(Code code, String subject) {
     return new Refusal(code, subject, -1, 0, 0);
   }

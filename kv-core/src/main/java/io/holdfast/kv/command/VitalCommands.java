@@ -5,14 +5,14 @@ import io.holdfast.kv.Operation;
 import java.util.List;
 
 /**
- * Identifies priority commands, which keep or release existing resources: renewals, releases, hand-overs, deletes and expiry. They are still accepted when the disk is full (guarantee G15) or the store is overloaded (guarantee G35).
+ * Identifies priority commands, which keep or release existing resources: renewals, releases,
+ * hand-overs, deletes and expiry. They are still accepted when the disk is full (guarantee G15) or
+ * the store is overloaded (guarantee G35).
  */
 public final class VitalCommands {
   private VitalCommands() {}
 
-  /**
- * Returns whether {@code command} has priority.
- */
+  /** Returns whether {@code command} has priority. */
   public static boolean include(Command command) {
     if (command instanceof Command.Write write) {
       return include(write.operations(), write.conditions());
@@ -23,8 +23,9 @@ public final class VitalCommands {
   }
 
   /**
- * Returns whether a write has priority. Every operation must qualify, so that adding a release cannot give priority to other writes.
- */
+   * Returns whether a write has priority. Every operation must qualify, so that adding a release
+   * cannot give priority to other writes.
+   */
   public static boolean include(List<Operation> operations, List<Condition> conditions) {
     for (Operation operation : operations) {
       if (!frees(operation) && !keeps(operation, conditions)) {
@@ -41,8 +42,9 @@ public final class VitalCommands {
   }
 
   /**
- * Returns whether the operation conditionally rewrites a key with a TTL or an owner, as a renewal does.
- */
+   * Returns whether the operation conditionally rewrites a key with a TTL or an owner, as a renewal
+   * does.
+   */
   private static boolean keeps(Operation operation, List<Condition> conditions) {
     return operation instanceof Operation.Put put
         && (put.ttl().isFinite() || put.owner() != null)

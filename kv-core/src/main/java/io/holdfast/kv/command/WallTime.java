@@ -2,20 +2,14 @@ package io.holdfast.kv.command;
 
 import java.time.Instant;
 
-/**
- * The leader's wall-clock time in nanoseconds since the epoch. Informational only.
- */
+/** The leader's wall-clock time in nanoseconds since the epoch. Informational only. */
 public record WallTime(long epochNanos) {
-  /**
- * Returns the time in milliseconds since the epoch.
- */
+  /** Returns the time in milliseconds since the epoch. */
   public long epochMillis() {
     return Math.floorDiv(epochNanos, 1_000_000L);
   }
 
-  /**
- * Returns the time as an instant.
- */
+  /** Returns the time as an instant. */
   public Instant instant() {
     return Instant.ofEpochSecond(
         Math.floorDiv(epochNanos, 1_000_000_000L), Math.floorMod(epochNanos, 1_000_000_000L));

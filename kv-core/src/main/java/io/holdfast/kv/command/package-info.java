@@ -1,6 +1,4 @@
-/**
- * Log commands, their outcomes and their binary encoding.
- */
+/** Log commands, their outcomes and their binary encoding. */
 @Internal
 @NullMarked
 package io.holdfast.kv.command;

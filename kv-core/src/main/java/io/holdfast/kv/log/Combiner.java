@@ -7,40 +7,38 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A lock-free serial executor that uses flat combining: a caller that finds it idle runs its own task, then any tasks that others queue in the meantime. Tasks from one thread run in order and must not throw. <p>{@link #waiting} counts queued and running tasks. The thread that increments it from 0 runs tasks until it returns to 0. These updates provide the happens-before edge between tasks.
+ * A lock-free serial executor that uses flat combining: a caller that finds it idle runs its own
+ * task, then any tasks that others queue in the meantime. Tasks from one thread run in order and
+ * must not throw.
+ *
+ * <p>{@link #waiting} counts queued and running tasks. The thread that increments it from 0 runs
+ * tasks until it returns to 0. These updates provide the happens-before edge between tasks.
  */
 final class Combiner {
-  /**
- * The number of queued tasks a caller runs before delegating the rest to the executor.
- */
+  /** The number of queued tasks a caller runs before delegating the rest to the executor. */
   private static final int MAX_TASKS_PER_RUN = 1024;
 
   private final Executor helpers;
   private final Queue<Runnable> tasks;
   private final AtomicInteger waiting = new AtomicInteger();
 
-  /**
- * Creates a combiner that delegates long backlogs to {@code helpers}.
- */
+  /** Creates a combiner that delegates long backlogs to {@code helpers}. */
   Combiner(Executor helpers) {
     this(helpers, new ConcurrentLinkedQueue<>());
   }
 
-  /**
- * Accepts a custom concurrent queue so that tests can inject delays.
- */
+  /** Accepts a custom concurrent queue so that tests can inject delays. */
   Combiner(Executor helpers, Queue<Runnable> tasks) {
     this.helpers = helpers;
     this.tasks = tasks;
   }
 
-  /**
- * Runs {@code task} immediately if idle, otherwise queues it for the active thread.
- */
+  /** Runs {@code task} immediately if idle, otherwise queues it for the active thread. */
   void run(Runnable task) {
     if (waiting.compareAndSet(0, 1)) {
       if (!tasks.isEmpty()) {
-        // Another thread's task was queued but not yet counted, and may have run in place of a counted one. An earlier task of this thread may therefore still be queued.
+        // Another thread's task was queued but not yet counted, and may have run in place of a
+        // counted one. An earlier task of this thread may therefore still be queued.
         tasks.add(task);
         drain();
         return;
@@ -57,9 +55,7 @@ final class Combiner {
     }
   }
 
-  /**
- * Returns the number of queued and running tasks.
- */
+  /** Returns the number of queued and running tasks. */
   int waiting() {
     return waiting.get();
   }

@@ -10,59 +10,69 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Orders commands, persists them and applies them to an {@link AppliedState}. Thread-safe. <p>Futures complete on the log's threads, usually the apply thread, so callbacks must not block.
+ * Orders commands, persists them and applies them to an {@link AppliedState}. Thread-safe.
+ *
+ * <p>Futures complete on the log's threads, usually the apply thread, so callbacks must not block.
  */
 public interface CommandLog extends AutoCloseable {
   /**
- * Submits a command. The future completes once it is durable and applied. Commands from one thread apply in submission order. <p>The future fails with {@link io.holdfast.kv.UnavailableException} or {@link io.holdfast.kv.OverloadedException} if the command will never be applied, or with {@link io.holdfast.kv.IndeterminateException} if the outcome is unknown (guarantee G6).
- */
+   * Submits a command. The future completes once it is durable and applied. Commands from one
+   * thread apply in submission order.
+   *
+   * <p>The future fails with {@link io.holdfast.kv.UnavailableException} or {@link
+   * io.holdfast.kv.OverloadedException} if the command will never be applied, or with {@link
+   * io.holdfast.kv.IndeterminateException} if the outcome is unknown (guarantee G6).
+   */
   CompletableFuture<Outcome> submit(Command command);
 
   /**
- * Submits a command whose size is already known.
- * @param bytes the size computed by {@link io.holdfast.kv.command.CommandSize}
- */
+   * Submits a command whose size is already known.
+   *
+   * @param bytes the size computed by {@link io.holdfast.kv.command.CommandSize}
+   */
   default CompletableFuture<Outcome> submit(Command command, long bytes) {
     return submit(command);
   }
 
-  /**
- * Returns the reason writes are currently rejected, or empty if none is known.
- */
+  /** Returns the reason writes are currently rejected, or empty if none is known. */
   default Optional<HoldfastException> writeRefusal() {
     return Optional.empty();
   }
 
   /**
- * Completes once all writes acknowledged by any node before this call are visible locally (guarantee G1). Fails with {@link io.holdfast.kv.UnavailableException} if that cannot be confirmed.
- */
+   * Completes once all writes acknowledged by any node before this call are visible locally
+   * (guarantee G1). Fails with {@link io.holdfast.kv.UnavailableException} if that cannot be
+   * confirmed.
+   */
   CompletableFuture<Void> readBarrier();
 
   /**
- * Returns whether local state is known to be current, so that a read can skip {@link #readBarrier}.
- */
+   * Returns whether local state is known to be current, so that a read can skip {@link
+   * #readBarrier}.
+   */
   default boolean isFresh() {
     return false;
   }
 
   /**
- * Runs {@code look} between two log entries, possibly on the calling thread. It must only copy references and finish within milliseconds.
- */
+   * Runs {@code look} between two log entries, possibly on the calling thread. It must only copy
+   * references and finish within milliseconds.
+   */
   <T> CompletableFuture<T> atOneRevision(Supplier<T> look);
 
   /**
- * Estimates the current lease time. The result is at most one tick ahead of the next entry's time.
- */
+   * Estimates the current lease time. The result is at most one tick ahead of the next entry's
+   * time.
+   */
   LeaseTime leaseNow();
 
-  /**
- * Returns the durability of an acknowledged command.
- */
+  /** Returns the durability of an acknowledged command. */
   Capabilities.Durability durability();
 
   /**
- * Stops the log in bounded time. Pending commands fail as described in {@link #submit}. Idempotent.
- */
+   * Stops the log in bounded time. Pending commands fail as described in {@link #submit}.
+   * Idempotent.
+   */
   @Override
   void close();
 }

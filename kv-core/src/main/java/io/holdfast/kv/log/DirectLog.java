@@ -18,12 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A non-persistent, single-process log that applies each command as its own entry. Thread-safe. <p>The state, clock and non-volatile fields are accessed only in {@link Combiner} tasks, which run serially on callers' threads and act as the apply thread. Futures complete in those tasks.
+ * A non-persistent, single-process log that applies each command as its own entry. Thread-safe.
+ *
+ * <p>The state, clock and non-volatile fields are accessed only in {@link Combiner} tasks, which
+ * run serially on callers' threads and act as the apply thread. Futures complete in those tasks.
  */
 public final class DirectLog implements CommandLog {
-  /**
- * The maximum number of pending commands; further ones are rejected (guarantee G35).
- */
+  /** The maximum number of pending commands; further ones are rejected (guarantee G35). */
   public static final int MAX_WAITING = 65_536;
 
   private static final long TERM = 1;
@@ -53,9 +54,10 @@ public final class DirectLog implements CommandLog {
   }
 
   /**
- * Opens a log that takes ownership of {@code state} and continues from its last applied entry.
- * @param scheduler runs expiry ticks and long backlogs; the caller closes it after the log
- */
+   * Opens a log that takes ownership of {@code state} and continues from its last applied entry.
+   *
+   * @param scheduler runs expiry ticks and long backlogs; the caller closes it after the log
+   */
   public static DirectLog open(AppliedState state, Scheduler scheduler) {
     var opened = new DirectLog(state, scheduler);
     opened.scheduleTick();
@@ -196,9 +198,7 @@ public final class DirectLog implements CommandLog {
     scheduleTick();
   }
 
-  /**
- * Stops all reads and writes, because the state may be partially updated.
- */
+  /** Stops all reads and writes, because the state may be partially updated. */
   private void stopAfter(Command command, Throwable broken) {
     log.error("Applying {} as entry {} failed; stopping the store", command, index, broken);
     closed = true;
@@ -206,8 +206,9 @@ public final class DirectLog implements CommandLog {
   }
 
   /**
- * The reason the log stopped. Each caller gets a new exception, because blocking calls attach their stack traces to it.
- */
+   * The reason the log stopped. Each caller gets a new exception, because blocking calls attach
+   * their stack traces to it.
+   */
   private record Stop(String message, @Nullable Throwable cause) {
     static final Stop CLOSED = new Stop("the store is closed: open a new one", null);
 

@@ -1,6 +1,4 @@
-/**
- * The interface between the state machine and consensus, and an in-memory implementation.
- */
+/** The interface between the state machine and consensus, and an in-memory implementation. */
 @Internal
 @NullMarked
 package io.holdfast.kv.log;

@@ -2,6 +2,7 @@ package io.holdfast.kv.state;
 
 /**
  * The time at which a command is applied. Neither part ever decreases.
+ *
  * @param wallNanos the wall-clock time in epoch nanoseconds
  * @param leaseNanos the lease time in nanoseconds
  */

@@ -25,12 +25,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of one bucket and the indexes used by the apply thread. Methods keep them consistent; {@link WriteProcessor} validates writes first.
+ * The entries of one bucket and the indexes used by the apply thread. Methods keep them consistent;
+ * {@link WriteProcessor} validates writes first.
  */
 final class BucketState {
-  /**
- * The default TTL of a lease-ended marker, long enough for watchers to observe it.
- */
+  /** The default TTL of a lease-ended marker, long enough for watchers to observe it. */
   private static final Ttl LEASE_MARKER_TTL = new Ttl(TimeUnit.SECONDS.toNanos(60));
 
   final BucketId id;
@@ -49,14 +48,10 @@ final class BucketState {
   private long lastRevision;
   private String lastMessageId = "";
 
-  /**
- * The last entry written, with which the next one can share attributes.
- */
+  /** The last entry written, with which the next one can share attributes. */
   private @Nullable StoredEntry like;
 
-  /**
- * Creates an empty bucket.
- */
+  /** Creates an empty bucket. */
   BucketState(
       BucketId id, BucketConfig config, WallTime created, Quota quota, Republishing republishing) {
     this(config, created, new EntryTable(id, config, created.instant()), quota, republishing);
@@ -85,8 +80,8 @@ final class BucketState {
   }
 
   /**
- * Restores a bucket from a snapshot, reusing the {@code known} table if its incarnation matches.
- */
+   * Restores a bucket from a snapshot, reusing the {@code known} table if its incarnation matches.
+   */
   static BucketState restore(
       CapturedBucket captured, @Nullable EntryTable known, Quota quota, Republishing republishing) {
     BucketConfig config = captured.config();
@@ -110,7 +105,6 @@ final class BucketState {
     return bucket;
   }
 
-  
   CapturedBucket capture() {
     return new CapturedBucket(
         config,
@@ -133,23 +127,17 @@ final class BucketState {
     return lastRevision;
   }
 
-  /**
- * Returns the NATS message ID of the newest entry, or an empty string.
- */
+  /** Returns the NATS message ID of the newest entry, or an empty string. */
   String lastMessageId() {
     return lastMessageId;
   }
 
-  /**
- * Returns the newest value or marker of {@code key}, or null.
- */
+  /** Returns the newest value or marker of {@code key}, or null. */
   @Nullable StoredEntry newest(String key) {
     return table.newest(key);
   }
 
-  /**
- * Applies a validated write.
- */
+  /** Applies a validated write. */
   Outcome.Written perform(Command.Write write, ApplyTime now) {
     long first = lastRevision + 1;
     String messageId = write.id() instanceof MessageId.Foreign foreign ? foreign.id() : "";
@@ -176,15 +164,17 @@ final class BucketState {
     store(NewEntry.marker(key, MarkerReason.EXPIRED, ttl), now);
   }
 
-  /**
- * Removes an entry without a marker and updates the indexes and lease ownership.
- */
+  /** Removes an entry without a marker and updates the indexes and lease ownership. */
   void remove(StoredEntry stored) {
     String key = stored.key();
     KeyTrace trace = table.trace(key);
     if (trace == null) {
       throw new IllegalStateException(
-          "revision " + stored.revision() + " of bucket '" + id.name() + "' is missing from the key index");
+          "revision "
+              + stored.revision()
+              + " of bucket '"
+              + id.name()
+              + "' is missing from the key index");
     }
     boolean newest = trace.newest().revision() == stored.revision();
     KeyTrace left = table.remove(trace, stored, lastRevision);
@@ -202,9 +192,7 @@ final class BucketState {
     }
   }
 
-  /**
- * Recursively purges the keys owned by ended leases and returns their number.
- */
+  /** Recursively purges the keys owned by ended leases and returns their number. */
   int cascade(ApplyTime now) {
     int keys = 0;
     Duration marker = config.limitMarkerTtl();
@@ -220,8 +208,9 @@ final class BucketState {
   }
 
   /**
- * Finishes a command: purges keys of ended leases, evicts entries over the size limit and publishes the result.
- */
+   * Finishes a command: purges keys of ended leases, evicts entries over the size limit and
+   * publishes the result.
+   */
   void finishCommand(ApplyTime now) {
     cascade(now);
     if (config.maxBytes() >= 0 && !config.flags().discardNew()) {
@@ -238,16 +227,12 @@ final class BucketState {
     table.publish(config, lastRevision);
   }
 
-  /**
- * Updates this bucket's quota usage.
- */
+  /** Updates this bucket's quota usage. */
   void count() {
     share.count(table, ids);
   }
 
-  /**
- * Applies a validated configuration.
- */
+  /** Applies a validated configuration. */
   void reconfigure(BucketConfig newConfig, ApplyTime now) {
     int before = config.history();
     config = newConfig;
@@ -321,8 +306,8 @@ final class BucketState {
   }
 
   /**
- * Handles an older value becoming the newest again. The key is live, but its lease stays ended.
- */
+   * Handles an older value becoming the newest again. The key is live, but its lease stays ended.
+   */
   private void surface(KeyTrace trace) {
     StoredEntry again = trace.newest();
     if (again.isLive()) {
@@ -341,9 +326,7 @@ final class BucketState {
     }
   }
 
-  /**
- * Raises a TTL to the limit marker TTL if the bucket keeps history (NATS ADR-43).
- */
+  /** Raises a TTL to the limit marker TTL if the bucket keeps history (NATS ADR-43). */
   Ttl effective(Ttl asked) {
     long marker = config.limitMarkerTtl().toNanos();
     return asked.isFinite() && config.history() != 1 && asked.nanos() < marker

@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates, updates and deletes buckets, maintaining their read views and quota usage. Confined to the apply thread.
+ * Creates, updates and deletes buckets, maintaining their read views and quota usage. Confined to
+ * the apply thread.
  */
 final class Buckets {
   final Tables tables = new Tables();
@@ -26,16 +27,12 @@ final class Buckets {
     return byName.get(name);
   }
 
-  /**
- * Returns all buckets in name order.
- */
+  /** Returns all buckets in name order. */
   Collection<BucketState> all() {
     return byName.values();
   }
 
-  /**
- * Returns the highest incarnation assigned so far.
- */
+  /** Returns the highest incarnation assigned so far. */
   long incarnations() {
     return incarnations;
   }
@@ -58,9 +55,7 @@ final class Buckets {
     return new Outcome.BucketReady(incarnations, true);
   }
 
-  /**
- * Applies a new configuration if the change is allowed and fits the quota.
- */
+  /** Applies a new configuration if the change is allowed and fits the quota. */
   Outcome reconfigure(BucketState bucket, BucketConfig config, ApplyTime now) {
     Refusal refusal = ConfigChange.refusal(bucket.config(), config);
     if (refusal == null) {
@@ -82,7 +77,6 @@ final class Buckets {
     return new Outcome.Removed(1);
   }
 
-  
   static Outcome notFound(String bucket) {
     return refused(Refusal.Code.BUCKET_NOT_FOUND, bucket);
   }
@@ -91,9 +85,7 @@ final class Buckets {
     return new Outcome.Refused(Refusal.of(code, subject));
   }
 
-  /**
- * Publishes the current quota usage to readers.
- */
+  /** Publishes the current quota usage to readers. */
   void showUsage() {
     tables.usage(quota.used(), quota.limit());
   }
@@ -107,8 +99,9 @@ final class Buckets {
   }
 
   /**
- * Replaces all buckets from a snapshot. Tables with an unchanged incarnation are reused; the others are closed.
- */
+   * Replaces all buckets from a snapshot. Tables with an unchanged incarnation are reused; the
+   * others are closed.
+   */
   void restore(CapturedState captured) {
     incarnations = captured.incarnations();
     quota.limit(captured.quota());

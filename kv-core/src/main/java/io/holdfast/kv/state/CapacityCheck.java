@@ -17,22 +17,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a write against the bucket size limit and the state quota. Markers, renewals and values no larger than those they replace are allowed, so that space can be freed and locks keep working. Each exemption is bounded and cannot be used to bypass the quota.
+ * Checks a write against the bucket size limit and the state quota. Markers, renewals and values no
+ * larger than those they replace are allowed, so that space can be freed and locks keep working.
+ * Each exemption is bounded and cannot be used to bypass the quota.
  */
 final class CapacityCheck {
-  /**
- * Markers that expire within this time, such as those cancelling an acquire, are exempt.
- */
+  /** Markers that expire within this time, such as those cancelling an acquire, are exempt. */
   static final long BRIEF_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  /**
- * Message IDs retained for at most this time count as usage but never cause a rejection.
- */
+  /** Message IDs retained for at most this time count as usage but never cause a rejection. */
   private static final Duration BRIEF_MEMORY = MessageId.Request.SHORTEST_MEMORY;
 
-  /**
- * The header bytes of a marker that are exempt; any excess counts like a value.
- */
+  /** The header bytes of a marker that are exempt; any excess counts like a value. */
   static final int MARKER_HEADERS = 256;
 
   private static final Freed NOTHING = new Freed(0, 0);
@@ -45,22 +41,16 @@ final class CapacityCheck {
     this.quota = quota;
   }
 
-  /**
- * The entries and bytes that an operation frees.
- */
+  /** The entries and bytes that an operation frees. */
   private record Freed(long entries, long bytes) {}
 
-  /**
- * Returns a rejection if the write does not fit, otherwise null.
- */
+  /** Returns a rejection if the write does not fit, otherwise null. */
   @Nullable Refusal refusal(List<Operation> operations, MessageId id) {
     Refusal full = bucket.config().maxBytes() >= 0 ? inBucket(operations) : null;
     return full == null && quota.isSet() ? inQuota(operations, id) : full;
   }
 
-  /**
- * Applies the NATS discard policy, except that markers are always allowed.
- */
+  /** Applies the NATS discard policy, except that markers are always allowed. */
   private @Nullable Refusal inBucket(List<Operation> operations) {
     long limit = bucket.config().maxBytes();
     boolean discardNew = bucket.config().flags().discardNew();
@@ -87,8 +77,8 @@ final class CapacityCheck {
   }
 
   /**
- * Checks net growth, so that a lock hand-over can reuse the space of the waiter's queue entry.
- */
+   * Checks net growth, so that a lock hand-over can reuse the space of the waiter's queue entry.
+   */
   private @Nullable Refusal inQuota(List<Operation> operations, MessageId id) {
     long growth = growth(id);
     var step = new Step(operations);
@@ -104,17 +94,15 @@ final class CapacityCheck {
     return grows == null ? null : quota.refusal(grows, growth);
   }
 
-  /**
- * Exempts short-lived message IDs so that deletes and renewals can carry them.
- */
+  /** Exempts short-lived message IDs so that deletes and renewals can carry them. */
   private long growth(MessageId id) {
     boolean stays = bucket.config().duplicateWindow().compareTo(BRIEF_MEMORY) > 0;
-    return stays && id instanceof MessageId.Foreign foreign ? DeduplicationTable.bytes(foreign.id()) : 0;
+    return stays && id instanceof MessageId.Foreign foreign
+        ? DeduplicationTable.bytes(foreign.id())
+        : 0;
   }
 
-  /**
- * Returns the permanent growth in bytes, which is negative if space is freed.
- */
+  /** Returns the permanent growth in bytes, which is negative if space is freed. */
   private long growth(Operation operation, boolean first, Freed freed) {
     long less = StateUsage.ofEntries(freed.entries(), freed.bytes());
     long net = StateUsage.ofEntries(1, size(operation)) - less;
@@ -133,8 +121,9 @@ final class CapacityCheck {
   }
 
   /**
- * Returns whether a marker expires soon, including the limit marker that follows an expired delete.
- */
+   * Returns whether a marker expires soon, including the limit marker that follows an expired
+   * delete.
+   */
   private boolean isBrief(Operation marker) {
     Ttl ttl = bucket.effective(marker.ttl());
     long then = marker instanceof Operation.Purge ? 0 : bucket.config().limitMarkerTtl().toNanos();
@@ -155,13 +144,9 @@ final class CapacityCheck {
     return Names.utf8Length(operation.key()) + operation.headers().block().length() + value;
   }
 
-  /**
- * Tracks the space freed by one write, counting each entry only once.
- */
+  /** Tracks the space freed by one write, counting each entry only once. */
   private final class Step {
-    /**
- * The keys seen so far, or null for a single-operation write.
- */
+    /** The keys seen so far, or null for a single-operation write. */
     private final @Nullable Set<String> keys;
 
     private final boolean endsAll;
@@ -176,9 +161,7 @@ final class CapacityCheck {
       return operation instanceof Operation.Put put && put.rollup() == Rollup.BUCKET;
     }
 
-    /**
- * Returns whether {@code operation} is the first in this write to affect its key.
- */
+    /** Returns whether {@code operation} is the first in this write to affect its key. */
     boolean touches(Operation operation) {
       return !endsAll && (keys == null || keys.add(operation.key()));
     }

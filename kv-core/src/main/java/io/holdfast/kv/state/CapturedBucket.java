@@ -9,6 +9,7 @@ import java.util.SortedMap;
 
 /**
  * An immutable snapshot of one bucket.
+ *
  * @param sourcePositions the copy position of each source
  * @param entries the entries in revision order
  * @param foreign the retained NATS message IDs, oldest first

@@ -12,7 +12,8 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * An immutable snapshot of the whole state. Any thread can serialize or hash it while further entries are applied.
+ * An immutable snapshot of the whole state. Any thread can serialize or hash it while further
+ * entries are applied.
  */
 public final class CapturedState implements AppliedState.Captured {
   private final long appliedIndex;
@@ -53,28 +54,21 @@ public final class CapturedState implements AppliedState.Captured {
     return leaseNanos;
   }
 
-  /**
- * Returns the highest incarnation assigned so far.
- */
+  /** Returns the highest incarnation assigned so far. */
   long incarnations() {
     return incarnations;
   }
 
-  /**
- * Returns the quota in bytes, or {@link StateUsage#NO_QUOTA}.
- */
+  /** Returns the quota in bytes, or {@link StateUsage#NO_QUOTA}. */
   long quota() {
     return quota;
   }
 
-  
   MemberList members() {
     return members;
   }
 
-  /**
- * Returns the buckets in name order.
- */
+  /** Returns the buckets in name order. */
   List<CapturedBucket> buckets() {
     return buckets;
   }

@@ -10,7 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A FIFO queue of append-only chunks, so that an immutable snapshot copies only one reference per chunk. A chunk is released when its last item is removed. Confined to the apply thread.
+ * A FIFO queue of append-only chunks, so that an immutable snapshot copies only one reference per
+ * chunk. A chunk is released when its last item is removed. Confined to the apply thread.
  */
 final class ChunkedQueue<T> {
   private static final int FIRST_CHUNK = 4;
@@ -37,21 +38,16 @@ final class ChunkedQueue<T> {
     size++;
   }
 
-  
   int size() {
     return size;
   }
 
-  /**
- * Returns the oldest item, or null if the queue is empty.
- */
+  /** Returns the oldest item, or null if the queue is empty. */
   @Nullable T peek() {
     return size == 0 ? null : chunks.getFirst()[removed];
   }
 
-  /**
- * Removes the oldest item. The queue must not be empty.
- */
+  /** Removes the oldest item. The queue must not be empty. */
   T remove() {
     T oldest = chunks.getFirst()[removed];
     removed++;
@@ -66,9 +62,7 @@ final class ChunkedQueue<T> {
     return oldest;
   }
 
-  /**
- * Returns the newest matching item, or null if none matches.
- */
+  /** Returns the newest matching item, or null if none matches. */
   @Nullable T findNewest(Predicate<? super T> wanted) {
     int left = size;
     int at = filled;
@@ -86,9 +80,7 @@ final class ChunkedQueue<T> {
     return null;
   }
 
-  /**
- * Returns an immutable snapshot, oldest first.
- */
+  /** Returns an immutable snapshot, oldest first. */
   Collection<T> capture() {
     return new Captured<>(List.copyOf(chunks), removed, size);
   }
@@ -98,9 +90,7 @@ final class ChunkedQueue<T> {
     return (T[]) new Object[length];
   }
 
-  /**
- * A view of chunks that starts at offset {@code first} in the first chunk.
- */
+  /** A view of chunks that starts at offset {@code first} in the first chunk. */
   private static final class Captured<T> extends AbstractCollection<T> {
     private final List<T[]> chunks;
     private final int first;

@@ -5,18 +5,12 @@ import io.holdfast.kv.command.Outcome;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The outcomes of requests that one Holdfast client may still retry, in apply order.
- */
+/** The outcomes of requests that one Holdfast client may still retry, in apply order. */
 final class ClientOutcomes {
-  /**
- * A request's sequence number, content hash and outcome.
- */
+  /** A request's sequence number, content hash and outcome. */
   record Answer(long sequence, long contentHash, long leaseNanos, Outcome outcome) {}
 
-  /**
- * An immutable snapshot of one client's outcomes.
- */
+  /** An immutable snapshot of one client's outcomes. */
   record Captured(
       String client,
       long greatestSequence,
@@ -31,7 +25,6 @@ final class ClientOutcomes {
 
   ClientOutcomes() {}
 
-  
   ClientOutcomes(Captured captured) {
     this.greatestSequence = captured.greatestSequence();
     this.forgottenBelow = captured.forgottenBelow();
@@ -39,15 +32,15 @@ final class ClientOutcomes {
     captured.answers().forEach(answers::add);
   }
 
-  
   Captured capture(String client) {
     return new Captured(
         client, greatestSequence, forgottenBelow, lastLeaseNanos, answers.capture());
   }
 
   /**
- * Returns the stored outcome, a rejection if the ID was reused or has expired, or null for a new request. First evicts outcomes up to {@code untilLeaseNanos}.
- */
+   * Returns the stored outcome, a rejection if the ID was reused or has expired, or null for a new
+   * request. First evicts outcomes up to {@code untilLeaseNanos}.
+   */
   @Nullable Outcome find(MessageId.Request request, long contentHash, long untilLeaseNanos) {
     forgetUntil(untilLeaseNanos);
     long sequence = request.sequence();
@@ -79,8 +72,8 @@ final class ClientOutcomes {
   }
 
   /**
- * Evicts old outcomes. Later retries of those requests are rejected rather than applied twice.
- */
+   * Evicts old outcomes. Later retries of those requests are rejected rather than applied twice.
+   */
   private void forgetUntil(long leaseNanos) {
     for (Answer oldest = answers.peek();
         oldest != null && oldest.leaseNanos() <= leaseNanos;
@@ -89,7 +82,6 @@ final class ClientOutcomes {
     }
   }
 
-  
   int size() {
     return answers.size();
   }

@@ -4,15 +4,11 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.command.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates bucket configuration changes using the rules for NATS stream updates.
- */
+/** Validates bucket configuration changes using the rules for NATS stream updates. */
 final class ConfigChange {
   private ConfigChange() {}
 
-  /**
- * Returns the reason the change is forbidden, or null if it is allowed.
- */
+  /** Returns the reason the change is forbidden, or null if it is allowed. */
   static @Nullable Refusal refusal(BucketConfig before, BucketConfig after) {
     String field = null;
     if (before.storage() != after.storage()) {

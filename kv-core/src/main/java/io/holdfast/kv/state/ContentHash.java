@@ -9,7 +9,9 @@ import io.holdfast.kv.command.MessageId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A non-cryptographic 64-bit hash of a write's conditions and operations. It excludes the message ID and {@code notAfter}, which changes between retries. Snapshots store the hash, so it must be identical across replicas and releases.
+ * A non-cryptographic 64-bit hash of a write's conditions and operations. It excludes the message
+ * ID and {@code notAfter}, which changes between retries. Snapshots store the hash, so it must be
+ * identical across replicas and releases.
  */
 final class ContentHash {
   private static final long PRIME = 0x9E3779B97F4A7C15L;
@@ -18,9 +20,7 @@ final class ContentHash {
 
   private ContentHash() {}
 
-  /**
- * Returns the hash of {@code write}, or 0 if it has no request ID and needs none.
- */
+  /** Returns the hash of {@code write}, or 0 if it has no request ID and needs none. */
   static long of(Command.Write write) {
     if (!(write.id() instanceof MessageId.Request)) {
       return 0;

@@ -4,7 +4,8 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * A binary heap ordered by (deadline, revision). Entries removed before their deadline are deleted lazily. The heap is rebuilt when more than half are stale, which bounds its size.
+ * A binary heap ordered by (deadline, revision). Entries removed before their deadline are deleted
+ * lazily. The heap is rebuilt when more than half are stale, which bounds its size.
  */
 final class DeadlineQueue {
   private static final int SLACK = 1024;
@@ -15,9 +16,7 @@ final class DeadlineQueue {
   private int size;
   private int stale;
 
-  /**
- * Creates a queue that uses {@code retained} to detect stale revisions.
- */
+  /** Creates a queue that uses {@code retained} to detect stale revisions. */
   DeadlineQueue(LongPredicate retained) {
     this.retained = retained;
   }
@@ -39,9 +38,7 @@ final class DeadlineQueue {
     set(at, deadlineNanos, revision);
   }
 
-  /**
- * Records that one queued entry has become stale.
- */
+  /** Records that one queued entry has become stale. */
   void recordRemoval() {
     stale++;
     if (stale > size / 2 + SLACK) {
@@ -49,17 +46,13 @@ final class DeadlineQueue {
     }
   }
 
-  /**
- * Returns the earliest deadline, or {@link Long#MAX_VALUE} if empty.
- */
+  /** Returns the earliest deadline, or {@link Long#MAX_VALUE} if empty. */
   long earliest() {
     dropStale();
     return size == 0 ? Long.MAX_VALUE : deadlines[0];
   }
 
-  /**
- * Returns the revision with the earliest deadline. The queue must not be empty.
- */
+  /** Returns the revision with the earliest deadline. The queue must not be empty. */
   long revision() {
     return revisions[0];
   }

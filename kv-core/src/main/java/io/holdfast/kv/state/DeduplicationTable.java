@@ -13,35 +13,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a bucket's message IDs and outcomes for deduplication (guarantee G5). NATS IDs are retained for the duplicate window. Holdfast clients may retry for longer, so their outcomes are retained for at least {@link MessageId.Request#SHORTEST_MEMORY}. Both tables are in expiry order and use lease time.
+ * Stores a bucket's message IDs and outcomes for deduplication (guarantee G5). NATS IDs are
+ * retained for the duplicate window. Holdfast clients may retry for longer, so their outcomes are
+ * retained for at least {@link MessageId.Request#SHORTEST_MEMORY}. Both tables are in expiry order
+ * and use lease time.
  */
 final class DeduplicationTable {
-  /**
- * A NATS message ID and the outcome of its write.
- */
+  /** A NATS message ID and the outcome of its write. */
   record Accepted(String id, long leaseNanos, Outcome.Written outcome) {}
 
   private final HashMap<String, Accepted> foreign = new HashMap<>();
   private final ChunkedQueue<Accepted> foreignByAge = new ChunkedQueue<>();
   private final LinkedHashMap<String, ClientOutcomes> clients = new LinkedHashMap<>();
 
-  /**
- * Quota usage, excluding the outcomes in {@link #clients}.
- */
+  /** Quota usage, excluding the outcomes in {@link #clients}. */
   private long bytes;
 
   private long answers;
 
-  /**
- * Returns the total quota usage.
- */
+  /** Returns the total quota usage. */
   long bytes() {
     return bytes + answers * StateUsage.ANSWER_BYTES;
   }
 
-  /**
- * Returns the quota usage of one NATS message ID.
- */
+  /** Returns the quota usage of one NATS message ID. */
   static long bytes(String id) {
     return (long) StateUsage.ID_BYTES + Names.utf8Length(id);
   }
@@ -50,9 +45,7 @@ final class DeduplicationTable {
     return (long) StateUsage.CLIENT_BYTES + Names.utf8Length(client);
   }
 
-  /**
- * Returns the stored outcome for {@code id}, or null for a new write.
- */
+  /** Returns the stored outcome for {@code id}, or null for a new write. */
   @Nullable Outcome lookup(MessageId id, long contentHash, long leaseNanos, long windowNanos) {
     evict(leaseNanos, windowNanos);
     if (id instanceof MessageId.Foreign named) {
@@ -72,9 +65,7 @@ final class DeduplicationTable {
     return null;
   }
 
-  /**
- * Stores the first outcome for {@code id}.
- */
+  /** Stores the first outcome for {@code id}. */
   void store(MessageId id, long contentHash, Outcome outcome, long leaseNanos) {
     if (id instanceof MessageId.Foreign named) {
       if (outcome instanceof Outcome.Written written) {
@@ -93,23 +84,18 @@ final class DeduplicationTable {
     }
   }
 
-  /**
- * Returns the NATS message IDs, oldest first.
- */
+  /** Returns the NATS message IDs, oldest first. */
   Collection<Accepted> captureForeign() {
     return foreignByAge.capture();
   }
 
-  /**
- * Returns the clients, least recently active first.
- */
+  /** Returns the clients, least recently active first. */
   List<ClientOutcomes.Captured> captureClients() {
     var captured = new ArrayList<ClientOutcomes.Captured>();
     clients.forEach((client, answers) -> captured.add(answers.capture(client)));
     return captured;
   }
 
-  
   void restore(Collection<Accepted> accepted, List<ClientOutcomes.Captured> captured) {
     accepted.forEach(this::accept);
     for (ClientOutcomes.Captured next : captured) {
@@ -120,9 +106,7 @@ final class DeduplicationTable {
     }
   }
 
-  /**
- * Evicts IDs and clients whose retention period has elapsed.
- */
+  /** Evicts IDs and clients whose retention period has elapsed. */
   void evict(long leaseNanos, long windowNanos) {
     long before = leaseNanos - windowNanos;
     for (Accepted oldest = foreignByAge.peek();

@@ -7,16 +7,15 @@ import io.holdfast.kv.watch.KeyTrace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expires the entries of a bucket. Per-key TTLs use a priority queue. The bucket TTL needs none, because it expires entries in revision order.
+ * Expires the entries of a bucket. Per-key TTLs use a priority queue. The bucket TTL needs none,
+ * because it expires entries in revision order.
  */
 final class Expiry {
   private final BucketState bucket;
   private final DeadlineQueue queue;
   private long ageLimitNanos;
 
-  /**
- * Retained entries below this revision are exempt from the bucket TTL.
- */
+  /** Retained entries below this revision are exempt from the bucket TTL. */
   private long ageingFrom = 1;
 
   Expiry(BucketState bucket) {
@@ -32,31 +31,23 @@ final class Expiry {
     }
   }
 
-  /**
- * Records the removal of an entry with a per-key TTL.
- */
+  /** Records the removal of an entry with a per-key TTL. */
   void recordRemoval() {
     queue.recordRemoval();
   }
 
-  /**
- * Reloads the bucket TTL, which applies to existing entries too.
- */
+  /** Reloads the bucket TTL, which applies to existing entries too. */
   void reconfigured() {
     ageLimitNanos = bucket.config().ttl().toNanos();
     ageingFrom = 1;
   }
 
-  /**
- * Returns the earliest deadline in lease time, or {@link Long#MAX_VALUE} if none.
- */
+  /** Returns the earliest deadline in lease time, or {@link Long#MAX_VALUE} if none. */
   long nextDeadline() {
     return Math.min(queue.earliest(), ageDeadline(ageing()));
   }
 
-  /**
- * Removes up to {@code most} expired entries.
- */
+  /** Removes up to {@code most} expired entries. */
   Expired expire(ApplyTime now, int most) {
     long keys = 0;
     int entries = 0;
@@ -72,8 +63,9 @@ final class Expiry {
   }
 
   /**
- * Removes expired entries and the keys they own. A lease's keys are removed together, so the total can exceed {@code most}.
- */
+   * Removes expired entries and the keys they own. A lease's keys are removed together, so the
+   * total can exceed {@code most}.
+   */
   Expired expireWithOwned(ApplyTime now, int most) {
     long keys = 0;
     int entries = 0;
@@ -88,9 +80,7 @@ final class Expiry {
     return new Expired(keys, entries);
   }
 
-  /**
- * The number of live keys that expired and the total number of entries removed.
- */
+  /** The number of live keys that expired and the total number of entries removed. */
   record Expired(long keys, int entries) {}
 
   private @Nullable StoredEntry nextDue(long leaseNanos) {

@@ -10,14 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Expands a hand-over into a put and a delete, or a purge, so that the usual checks and limits apply. Called on the apply thread.
+ * Expands a hand-over into a put and a delete, or a purge, so that the usual checks and limits
+ * apply. Called on the apply thread.
  */
 final class HandOvers {
   private HandOvers() {}
 
-  /**
- * Returns {@code write} with any hand-over expanded.
- */
+  /** Returns {@code write} with any hand-over expanded. */
   static Command.Write resolved(Command.Write write, BucketState bucket) {
     List<Operation> asked = write.operations();
     for (int i = 0; i < asked.size(); i++) {

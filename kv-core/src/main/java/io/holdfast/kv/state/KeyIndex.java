@@ -17,14 +17,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorted key indexes for prefix queries. Each index is built on first use, so other buckets pay nothing; results do not depend on when it was built. <p>Live keys have a separate index because a busy lock queue leaves thousands of markers per live entry.
+ * Sorted key indexes for prefix queries. Each index is built on first use, so other buckets pay
+ * nothing; results do not depend on when it was built.
+ *
+ * <p>Live keys have a separate index because a busy lock queue leaves thousands of markers per live
+ * entry.
  */
 final class KeyIndex {
   private final EntryTable table;
 
-  /**
- * All keys with a retained value or marker.
- */
+  /** All keys with a retained value or marker. */
   private @Nullable NavigableSet<String> all;
 
   /** The keys whose newest entry is live. */
@@ -36,9 +38,7 @@ final class KeyIndex {
     this.table = table;
   }
 
-  /**
- * Updates the indexes after the newest entry of {@code key} has changed.
- */
+  /** Updates the indexes after the newest entry of {@code key} has changed. */
   void changed(String key) {
     if (all == null && live == null) {
       return;
@@ -58,17 +58,13 @@ final class KeyIndex {
     }
   }
 
-  /**
- * Returns the lowest live revision under {@code prefix}, or 0 if none.
- */
+  /** Returns the lowest live revision under {@code prefix}, or 0 if none. */
   long oldestLiveUnder(String prefix) {
     var entries = prefixes.under(prefix);
     return entries.isEmpty() ? 0 : entries.firstKey();
   }
 
-  /**
- * Returns the oldest live, lease-owned entry under {@code prefix}, or null.
- */
+  /** Returns the oldest live, lease-owned entry under {@code prefix}, or null. */
   @Nullable StoredEntry oldestOwnedUnder(String prefix) {
     for (StoredEntry entry : prefixes.under(prefix).values()) {
       if (entry.owner().isPresent()) {
@@ -78,15 +74,12 @@ final class KeyIndex {
     return null;
   }
 
-  /**
- * Returns the highest live revision under {@code prefix}, or 0 if none.
- */
+  /** Returns the highest live revision under {@code prefix}, or 0 if none. */
   long newestLiveUnder(String prefix) {
     var entries = prefixes.under(prefix);
     return entries.isEmpty() ? 0 : entries.lastKey();
   }
 
-  
   boolean hasFewerLiveUnder(String prefix, long count) {
     return prefixes.under(prefix).size() < count;
   }
@@ -112,9 +105,7 @@ final class KeyIndex {
     return found;
   }
 
-  /**
- * Returns the highest revision of a matching value or marker, or 0 if none.
- */
+  /** Returns the highest revision of a matching value or marker, or 0 if none. */
   long newestMatching(String filter) {
     if (KeyFilter.isLiteral(filter)) {
       StoredEntry newest = table.newest(filter);
@@ -136,8 +127,9 @@ final class KeyIndex {
   }
 
   /**
- * Returns a superset of the matching live entries in revision order, or null if that would require visiting more than {@code most} keys or building an index.
- */
+   * Returns a superset of the matching live entries in revision order, or null if that would
+   * require visiting more than {@code most} keys or building an index.
+   */
   @Nullable List<StoredEntry> liveUnder(KeyFilter filter, int most) {
     var found = new TreeMap<Long, StoredEntry>();
     int visited = 0;

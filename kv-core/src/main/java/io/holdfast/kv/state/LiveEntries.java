@@ -11,12 +11,11 @@ import java.util.HashMap;
 import java.util.List;
 
 /**
- * An immutable snapshot for listing live entries. It is captured cheaply on the apply thread and can be filtered on another.
+ * An immutable snapshot for listing live entries. It is captured cheaply on the apply thread and
+ * can be filtered on another.
  */
 public final class LiveEntries {
-  /**
- * Filtering this many entries is cheaper than waking another thread.
- */
+  /** Filtering this many entries is cheaper than waking another thread. */
   static final int FEW = 256;
 
   private final Collection<StoredEntry> captured;
@@ -31,16 +30,12 @@ public final class LiveEntries {
     this.revision = revision;
   }
 
-  /**
- * Returns whether {@link #listing} is cheap enough to run inline.
- */
+  /** Returns whether {@link #listing} is cheap enough to run inline. */
   public boolean isQuick() {
     return captured.size() <= FEW;
   }
 
-  /**
- * Returns the matching live entries in revision order.
- */
+  /** Returns the matching live entries in revision order. */
   public Listing<Entry> listing() {
     var found = new ArrayList<Entry>();
     for (StoredEntry stored : oneEach ? captured : newestOfEach()) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An entry that has not yet been assigned a revision.
+ *
  * @param ttl the requested TTL, which the bucket may extend
  * @param replacesHistory whether the entry replaces the key's entire history
  */
@@ -25,7 +26,6 @@ record NewEntry(
     @Nullable LeaseRef owner,
     boolean replacesHistory) {
 
-  
   static NewEntry of(Operation operation) {
     if (operation instanceof Operation.Put put) {
       return new NewEntry(
@@ -39,7 +39,8 @@ record NewEntry(
           put.rollup() == Rollup.KEY);
     }
     if (operation instanceof Operation.HandOver) {
-      throw new IllegalStateException("hand-over was not expanded before being applied: " + operation);
+      throw new IllegalStateException(
+          "hand-over was not expanded before being applied: " + operation);
     }
     boolean purge = operation instanceof Operation.Purge;
     return new NewEntry(
@@ -53,9 +54,7 @@ record NewEntry(
         purge);
   }
 
-  /**
- * Creates the marker for an expired key or a key whose lease ended.
- */
+  /** Creates the marker for an expired key or a key whose lease ended. */
   static NewEntry marker(String key, MarkerReason reason, Ttl ttl) {
     return new NewEntry(key, EntryKind.PURGE, reason, Bytes.EMPTY, Headers.NONE, ttl, null, true);
   }

@@ -8,9 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Tracks the live keys of each lease, and the leases ended by the current command.
- */
+/** Tracks the live keys of each lease, and the leases ended by the current command. */
 final class OwnedKeys {
   private final Map<LeaseRef, TreeSet<String>> byLease = new HashMap<>();
   private final ArrayDeque<LeaseRef> ended = new ArrayDeque<>();
@@ -26,16 +24,12 @@ final class OwnedKeys {
     }
   }
 
-  /**
- * Schedules the removal of a lease's keys, including any attached later in this command.
- */
+  /** Schedules the removal of a lease's keys, including any attached later in this command. */
   void recordEnded(LeaseRef lease) {
     ended.add(lease);
   }
 
-  /**
- * Returns the next ended lease that still owns keys, or null.
- */
+  /** Returns the next ended lease that still owns keys, or null. */
   @Nullable LeaseRef nextEnded() {
     LeaseRef next = ended.poll();
     while (next != null && !byLease.containsKey(next)) {
@@ -44,9 +38,7 @@ final class OwnedKeys {
     return next;
   }
 
-  /**
- * Removes and returns the keys of {@code owner} in sorted order.
- */
+  /** Removes and returns the keys of {@code owner} in sorted order. */
   SortedSet<String> take(LeaseRef owner) {
     TreeSet<String> keys = byLease.remove(owner);
     return keys == null ? new TreeSet<>() : keys;

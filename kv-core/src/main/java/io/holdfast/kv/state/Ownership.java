@@ -7,7 +7,9 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks lease ownership in a bucket. Any key can act as a lease from its creation to its removal, at which point the keys it owns are removed too. Callers update the table first, because it determines which leases are alive.
+ * Tracks lease ownership in a bucket. Any key can act as a lease from its creation to its removal,
+ * at which point the keys it owns are removed too. Callers update the table first, because it
+ * determines which leases are alive.
  */
 final class Ownership {
   private final EntryTable table;
@@ -22,9 +24,7 @@ final class Ownership {
     return newest != null && newest.isLive() && newest.birth() == lease.revision();
   }
 
-  /**
- * Indexes an entry loaded from a snapshot.
- */
+  /** Indexes an entry loaded from a snapshot. */
   void restored(StoredEntry stored) {
     LeaseRef owner = stored.owner().orElse(null);
     StoredEntry newest = owner == null ? null : table.newest(stored.key());
@@ -33,9 +33,7 @@ final class Ownership {
     }
   }
 
-  /**
- * Updates ownership after {@code stored} has replaced {@code before} as the newest entry.
- */
+  /** Updates ownership after {@code stored} has replaced {@code before} as the newest entry. */
   void written(@Nullable StoredEntry before, StoredEntry stored) {
     LeaseRef owner = stored.owner().orElse(null);
     if (before != null && before.isLive()) {
@@ -50,9 +48,7 @@ final class Ownership {
     }
   }
 
-  /**
- * Updates ownership after the current value of a key was removed.
- */
+  /** Updates ownership after the current value of a key was removed. */
   void ended(StoredEntry live) {
     LeaseRef owner = live.owner().orElse(null);
     if (owner != null) {
@@ -63,9 +59,7 @@ final class Ownership {
     }
   }
 
-  /**
- * Updates ownership after an older value has become the newest again.
- */
+  /** Updates ownership after an older value has become the newest again. */
   void surfaced(StoredEntry again) {
     LeaseRef owner = again.owner().orElse(null);
     if (owner != null) {
@@ -73,16 +67,12 @@ final class Ownership {
     }
   }
 
-  /**
- * Returns the next ended lease that still owns keys, or null.
- */
+  /** Returns the next ended lease that still owns keys, or null. */
   @Nullable LeaseRef nextEnded() {
     return owned.nextEnded();
   }
 
-  /**
- * Removes and returns the keys of {@code owner} in sorted order.
- */
+  /** Removes and returns the keys of {@code owner} in sorted order. */
   SortedSet<String> take(LeaseRef owner) {
     return owned.take(owner);
   }
@@ -94,9 +84,7 @@ final class Ownership {
     }
   }
 
-  /**
- * Attaches a key to a lease, scheduling its removal if the lease has already ended.
- */
+  /** Attaches a key to a lease, scheduling its removal if the lease has already ended. */
   private void own(LeaseRef owner, String key) {
     owned.add(owner, key);
     if (!isAlive(owner)) {

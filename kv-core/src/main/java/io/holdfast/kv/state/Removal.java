@@ -12,9 +12,7 @@ import java.util.List;
 /** Removes entries of a bucket without leaving markers, where its configuration allows it. */
 @FunctionalInterface
 interface Removal {
-  /**
- * Performs the removal and returns its outcome.
- */
+  /** Performs the removal and returns its outcome. */
   Outcome from(BucketState bucket);
 
   /** Removes one revision. */
@@ -31,9 +29,7 @@ interface Removal {
     return new Outcome.Removed(1);
   }
 
-  /**
- * Removes matching entries, oldest first, retaining the newest {@code keep}.
- */
+  /** Removes matching entries, oldest first, retaining the newest {@code keep}. */
   static Outcome entries(BucketState bucket, Command.PurgeEntries purge) {
     if (bucket.config().flags().denyPurge()) {
       return new Outcome.Refused(Refusal.of(Refusal.Code.PURGE_DISABLED, bucket.id.name()));

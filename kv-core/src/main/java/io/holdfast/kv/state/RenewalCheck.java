@@ -5,16 +5,15 @@ import io.holdfast.kv.Operation;
 import io.holdfast.kv.StoredEntry;
 
 /**
- * Recognizes renewals that change only decimal numbers, such as a counter or timestamp. Their growth is bounded because no number may have more digits than a {@code long}.
+ * Recognizes renewals that change only decimal numbers, such as a counter or timestamp. Their
+ * growth is bounded because no number may have more digits than a {@code long}.
  */
 final class RenewalCheck {
   private static final int MAX_DIGITS = 19;
 
   private RenewalCheck() {}
 
-  /**
- * Returns whether {@code put} differs from {@code before} only in decimal numbers.
- */
+  /** Returns whether {@code put} differs from {@code before} only in decimal numbers. */
   static boolean differsOnlyInNumbers(StoredEntry before, Operation.Put put) {
     return differsOnlyInNumbers(before.headers().block(), put.headers().block())
         && differsOnlyInNumbers(before.value(), put.value());

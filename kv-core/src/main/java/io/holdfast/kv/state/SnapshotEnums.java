@@ -5,9 +5,7 @@ import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.command.ByteTable;
 import java.util.List;
 
-/**
- * The encoding of enums in snapshots.
- */
+/** The encoding of enums in snapshots. */
 final class SnapshotEnums {
   static final ByteTable<EntryKind> KINDS =
       new ByteTable<>("entry kind", List.of(EntryKind.PUT, EntryKind.DELETE, EntryKind.PURGE));

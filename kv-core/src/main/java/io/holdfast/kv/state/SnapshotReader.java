@@ -26,7 +26,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads current and older {@link SnapshotWriter} formats. Invalid input is rejected before any state changes.
+ * Reads current and older {@link SnapshotWriter} formats. Invalid input is rejected before any
+ * state changes.
  */
 final class SnapshotReader {
   private static final String WHAT = "state snapshot";
@@ -172,7 +173,13 @@ final class SnapshotReader {
     for (StoredEntry next : stored) {
       if (next.revision() <= before || next.revision() > lastRevision) {
         throw new InvalidArgumentException(
-            "revision " + next.revision() + " of key '" + next.key() + "' is out of order: it follows " + before + ", and the bucket's last revision is "
+            "revision "
+                + next.revision()
+                + " of key '"
+                + next.key()
+                + "' is out of order: it follows "
+                + before
+                + ", and the bucket's last revision is "
                 + lastRevision);
       }
       before = next.revision();
@@ -194,7 +201,11 @@ final class SnapshotReader {
     if (block.length < length) {
       throw new DamagedException(
           WHAT
-              + " is truncated: a block of " + length + " bytes has only " + block.length + "; use another snapshot");
+              + " is truncated: a block of "
+              + length
+              + " bytes has only "
+              + block.length
+              + "; use another snapshot");
     }
     in = new BinaryReader(WHAT, ByteBuffer.wrap(block));
   }

@@ -9,32 +9,27 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * Serializes a snapshot as blocks, each a 4-byte length followed by data in the command encoding. The first block holds the magic number, version, times, quota, members and bucket count. Each bucket has a header block with item counts, followed by blocks of one or more items. The last block repeats the log index. <p>Any format change requires a new {@link #VERSION} and support in {@link SnapshotReader}.
+ * Serializes a snapshot as blocks, each a 4-byte length followed by data in the command encoding.
+ * The first block holds the magic number, version, times, quota, members and bucket count. Each
+ * bucket has a header block with item counts, followed by blocks of one or more items. The last
+ * block repeats the log index.
+ *
+ * <p>Any format change requires a new {@link #VERSION} and support in {@link SnapshotReader}.
  */
 final class SnapshotWriter {
-  /**
- * The magic number, "HFKV" in ASCII.
- */
+  /** The magic number, "HFKV" in ASCII. */
   static final int MARK = 0x48464B56;
 
-  /**
- * Version 2 added the quota, version 3 source positions, and version 4 the member list.
- */
+  /** Version 2 added the quota, version 3 source positions, and version 4 the member list. */
   static final int VERSION = 4;
 
-  /**
- * The first version with a member list.
- */
+  /** The first version with a member list. */
   static final int WITH_MEMBERS = 4;
 
-  /**
- * Used if there are no source positions or members, so that older releases can read it.
- */
+  /** Used if there are no source positions or members, so that older releases can read it. */
   private static final int WITHOUT_POSITIONS = 2;
 
-  /**
- * Used if there are source positions but no members, so that older releases can read it.
- */
+  /** Used if there are source positions but no members, so that older releases can read it. */
   private static final int WITHOUT_MEMBERS = 3;
 
   private static final int BLOCK_BYTES = 64 * 1024;

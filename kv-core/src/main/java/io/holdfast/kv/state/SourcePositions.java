@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Tracks how far a bucket has copied each source. A copy is accepted only if it starts at the current position, so concurrent or repeated copies cannot duplicate or skip entries.
+ * Tracks how far a bucket has copied each source. A copy is accepted only if it starts at the
+ * current position, so concurrent or repeated copies cannot duplicate or skip entries.
  */
 final class SourcePositions {
   private final BucketState bucket;
@@ -25,9 +26,7 @@ final class SourcePositions {
     this.bucket = bucket;
   }
 
-  /**
- * Returns the positions by source ID, omitting sources that were never copied.
- */
+  /** Returns the positions by source ID, omitting sources that were never copied. */
   SortedMap<String, SourcePosition> capture() {
     return new TreeMap<>(positions);
   }
@@ -37,9 +36,7 @@ final class SourcePositions {
     publish();
   }
 
-  /**
- * Drops the positions of sources that are no longer configured.
- */
+  /** Drops the positions of sources that are no longer configured. */
   void reconfigure(BucketConfig config) {
     positions
         .keySet()

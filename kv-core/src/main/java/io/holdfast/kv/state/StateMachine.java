@@ -27,12 +27,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state machine: all buckets, as a pure function of the applied log entries. Confined to the apply thread, except for the lock-free {@link #view}.
+ * The replicated state machine: all buckets, as a pure function of the applied log entries.
+ * Confined to the apply thread, except for the lock-free {@link #view}.
  */
 public final class StateMachine implements AppliedState {
-  /**
- * The maximum number of entries expired by one {@link Command.AdvanceTime}.
- */
+  /** The maximum number of entries expired by one {@link Command.AdvanceTime}. */
   static final int EXPIRED_PER_TICK = 100_000;
 
   private final Buckets buckets = new Buckets();
@@ -43,21 +42,19 @@ public final class StateMachine implements AppliedState {
   private long leaseNanos;
   private MemberList members = MemberList.NONE;
 
-  /**
- * Creates an empty state machine.
- */
+  /** Creates an empty state machine. */
   public StateMachine() {}
 
-  /**
- * Returns the thread-safe read view, which is always the same object.
- */
+  /** Returns the thread-safe read view, which is always the same object. */
   public StoreView view() {
     return buckets.tables;
   }
 
   /**
- * Captures the matching live entries within milliseconds, or returns null if the bucket does not exist. Small results come from an existing prefix index; otherwise the whole bucket is captured for filtering on another thread. Apply thread only.
- */
+   * Captures the matching live entries within milliseconds, or returns null if the bucket does not
+   * exist. Small results come from an existing prefix index; otherwise the whole bucket is captured
+   * for filtering on another thread. Apply thread only.
+   */
   public @Nullable LiveEntries liveEntries(String bucket, KeyFilter filter) {
     BucketState state = buckets.find(bucket);
     if (state == null) {
@@ -84,16 +81,16 @@ public final class StateMachine implements AppliedState {
   }
 
   /**
- * Checks that the state is safe to read. Thread-safe.
- * @throws io.holdfast.kv.StoreClosedException if applying an entry failed and may have left a partial update
- */
+   * Checks that the state is safe to read. Thread-safe.
+   *
+   * @throws io.holdfast.kv.StoreClosedException if applying an entry failed and may have left a
+   *     partial update
+   */
   public void requireSound() {
     buckets.tables.requireSound();
   }
 
-  /**
- * Returns whether all entries so far were applied without failure. Thread-safe.
- */
+  /** Returns whether all entries so far were applied without failure. Thread-safe. */
   public boolean isSound() {
     return buckets.tables.isSound();
   }
@@ -117,7 +114,8 @@ public final class StateMachine implements AppliedState {
     for (Command command : commands) {
       outcomes.add(apply(command, header.term(), now));
     }
-    // Pairs with the fence in cursor registration: either the cursor sees the published entries or the signal below sees the cursor.
+    // Pairs with the fence in cursor registration: either the cursor sees the published entries or
+    // the signal below sees the cursor.
     VarHandle.fullFence();
     for (EntryTable table : touched) {
       table.signal();
@@ -169,9 +167,7 @@ public final class StateMachine implements AppliedState {
     return members;
   }
 
-  /**
- * Returns the quota usage. Apply thread only; other threads use {@link #view}.
- */
+  /** Returns the quota usage. Apply thread only; other threads use {@link #view}. */
   long usedBytes() {
     return buckets.quota.used();
   }
@@ -194,15 +190,14 @@ public final class StateMachine implements AppliedState {
   }
 
   /**
- * Hashes the whole state to compare replicas. This is slow and must run on the apply thread; use {@link #capture} to hash in the background.
- */
+   * Hashes the whole state to compare replicas. This is slow and must run on the apply thread; use
+   * {@link #capture} to hash in the background.
+   */
   public long hash() {
     return capture().hash();
   }
 
-  /**
- * Parses the whole snapshot first, so that corrupt input leaves the state unchanged.
- */
+  /** Parses the whole snapshot first, so that corrupt input leaves the state unchanged. */
   @Override
   public void restore(InputStream source) throws IOException {
     CapturedState captured = new SnapshotReader(source).read();
@@ -283,9 +278,7 @@ public final class StateMachine implements AppliedState {
     return bucket.sources.copy(copy, now);
   }
 
-  /**
- * An expiry strategy that removes a bounded number of entries from one bucket.
- */
+  /** An expiry strategy that removes a bounded number of entries from one bucket. */
   @FunctionalInterface
   private interface Step {
     Expiry.Expired expire(Expiry expiry, ApplyTime now, int most);

@@ -11,9 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The read views of all buckets. Written by the apply thread and readable from any thread.
- */
+/** The read views of all buckets. Written by the apply thread and readable from any thread. */
 final class Tables implements StoreView {
   private final ConcurrentHashMap<String, EntryTable> byName = new ConcurrentHashMap<>();
   final Republishing republishing = new Republishing();
@@ -46,9 +44,7 @@ final class Tables implements StoreView {
     republishing.remove(listener);
   }
 
-  /**
- * Publishes the usage if it has changed.
- */
+  /** Publishes the usage if it has changed. */
   void usage(long bytes, long quota) {
     StateUsage before = usage;
     if (before.bytes() != bytes || before.quota() != quota) {
@@ -66,16 +62,12 @@ final class Tables implements StoreView {
     bucketsListeners.remove(changed);
   }
 
-  /**
- * Notifies listeners that a bucket was created, reconfigured or deleted.
- */
+  /** Notifies listeners that a bucket was created, reconfigured or deleted. */
   void changed() {
     bucketsListeners.forEach(Runnable::run);
   }
 
-  /**
- * Fails current and future readers, because the state may be partially updated.
- */
+  /** Fails current and future readers, because the state may be partially updated. */
   void fail(Throwable cause) {
     failure = cause;
     byName.values().forEach(table -> table.fail(cause));

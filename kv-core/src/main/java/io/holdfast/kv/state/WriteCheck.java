@@ -13,7 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates a write without changing state. The order follows NATS where it has the same check: deadline, TTL, conditions, owning leases, rollup, value size and capacity.
+ * Validates a write without changing state. The order follows NATS where it has the same check:
+ * deadline, TTL, conditions, owning leases, rollup, value size and capacity.
  */
 final class WriteCheck {
   private final BucketState bucket;
@@ -25,9 +26,11 @@ final class WriteCheck {
   }
 
   /**
- * Returns the reason {@code write} is rejected, or null if it is allowed.
- * @param asked the write before hand-over expansion, used for the value size check so that lowering the limit cannot block a hand-over of an existing value
- */
+   * Returns the reason {@code write} is rejected, or null if it is allowed.
+   *
+   * @param asked the write before hand-over expansion, used for the value size check so that
+   *     lowering the limit cannot block a hand-over of an existing value
+   */
   @Nullable Refusal refusal(Command.Write asked, Command.Write write, ApplyTime now) {
     if (now.leaseNanos() > write.notAfter().nanos()) {
       return new Refusal(

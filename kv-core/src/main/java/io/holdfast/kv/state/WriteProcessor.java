@@ -7,9 +7,7 @@ import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Deduplicates, validates and applies the writes to one bucket.
- */
+/** Deduplicates, validates and applies the writes to one bucket. */
 final class WriteProcessor {
   private final BucketState bucket;
   private final WriteCheck check;
@@ -19,9 +17,7 @@ final class WriteProcessor {
     this.check = check;
   }
 
-  /**
- * Deduplicates before validating, so that a retry cannot conflict with its own first attempt.
- */
+  /** Deduplicates before validating, so that a retry cannot conflict with its own first attempt. */
   Outcome apply(Command.Write write, ApplyTime now) {
     MessageId id = write.id();
     if (id instanceof MessageId.None) {
@@ -41,8 +37,9 @@ final class WriteProcessor {
   }
 
   /**
- * Returns the rejection if the write would fail without recording an outcome, otherwise null. Only writes with conditions or a deadline are checked, since others rarely fail.
- */
+   * Returns the rejection if the write would fail without recording an outcome, otherwise null.
+   * Only writes with conditions or a deadline are checked, since others rarely fail.
+   */
   @Nullable Refusal refusalWithoutTrace(Command.Write write, ApplyTime now) {
     boolean limited = !write.conditions().isEmpty() || !write.notAfter().equals(LeaseTime.NEVER);
     return limited && write.id() instanceof MessageId.None

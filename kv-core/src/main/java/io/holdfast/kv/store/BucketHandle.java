@@ -29,7 +29,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A handle to a bucket of a {@link LogBackedStore}. It is resolved by name, so it follows a bucket that is deleted and recreated. Immutable. <p>Blocking writes and gets wait directly on the log's future to avoid a switch to a callback thread.
+ * A handle to a bucket of a {@link LogBackedStore}. It is resolved by name, so it follows a bucket
+ * that is deleted and recreated. Immutable.
+ *
+ * <p>Blocking writes and gets wait directly on the log's future to avoid a switch to a callback
+ * thread.
  */
 final class BucketHandle implements Bucket {
   private final String name;

@@ -9,7 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lock-free executor for user callbacks. A burst of tasks shares a few threads, yet a blocking task never delays the others. <p>Invariant: while a task is queued, either a thread is {@link #starting} or a running thread will check the queue before its next task. A thread therefore starts a successor before running a task that has others behind it.
+ * A lock-free executor for user callbacks. A burst of tasks shares a few threads, yet a blocking
+ * task never delays the others.
+ *
+ * <p>Invariant: while a task is queued, either a thread is {@link #starting} or a running thread
+ * will check the queue before its next task. A thread therefore starts a successor before running a
+ * task that has others behind it.
  */
 final class CallbackExecutor implements Executor {
   private static final Logger log = LoggerFactory.getLogger(CallbackExecutor.class);
@@ -23,8 +28,9 @@ final class CallbackExecutor implements Executor {
   }
 
   /**
- * Runs {@code task} on another thread, or inline after shutdown because a caller may be waiting for it.
- */
+   * Runs {@code task} on another thread, or inline after shutdown because a caller may be waiting
+   * for it.
+   */
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
@@ -33,9 +39,7 @@ final class CallbackExecutor implements Executor {
     }
   }
 
-  /**
- * Ensures that a thread is starting. Returns false after shutdown.
- */
+  /** Ensures that a thread is starting. Returns false after shutdown. */
   private boolean isStarted() {
     if (!starting.compareAndSet(false, true)) {
       return true;

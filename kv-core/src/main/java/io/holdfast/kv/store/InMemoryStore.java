@@ -8,38 +8,41 @@ import io.holdfast.kv.time.ThreadScheduler;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Opens non-persistent, in-process stores for tests and experiments.
- */
+/** Opens non-persistent, in-process stores for tests and experiments. */
 public final class InMemoryStore {
   private static final String DESCRIPTION = "in memory";
 
   private InMemoryStore() {}
 
   /**
- * Opens a store with its own callback threads.
- * @return the store, which stops those threads when closed
- */
+   * Opens a store with its own callback threads.
+   *
+   * @return the store, which stops those threads when closed
+   */
   public static LocalStore open() {
     var scheduler = ThreadScheduler.create("holdfast-memory");
     return open(scheduler, null, scheduler::close);
   }
 
   /**
- * Opens a store on an existing scheduler.
- * @param scheduler supplies time and callback threads; the caller remains responsible for closing it
- * @return the store
- */
+   * Opens a store on an existing scheduler.
+   *
+   * @param scheduler supplies time and callback threads; the caller remains responsible for closing
+   *     it
+   * @return the store
+   */
   public static LocalStore open(Scheduler scheduler) {
     return open(scheduler, null, () -> {});
   }
 
   /**
- * Opens a store that publishes request, size and watch metrics.
- * @param scheduler supplies time and callback threads; the caller remains responsible for closing it
- * @param meters the registry, or null to disable metrics
- * @return the store
- */
+   * Opens a store that publishes request, size and watch metrics.
+   *
+   * @param scheduler supplies time and callback threads; the caller remains responsible for closing
+   *     it
+   * @param meters the registry, or null to disable metrics
+   * @return the store
+   */
   public static LocalStore open(Scheduler scheduler, @Nullable MeterRegistry meters) {
     return open(scheduler, meters, () -> {});
   }

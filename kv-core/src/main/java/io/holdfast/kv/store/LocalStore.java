@@ -15,57 +15,67 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A store whose state is in this process. Thread-safe. <p>The methods added to {@link KeyValueStore} are advanced API for building servers: raw commands, read barriers and lock-free views. Their futures may complete on the apply thread, so callbacks must never block.
+ * A store whose state is in this process. Thread-safe.
+ *
+ * <p>The methods added to {@link KeyValueStore} are advanced API for building servers: raw
+ * commands, read barriers and lock-free views. Their futures may complete on the apply thread, so
+ * callbacks must never block.
  */
 public interface LocalStore extends KeyValueStore {
   /**
- * Validates and submits a raw command; see {@link io.holdfast.kv.log.CommandLog#submit}.
- * @param command the command
- * @return its outcome; fails if {@link io.holdfast.kv.command.CommandRules} rejects the command
- */
+   * Validates and submits a raw command; see {@link io.holdfast.kv.log.CommandLog#submit}.
+   *
+   * @param command the command
+   * @return its outcome; fails if {@link io.holdfast.kv.command.CommandRules} rejects the command
+   */
   CompletableFuture<Outcome> submit(Command command);
 
   /**
- * Waits for local state to become current.
- * @return a future that completes once all writes acknowledged before this call are visible in {@link #view}
- */
+   * Waits for local state to become current.
+   *
+   * @return a future that completes once all writes acknowledged before this call are visible in
+   *     {@link #view}
+   */
   CompletableFuture<Void> readBarrier();
 
   /**
- * Checks that the store can serve reads and writes, without writing anything.
- * @return a future that succeeds, or fails with the reason, within the request timeout
- */
+   * Checks that the store can serve reads and writes, without writing anything.
+   *
+   * @return a future that succeeds, or fails with the reason, within the request timeout
+   */
   CompletableFuture<Void> readiness();
 
-  /**
- * Returns the locally known reason that writes are currently rejected, if any.
- */
+  /** Returns the locally known reason that writes are currently rejected, if any. */
   Optional<HoldfastException> writeRefusal();
 
   /**
- * Returns a view of the applied state, which may be stale unless preceded by {@link #readBarrier}.
- */
+   * Returns a view of the applied state, which may be stale unless preceded by {@link
+   * #readBarrier}.
+   */
   StoreView view();
 
   /**
- * Lists live entries linearizably, at one revision. Large results are filtered on a callback thread.
- * @param bucket the bucket name
- * @param filters keys or wildcard patterns
- * @return the entries in revision order; fails with {@link io.holdfast.kv.NotFoundException} if the bucket does not exist
- */
+   * Lists live entries linearizably, at one revision. Large results are filtered on a callback
+   * thread.
+   *
+   * @param bucket the bucket name
+   * @param filters keys or wildcard patterns
+   * @return the entries in revision order; fails with {@link io.holdfast.kv.NotFoundException} if
+   *     the bucket does not exist
+   */
   CompletableFuture<Listing<Entry>> liveEntries(String bucket, List<String> filters);
 
   /**
- * Reads the history of several keys linearizably, at one revision.
- * @param bucket the bucket name
- * @param keys the keys
- * @return values and markers grouped by key, oldest first; fails with {@link io.holdfast.kv.NotFoundException} if the bucket does not exist
- */
+   * Reads the history of several keys linearizably, at one revision.
+   *
+   * @param bucket the bucket name
+   * @param keys the keys
+   * @return values and markers grouped by key, oldest first; fails with {@link
+   *     io.holdfast.kv.NotFoundException} if the bucket does not exist
+   */
   CompletableFuture<Listing<Entry>> keptEntries(String bucket, List<String> keys);
 
-  /**
- * Returns an estimate of the current lease time, for computing write deadlines.
- */
+  /** Returns an estimate of the current lease time, for computing write deadlines. */
   LeaseTime leaseNow();
 
   /**

@@ -41,12 +41,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the store API on a {@link CommandLog}: writes become commands, and reads use the read barrier. Thread-safe. This is advanced API for implementing stores.
+ * Implements the store API on a {@link CommandLog}: writes become commands, and reads use the read
+ * barrier. Thread-safe. This is advanced API for implementing stores.
  */
 public final class LogBackedStore implements LocalStore {
-  /**
- * The default request timeout.
- */
+  /** The default request timeout. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
   private final CommandLog log;
@@ -64,24 +63,26 @@ public final class LogBackedStore implements LocalStore {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
- * Creates a store with default settings.
- * @param description the store's type and location, for messages
- * @param log the log, which is closed with the store
- * @param state the state machine that the log drives
- * @param scheduler runs callbacks and timeouts; the caller closes it after the store
- */
+   * Creates a store with default settings.
+   *
+   * @param description the store's type and location, for messages
+   * @param log the log, which is closed with the store
+   * @param state the state machine that the log drives
+   * @param scheduler runs callbacks and timeouts; the caller closes it after the store
+   */
   public LogBackedStore(
       String description, CommandLog log, StateMachine state, Scheduler scheduler) {
     this(description, log, state, scheduler, DEFAULT_TIMEOUT, CommandRules.DEFAULT, null, () -> {});
   }
 
   /**
- * Creates a store with explicit settings.
- * @param requestTimeout the maximum duration of a request
- * @param rules validates commands
- * @param meters the registry, or null to disable metrics
- * @param afterClose runs after the store has closed
- */
+   * Creates a store with explicit settings.
+   *
+   * @param requestTimeout the maximum duration of a request
+   * @param rules validates commands
+   * @param meters the registry, or null to disable metrics
+   * @param afterClose runs after the store has closed
+   */
   public LogBackedStore(
       String description,
       CommandLog log,
@@ -217,8 +218,9 @@ public final class LogBackedStore implements LocalStore {
   }
 
   /**
- * Submits a command and converts its outcome. A timeout is indeterminate (guarantee G6). Invalid commands throw immediately.
- */
+   * Submits a command and converts its outcome. A timeout is indeterminate (guarantee G6). Invalid
+   * commands throw immediately.
+   */
   <T> CompletableFuture<T> write(Command command, Function<Outcome, T> translation) {
     long startNanos = events.begin();
     CompletableFuture<T> answer =
@@ -226,14 +228,14 @@ public final class LogBackedStore implements LocalStore {
             Requests.map(log.submit(command, rules.check(command)), translation),
             () ->
                 new IndeterminateException(
-                    "the write timed out after " + DurationText.display(requests.timeout()) + " and may still take effect: read the key before retrying"));
+                    "the write timed out after "
+                        + DurationText.display(requests.timeout())
+                        + " and may still take effect: read the key before retrying"));
     events.wrote(command, startNanos, answer);
     return answer;
   }
 
-  /**
- * Returns a future that completes on a callback thread and is safe to expose to users.
- */
+  /** Returns a future that completes on a callback thread and is safe to expose to users. */
   <T> CompletableFuture<T> outward(CompletableFuture<T> answer) {
     return requests.onCallbacks(answer);
   }
@@ -271,8 +273,9 @@ public final class LogBackedStore implements LocalStore {
   }
 
   /**
- * Pins the start of an updates-only watch at call time. A lagging replica may then deliver slightly older entries, but cannot miss newer ones.
- */
+   * Pins the start of an updates-only watch at call time. A lagging replica may then deliver
+   * slightly older entries, but cannot miss newer ones.
+   */
   private WatchOptions begunNow(String bucket, WatchOptions options) {
     BucketView now = view().bucket(bucket);
     return now != null && options.start() instanceof Start.Updates
@@ -295,7 +298,9 @@ public final class LogBackedStore implements LocalStore {
 
   private UnavailableException barrierTimeout() {
     return new UnavailableException(
-        "the read barrier timed out after " + DurationText.display(requests.timeout()) + ": there may be no leader");
+        "the read barrier timed out after "
+            + DurationText.display(requests.timeout())
+            + ": there may be no leader");
   }
 
   private static StoreClosedException closedFailure() {

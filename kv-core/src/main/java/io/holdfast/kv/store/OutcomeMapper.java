@@ -15,15 +15,11 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
 
-/**
- * Converts command outcomes into API results and exceptions.
- */
+/** Converts command outcomes into API results and exceptions. */
 final class OutcomeMapper {
   private OutcomeMapper() {}
 
-  /**
- * Returns the revision of a single-operation write, or throws if it was rejected.
- */
+  /** Returns the revision of a single-operation write, or throws if it was rejected. */
   static long revision(Command.Write write, Outcome outcome) {
     if (outcome instanceof Outcome.Written written) {
       return written.firstRevision();
@@ -35,7 +31,6 @@ final class OutcomeMapper {
     throw failure(write.bucket(), refusal);
   }
 
-  
   static Result result(String bucket, Outcome outcome) {
     if (outcome instanceof Outcome.Written written) {
       return new Result.Committed(
@@ -50,8 +45,8 @@ final class OutcomeMapper {
   }
 
   /**
- * Returns the incarnation of a created or updated bucket, or throws if the command was rejected.
- */
+   * Returns the incarnation of a created or updated bucket, or throws if the command was rejected.
+   */
   static long incarnation(String bucket, Outcome outcome) {
     if (outcome instanceof Outcome.BucketReady ready) {
       return ready.incarnation();
@@ -59,9 +54,7 @@ final class OutcomeMapper {
     throw failure(bucket, refusal(outcome));
   }
 
-  /**
- * Returns whether the deleted bucket existed.
- */
+  /** Returns whether the deleted bucket existed. */
   static boolean existed(String bucket, Outcome outcome) {
     if (outcome instanceof Outcome.Removed removed) {
       return removed.count() > 0;
@@ -147,10 +140,12 @@ final class OutcomeMapper {
       case PURGE_DISABLED ->
           new InvalidArgumentException(
               "purging " + on + " is not allowed by the bucket's configuration");
-      case REVISION_NOT_FOUND -> new NotFoundException("revision " + on + " does not exist or is no longer retained");
+      case REVISION_NOT_FOUND ->
+          new NotFoundException("revision " + on + " does not exist or is no longer retained");
       case MEMBERS_CHANGED ->
           new UnavailableException(
-              "the member list was modified concurrently; this change was not applied: try " + "again");
+              "the member list was modified concurrently; this change was not applied: try "
+                  + "again");
       case TOO_LATE ->
           new UnavailableException(
               "the write to " + on + " missed its deadline and was not applied");
@@ -162,6 +157,14 @@ final class OutcomeMapper {
 
   private static String overQuota(String bucket, Refusal refusal) {
     String key = refusal.subject().equals(bucket) ? "" : "key '" + refusal.subject() + "' in ";
-    return "quota exceeded for " + key + "bucket '" + bucket + "': the store would use " + refusal.actual() + " bytes, but its quota is " + refusal.expected() + ": delete or purge keys, or raise the quota (holdfast server --quota)";
+    return "quota exceeded for "
+        + key
+        + "bucket '"
+        + bucket
+        + "': the store would use "
+        + refusal.actual()
+        + " bytes, but its quota is "
+        + refusal.expected()
+        + ": delete or purge keys, or raise the quota (holdfast server --quota)";
   }
 }

@@ -29,12 +29,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves reads, after a read barrier if required (guarantees G1, G3, G4). Single entries come from the lock-free view. Multiple entries are captured between two log entries. Thread-safe.
+ * Serves reads, after a read barrier if required (guarantees G1, G3, G4). Single entries come from
+ * the lock-free view. Multiple entries are captured between two log entries. Thread-safe.
  */
 final class Reads {
-  /**
- * The polling interval while waiting for a minimum revision.
- */
+  /** The polling interval while waiting for a minimum revision. */
   private static final Duration RETRY = Duration.ofMillis(10);
 
   private final CommandLog log;
@@ -74,9 +73,7 @@ final class Reads {
         : afterBarrier(RequestKind.GET, () -> "get of key '" + key + "'", query);
   }
 
-  /**
- * Performs a blocking get, without allocating a future if no barrier is needed.
- */
+  /** Performs a blocking get, without allocating a future if no barrier is needed. */
   Optional<Entry> awaitGet(String bucket, String key, Consistency consistency)
       throws InterruptedException {
     if (isDirect(consistency)) {
@@ -179,9 +176,7 @@ final class Reads {
                 listing.items().stream().map(Entry::key).sorted().toList(), listing.revision()));
   }
 
-  /**
- * Filters large results on a callback thread, since the caller may be an event loop.
- */
+  /** Filters large results on a callback thread, since the caller may be an event loop. */
   private CompletableFuture<Listing<Entry>> filtered(CompletionStage<LiveEntries> copy) {
     var hopped = new CompletableFuture<LiveEntries>();
     long startNanos = events.begin();
@@ -208,7 +203,8 @@ final class Reads {
     return timed(
         kind,
         startNanos,
-        requests.withTimeout(Requests.map(log.readBarrier(), passed -> query.get()), () -> timedOut(what)));
+        requests.withTimeout(
+            Requests.map(log.readBarrier(), passed -> query.get()), () -> timedOut(what)));
   }
 
   private <T> CompletableFuture<T> copied(
@@ -216,7 +212,9 @@ final class Reads {
     long startNanos = events.begin();
     CompletionStage<T> copy = log.readBarrier().thenCompose(passed -> log.atOneRevision(query));
     return timed(
-        kind, startNanos, requests.withTimeout(Requests.map(copy, found -> found), () -> timedOut(what)));
+        kind,
+        startNanos,
+        requests.withTimeout(Requests.map(copy, found -> found), () -> timedOut(what)));
   }
 
   private <T> CompletableFuture<T> timed(
@@ -225,7 +223,6 @@ final class Reads {
     return answer;
   }
 
-  
   void close() {
     closed = true;
   }
@@ -243,8 +240,8 @@ final class Reads {
   }
 
   /**
- * Polls every {@link #RETRY} until the revision is applied. Only a lagging replica has to wait.
- */
+   * Polls every {@link #RETRY} until the revision is applied. Only a lagging replica has to wait.
+   */
   private CompletableFuture<Optional<Entry>> atLeast(AtLeastRead read) {
     if (state.view().bucket(read.bucket()) == null) {
       // A lagging replica may not have the bucket yet. Its absence is certain only after a barrier.
@@ -337,6 +334,8 @@ final class Reads {
   private UnavailableException timedOut(Supplier<String> what) {
     return new UnavailableException(
         what.get()
-            + " timed out after " + DurationText.display(requests.timeout()) + ": there may be no leader; try again");
+            + " timed out after "
+            + DurationText.display(requests.timeout())
+            + ": there may be no leader; try again");
   }
 }

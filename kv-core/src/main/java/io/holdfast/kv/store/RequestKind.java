@@ -6,9 +6,7 @@ import io.holdfast.kv.command.Command;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * The operation tag of request metrics. Writes must be declared before reads.
- */
+/** The operation tag of request metrics. Writes must be declared before reads. */
 enum RequestKind {
   PUT,
   CREATE,
@@ -16,9 +14,7 @@ enum RequestKind {
   DELETE,
   PURGE,
   TRANSACTION,
-  /**
- * Creating, updating or deleting a bucket.
- */
+  /** Creating, updating or deleting a bucket. */
   BUCKET,
   GET,
   /** Keys or entries of a bucket. */
@@ -26,9 +22,7 @@ enum RequestKind {
   HISTORY,
   /** The status of one bucket or of all. */
   STATUS,
-  /**
- * A standalone read barrier, which precedes a server's reads.
- */
+  /** A standalone read barrier, which precedes a server's reads. */
   FENCE;
 
   boolean reads() {

@@ -11,14 +11,10 @@ import io.holdfast.kv.command.Outcome;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The outcome tag of request metrics.
- */
+/** The outcome tag of request metrics. */
 enum RequestOutcome {
   OK,
-  /**
- * A healthy store rejected the request because of a condition or limit.
- */
+  /** A healthy store rejected the request because of a condition or limit. */
   REFUSED,
   OVERLOADED,
   UNAVAILABLE,

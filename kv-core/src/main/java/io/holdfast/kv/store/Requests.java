@@ -15,7 +15,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds timeouts to the log's futures and moves their completion off the apply thread. Thread-safe. <p>Completed futures need neither. Pending ones share a timer: all have the same timeout, so {@link #sweep} checks them in FIFO order.
+ * Adds timeouts to the log's futures and moves their completion off the apply thread. Thread-safe.
+ *
+ * <p>Completed futures need neither. Pending ones share a timer: all have the same timeout, so
+ * {@link #sweep} checks them in FIFO order.
  */
 final class Requests {
   private static final int SWEEPS_PER_TIMEOUT = 20;
@@ -34,18 +37,14 @@ final class Requests {
     this.sweepInterval = timeout.dividedBy(SWEEPS_PER_TIMEOUT);
   }
 
-  /**
- * Maps the result of {@code source}, propagating failures without wrapping them.
- */
+  /** Maps the result of {@code source}, propagating failures without wrapping them. */
   static <A, T> CompletableFuture<T> map(CompletionStage<A> source, Function<A, T> translation) {
     var answer = new CompletableFuture<T>();
     source.whenComplete((value, failure) -> settle(answer, value, failure, translation));
     return answer;
   }
 
-  /**
- * Fails {@code answer} with {@code onTimeout} if it does not complete within the timeout.
- */
+  /** Fails {@code answer} with {@code onTimeout} if it does not complete within the timeout. */
   <T> CompletableFuture<T> withTimeout(
       CompletableFuture<T> answer, Supplier<HoldfastException> onTimeout) {
     if (!answer.isDone()) {
@@ -56,8 +55,8 @@ final class Requests {
   }
 
   /**
- * Returns a future that completes on a callback thread, or {@code answer} itself if already done.
- */
+   * Returns a future that completes on a callback thread, or {@code answer} itself if already done.
+   */
   <T> CompletableFuture<T> onCallbacks(CompletableFuture<T> answer) {
     if (answer.isDone()) {
       return answer;
@@ -119,9 +118,7 @@ final class Requests {
     }
   }
 
-  /**
- * A pending request with a deadline on the monotonic clock.
- */
+  /** A pending request with a deadline on the monotonic clock. */
   private record Waiter(
       long deadlineNanos, CompletableFuture<?> answer, Supplier<HoldfastException> onTimeout) {
     boolean isExpired(long nowNanos) {

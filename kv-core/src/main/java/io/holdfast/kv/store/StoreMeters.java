@@ -21,12 +21,11 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers all store metrics at startup and removes the gauges on close. Two stores need separate registries or different common tags. Thread-safe.
+ * Registers all store metrics at startup and removes the gauges on close. Two stores need separate
+ * registries or different common tags. Thread-safe.
  */
 final class StoreMeters implements StoreListener {
-  /**
- * The possible outcomes of a read.
- */
+  /** The possible outcomes of a read. */
   private static final List<RequestOutcome> OF_READS =
       List.of(RequestOutcome.OK, RequestOutcome.REFUSED, RequestOutcome.UNAVAILABLE);
 
@@ -135,9 +134,7 @@ final class StoreMeters implements StoreListener {
         .record(begin() - startNanos, TimeUnit.NANOSECONDS);
   }
 
-  /**
- * Times a request, without allocating if it has already succeeded.
- */
+  /** Times a request, without allocating if it has already succeeded. */
   private void time(RequestKind kind, long startNanos, CompletableFuture<?> answer) {
     if (answer.isDone() && !answer.isCompletedExceptionally()) {
       record(kind, startNanos, answer.join(), null);
@@ -149,7 +146,8 @@ final class StoreMeters implements StoreListener {
 
   private void record(
       RequestKind kind, long startNanos, @Nullable Object value, @Nullable Throwable failure) {
-    timer(kind, RequestOutcome.of(value, failure)).record(begin() - startNanos, TimeUnit.NANOSECONDS);
+    timer(kind, RequestOutcome.of(value, failure))
+        .record(begin() - startNanos, TimeUnit.NANOSECONDS);
   }
 
   private Timer timer(RequestKind kind, RequestOutcome outcome) {

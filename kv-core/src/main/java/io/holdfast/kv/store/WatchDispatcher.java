@@ -21,7 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers entries from a cursor to a listener, one batch per task, until the cursor is caught up (guarantees G20, G22, G24). <p>Tasks run serially in {@link #mailbox}. Only {@link #ended}, {@link #revision} and {@link #due} are shared. {@link #ended} is checked before each listener call, so {@link #close} suppresses all calls that have not passed that check.
+ * Delivers entries from a cursor to a listener, one batch per task, until the cursor is caught up
+ * (guarantees G20, G22, G24).
+ *
+ * <p>Tasks run serially in {@link #mailbox}. Only {@link #ended}, {@link #revision} and {@link
+ * #due} are shared. {@link #ended} is checked before each listener call, so {@link #close}
+ * suppresses all calls that have not passed that check.
  */
 final class WatchDispatcher implements Watch {
   private static final int ENTRIES_PER_TURN = 256;
@@ -40,17 +45,16 @@ final class WatchDispatcher implements Watch {
   private @Nullable Cursor cursor;
   private boolean synced;
 
-  /**
- * Whether entries have been delivered since the last caught-up notification.
- */
+  /** Whether entries have been delivered since the last caught-up notification. */
   private boolean caughtUpPending;
 
   private volatile boolean ended;
   private volatile long revision;
 
   /**
- * The number of queued or running delivery tasks; zero means caught up. Incremented on the apply thread before a write is acknowledged.
- */
+   * The number of queued or running delivery tasks; zero means caught up. Incremented on the apply
+   * thread before a write is acknowledged.
+   */
   private final AtomicInteger due = new AtomicInteger();
 
   WatchDispatcher(
@@ -77,9 +81,7 @@ final class WatchDispatcher implements Watch {
     return revision;
   }
 
-  /**
- * Returns an upper bound on the lag in revisions, including revisions that do not match.
- */
+  /** Returns an upper bound on the lag in revisions, including revisions that do not match. */
   long lag() {
     BucketView seen = due.get() > 0 ? view.bucket(bucket) : null;
     return seen == null ? 0 : Math.max(0, seen.lastRevision() - revision);
@@ -95,16 +97,12 @@ final class WatchDispatcher implements Watch {
     mailbox.execute(this::closeCursor);
   }
 
-  /**
- * Starts delivery. Call after the read barrier completes.
- */
+  /** Starts delivery. Call after the read barrier completes. */
   void start() {
     mailbox.execute(this::open);
   }
 
-  /**
- * Stops the watch and notifies the listener.
- */
+  /** Stops the watch and notifies the listener. */
   void end(HoldfastException reason) {
     mailbox.execute(() -> endNow(reason));
   }
@@ -158,7 +156,8 @@ final class WatchDispatcher implements Watch {
     }
     revision = Math.max(revision, found.position());
     caughtUpPending |= !found.entries().isEmpty();
-    // The view is incomplete while entries are pending: one may supersede an entry that was skipped.
+    // The view is incomplete while entries are pending: one may supersede an entry that was
+    // skipped.
     if (found.pending() == 0) {
       notifyCaughtUp(found.position(), initialRevision);
     }

@@ -5,12 +5,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Invokes user listeners on the calling thread. Exceptions and errors are logged instead of propagated. Slow calls are logged because they delay later events. Thread-safe.
+ * Invokes user listeners on the calling thread. Exceptions and errors are logged instead of
+ * propagated. Slow calls are logged because they delay later events. Thread-safe.
  */
 public final class ListenerCall {
-  /**
- * Calls that take longer than this are logged.
- */
+  /** Calls that take longer than this are logged. */
   public static final Duration SLOW = Duration.ofSeconds(1);
 
   private static final Logger log = LoggerFactory.getLogger(ListenerCall.class);
@@ -19,26 +18,29 @@ public final class ListenerCall {
   private final Clock clock;
 
   /**
- * Creates an invoker.
- * @param whose the event source for log messages, such as "bucket 'settings'"
- * @param clock measures the duration of calls
- */
+   * Creates an invoker.
+   *
+   * @param whose the event source for log messages, such as "bucket 'settings'"
+   * @param clock measures the duration of calls
+   */
   public ListenerCall(String whose, Clock clock) {
     this.whose = whose;
     this.clock = clock;
   }
 
   /**
- * Invokes a listener.
- * @param event describes the event; converted to a string only for logging
- * @param call the listener invocation
- */
+   * Invokes a listener.
+   *
+   * @param event describes the event; converted to a string only for logging
+   * @param call the listener invocation
+   */
   public void tell(Object event, Runnable call) {
     long startNanos = clock.nanos();
     try {
       call.run();
     } catch (RuntimeException | Error e) {
-      log.error("A listener of {} failed on {}; later events will still be delivered", whose, event, e);
+      log.error(
+          "A listener of {} failed on {}; later events will still be delivered", whose, event, e);
     }
     long took = clock.nanos() - startNanos;
     if (took > SLOW.toNanos()) {

@@ -8,12 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lock-free serial executor. Tasks run in FIFO order on another executor, with a happens-before edge between consecutive tasks. <p>Exceptions are logged and do not affect later tasks. After the underlying executor shuts down, tasks run on the submitting thread so that none is lost.
+ * A lock-free serial executor. Tasks run in FIFO order on another executor, with a happens-before
+ * edge between consecutive tasks.
+ *
+ * <p>Exceptions are logged and do not affect later tasks. After the underlying executor shuts down,
+ * tasks run on the submitting thread so that none is lost.
  */
 public final class Mailbox implements Executor {
-  /**
- * The number of tasks run before yielding the thread, so that other mailboxes do not starve.
- */
+  /** The number of tasks run before yielding the thread, so that other mailboxes do not starve. */
   private static final int MAX_TASKS_PER_RUN = 256;
 
   private static final Logger log = LoggerFactory.getLogger(Mailbox.class);
@@ -23,9 +25,11 @@ public final class Mailbox implements Executor {
   private final AtomicInteger waiting = new AtomicInteger();
 
   /**
- * Creates a mailbox.
- * @param threads an executor that either runs a task or throws {@link RejectedExecutionException}, as a {@link Scheduler} does; adapt others with {@link Offer}
- */
+   * Creates a mailbox.
+   *
+   * @param threads an executor that either runs a task or throws {@link
+   *     RejectedExecutionException}, as a {@link Scheduler} does; adapt others with {@link Offer}
+   */
   public Mailbox(Executor threads) {
     this.threads = threads;
   }
@@ -39,9 +43,11 @@ public final class Mailbox implements Executor {
   }
 
   /**
- * Runs a task, and any queued behind it, on the calling thread if the mailbox is idle; otherwise queues it. The caller must not hold a lock that a task may need.
- * @param task the task
- */
+   * Runs a task, and any queued behind it, on the calling thread if the mailbox is idle; otherwise
+   * queues it. The caller must not hold a lock that a task may need.
+   *
+   * @param task the task
+   */
   public void run(Runnable task) {
     tasks.add(task);
     if (waiting.getAndIncrement() == 0) {

@@ -9,24 +9,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits a task so that it either runs or is rejected, never both. A plain executor that cannot create a thread throws {@link OutOfMemoryError} but may already have queued the task. Here, execution and rejection race to clear an atomic reference. Thread-safe.
+ * Submits a task so that it either runs or is rejected, never both. A plain executor that cannot
+ * create a thread throws {@link OutOfMemoryError} but may already have queued the task. Here,
+ * execution and rejection race to clear an atomic reference. Thread-safe.
  */
 public final class Offer {
   private static final Logger log = LoggerFactory.getLogger(Offer.class);
 
-  /**
- * Static because thread exhaustion affects the whole process.
- */
+  /** Static because thread exhaustion affects the whole process. */
   private static final AtomicLong shortages = new AtomicLong();
 
   private Offer() {}
 
   /**
- * Submits a task.
- * @param threads the executor
- * @param task the task
- * @throws RejectedExecutionException if the executor rejects it or lacks a thread or memory; the task will never run
- */
+   * Submits a task.
+   *
+   * @param threads the executor
+   * @param task the task
+   * @throws RejectedExecutionException if the executor rejects it or lacks a thread or memory; the
+   *     task will never run
+   */
   public static void to(Executor threads, Runnable task) {
     var offered = new AtomicReference<@Nullable Runnable>(task);
     try {
@@ -34,7 +36,8 @@ public final class Offer {
     } catch (OutOfMemoryError shortage) {
       note(shortage);
       if (offered.getAndSet(null) != null) {
-        throw new RejectedExecutionException("cannot run the task: out of threads or memory", shortage);
+        throw new RejectedExecutionException(
+            "cannot run the task: out of threads or memory", shortage);
       }
     }
   }
@@ -51,7 +54,8 @@ public final class Offer {
     // Log only at powers of two to avoid flooding the log.
     if (Long.bitCount(times) == 1) {
       log.error(
-          "Out of threads or memory (occurrence {}); delayed renewals may cause locks to " + "be lost",
+          "Out of threads or memory (occurrence {}); delayed renewals may cause locks to "
+              + "be lost",
           times,
           shortage);
     }

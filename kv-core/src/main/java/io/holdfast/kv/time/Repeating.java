@@ -5,7 +5,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a task with a fixed delay until closed. Failures are counted and logged but do not cancel later runs. <p>Thread-safe. No lock is held while the task runs. Runs never overlap, and none starts after {@link #close} returns.
+ * Runs a task with a fixed delay until closed. Failures are counted and logged but do not cancel
+ * later runs.
+ *
+ * <p>Thread-safe. No lock is held while the task runs. Runs never overlap, and none starts after
+ * {@link #close} returns.
  */
 public final class Repeating implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Repeating.class);
@@ -19,12 +23,13 @@ public final class Repeating implements AutoCloseable {
   private long failures;
 
   /**
- * Creates a periodic task without starting it.
- * @param what a verb phrase for log messages, such as "check disk space"
- * @param scheduler runs the task
- * @param interval the delay between runs
- * @param task the task
- */
+   * Creates a periodic task without starting it.
+   *
+   * @param what a verb phrase for log messages, such as "check disk space"
+   * @param scheduler runs the task
+   * @param interval the delay between runs
+   * @param task the task
+   */
   public Repeating(String what, Scheduler scheduler, Duration interval, Runnable task) {
     this.what = what;
     this.scheduler = scheduler;
@@ -32,18 +37,14 @@ public final class Repeating implements AutoCloseable {
     this.task = task;
   }
 
-  /**
- * Schedules the first run one interval from now. Call only once.
- */
+  /** Schedules the first run one interval from now. Call only once. */
   public synchronized void start() {
     if (!closed) {
       pending = scheduler.schedule(interval, this::run);
     }
   }
 
-  /**
- * Returns the number of runs that have thrown an exception.
- */
+  /** Returns the number of runs that have thrown an exception. */
   public synchronized long failures() {
     return failures;
   }
@@ -79,9 +80,7 @@ public final class Repeating implements AutoCloseable {
     }
   }
 
-  /**
- * Cancels future runs without interrupting the current one. Idempotent.
- */
+  /** Cancels future runs without interrupting the current one. Idempotent. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -4,30 +4,33 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Supplies threads and timers to locks, elections and other recipes. Thread-safe. <p>{@link #execute} never runs a task on the calling thread, and tasks may run concurrently. Use {@link Mailbox} for serial execution. <p>After shutdown, {@link #execute} throws {@link java.util.concurrent.RejectedExecutionException} and {@link #schedule} drops the task. Neither may fail otherwise: if no thread is available, the task waits.
+ * Supplies threads and timers to locks, elections and other recipes. Thread-safe.
+ *
+ * <p>{@link #execute} never runs a task on the calling thread, and tasks may run concurrently. Use
+ * {@link Mailbox} for serial execution.
+ *
+ * <p>After shutdown, {@link #execute} throws {@link
+ * java.util.concurrent.RejectedExecutionException} and {@link #schedule} drops the task. Neither
+ * may fail otherwise: if no thread is available, the task waits.
  */
 public interface Scheduler extends Executor {
-  /**
- * Returns the clock used to measure delays.
- */
+  /** Returns the clock used to measure delays. */
   Clock clock();
 
   /**
- * Runs a task once after a delay.
- * @param delay the minimum delay on the monotonic clock; zero or negative means as soon as possible
- * @param task the task
- * @return a handle for cancelling the task
- */
+   * Runs a task once after a delay.
+   *
+   * @param delay the minimum delay on the monotonic clock; zero or negative means as soon as
+   *     possible
+   * @param task the task
+   * @return a handle for cancelling the task
+   */
   Cancellation schedule(Duration delay, Runnable task);
 
-  /**
- * A handle for cancelling a scheduled task.
- */
+  /** A handle for cancelling a scheduled task. */
   @FunctionalInterface
   interface Cancellation {
-    /**
- * Cancels the task if it has not started. Idempotent.
- */
+    /** Cancels the task if it has not started. Idempotent. */
     void cancel();
   }
 }

@@ -9,23 +9,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A real-time scheduler with one timer thread that dispatches tasks to an executor. If the executor is full or cannot create a thread, dispatch is retried until it succeeds or the scheduler closes. Thread-safe.
+ * A real-time scheduler with one timer thread that dispatches tasks to an executor. If the executor
+ * is full or cannot create a thread, dispatch is retried until it succeeds or the scheduler closes.
+ * Thread-safe.
  */
 public final class ThreadScheduler implements Scheduler, AutoCloseable {
-  /**
- * The delay before resubmitting a rejected task.
- */
+  /** The delay before resubmitting a rejected task. */
   static final Duration RETRY_DELAY = Duration.ofMillis(10);
 
-  /**
- * The delay after thread creation fails, longer because the JVM logs each failure.
- */
+  /** The delay after thread creation fails, longer because the JVM logs each failure. */
   private static final Duration NO_THREAD_RETRY_DELAY = Duration.ofMillis(100);
 
   private static final Logger log = LoggerFactory.getLogger(ThreadScheduler.class);
@@ -45,24 +42,26 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
   }
 
   /**
- * Creates a scheduler with its own pool of daemon threads, which grows on demand and releases threads idle for a minute.
- * @param name the thread name prefix
- * @return the scheduler
- */
+   * Creates a scheduler with its own pool of daemon threads, which grows on demand and releases
+   * threads idle for a minute.
+   *
+   * @param name the thread name prefix
+   * @return the scheduler
+   */
   public static ThreadScheduler create(String name) {
-    
+
     ExecutorService pool =
-        Executors.newCachedThreadPool(
-            DaemonThreads.numbered(name + "-callback"));
+        Executors.newCachedThreadPool(DaemonThreads.numbered(name + "-callback"));
     return new ThreadScheduler(name, pool, pool::shutdown);
   }
 
   /**
- * Creates a scheduler on an existing executor.
- * @param name the name prefix of the timer thread
- * @param callbacks runs the tasks; the caller remains responsible for closing it
- * @return the scheduler
- */
+   * Creates a scheduler on an existing executor.
+   *
+   * @param name the name prefix of the timer thread
+   * @param callbacks runs the tasks; the caller remains responsible for closing it
+   * @return the scheduler
+   */
   public static ThreadScheduler on(String name, Executor callbacks) {
     return new ThreadScheduler(name, callbacks, () -> {});
   }
@@ -96,9 +95,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
         || (callbacks instanceof ExecutorService service && service.isShutdown());
   }
 
-  /**
- * Discards scheduled tasks. Running tasks are not interrupted.
- */
+  /** Discards scheduled tasks. Running tasks are not interrupted. */
   @Override
   public void close() {
     timer.shutdownNow();
@@ -109,9 +106,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     }
   }
 
-  /**
- * A task awaiting dispatch. Synchronized so that it can also be cancelled between retries.
- */
+  /** A task awaiting dispatch. Synchronized so that it can also be cancelled between retries. */
   private final class Pending implements Cancellation {
     private final Runnable task;
     private @Nullable Future<?> timed;
@@ -146,8 +141,12 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     }
 
     void retry(RejectedExecutionException full) {
-      Duration pause = full.getCause() instanceof OutOfMemoryError ? NO_THREAD_RETRY_DELAY : RETRY_DELAY;
-      log.debug("The callback executor rejected a task; retrying in {}", DurationText.display(pause), full);
+      Duration pause =
+          full.getCause() instanceof OutOfMemoryError ? NO_THREAD_RETRY_DELAY : RETRY_DELAY;
+      log.debug(
+          "The callback executor rejected a task; retrying in {}",
+          DurationText.display(pause),
+          full);
       scheduleIn(pause);
     }
 
@@ -160,6 +159,4 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
       }
     }
   }
-
-  
 }

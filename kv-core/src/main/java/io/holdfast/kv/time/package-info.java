@@ -1,6 +1,4 @@
-/**
- * Injectable clocks and schedulers, and the executors built on them.
- */
+/** Injectable clocks and schedulers, and the executors built on them. */
 @NullMarked
 package io.holdfast.kv.time;
 

@@ -11,7 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Caches keys and certificates and reloads them when their files change. The previous value is kept while the files are invalid, for example midway through a renewal. Thread-safe.
+ * Caches keys and certificates and reloads them when their files change. The previous value is kept
+ * while the files are invalid, for example midway through a renewal. Thread-safe.
+ *
  * @param <T> the immutable parsed value
  */
 public final class KeyFiles<T> {
@@ -22,16 +24,15 @@ public final class KeyFiles<T> {
   private final Supplier<T> reader;
   private volatile Content<T> content;
 
-  /**
- * A parsed value and the modification times of its files.
- */
+  /** A parsed value and the modification times of its files. */
   private record Content<T>(T value, List<FileTime> written) {}
 
   /**
- * Loads the files, blocking on I/O.
- * @param reader parses {@code files}
- * @throws InvalidArgumentException if the reader rejects the files
- */
+   * Loads the files, blocking on I/O.
+   *
+   * @param reader parses {@code files}
+   * @throws InvalidArgumentException if the reader rejects the files
+   */
   public KeyFiles(List<Path> files, Supplier<T> reader) {
     this.files = List.copyOf(files);
     this.reader = reader;
@@ -40,9 +41,7 @@ public final class KeyFiles<T> {
     this.content = new Content<>(reader.get(), written);
   }
 
-  /**
- * Returns the latest valid value, blocking to reload it if the files have changed.
- */
+  /** Returns the latest valid value, blocking to reload it if the files have changed. */
   public T newest() {
     Content<T> now = content;
     return now.written().equals(written()) ? now.value() : again();
@@ -63,7 +62,9 @@ public final class KeyFiles<T> {
       log.info("Reloaded changed TLS files: {}", files);
       return read;
     } catch (InvalidArgumentException e) {
-      log.warn("Could not reload TLS files; keeping the previous keys and certificates: {}", e.getMessage());
+      log.warn(
+          "Could not reload TLS files; keeping the previous keys and certificates: {}",
+          e.getMessage());
       return before;
     }
   }

@@ -8,15 +8,11 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds error messages for unusable certificate and key files.
- */
+/** Builds error messages for unusable certificate and key files. */
 public final class PemFiles {
   private PemFiles() {}
 
-  /**
- * Checks that {@code file} is readable, unless it is null.
- */
+  /** Checks that {@code file} is readable, unless it is null. */
   public static void require(String what, @Nullable Path file) {
     if (file != null && !Files.isReadable(file)) {
       throw new InvalidArgumentException(
@@ -29,9 +25,7 @@ public final class PemFiles {
     }
   }
 
-  /**
- * Creates an exception for files that could not be parsed. Null paths are ignored.
- */
+  /** Creates an exception for files that could not be parsed. Null paths are ignored. */
   public static InvalidArgumentException unusable(Throwable failure, @Nullable Path... files) {
     return new InvalidArgumentException(
         "TLS files "
@@ -39,7 +33,10 @@ public final class PemFiles {
                 .filter(Objects::nonNull)
                 .map(String::valueOf)
                 .collect(Collectors.joining(" and "))
-            + " cannot be used: " + cause(failure) + "; expected certificates and an unencrypted PKCS #8 key in PEM (convert a key " + "with 'openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW')",
+            + " cannot be used: "
+            + cause(failure)
+            + "; expected certificates and an unencrypted PKCS #8 key in PEM (convert a key "
+            + "with 'openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW')",
         failure);
   }
 

@@ -1,6 +1,4 @@
-/**
- * TLS file handling shared by client and peer connections.
- */
+/** TLS file handling shared by client and peer connections. */
 @Internal
 @NullMarked
 package io.holdfast.kv.tls;

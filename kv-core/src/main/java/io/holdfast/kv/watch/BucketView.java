@@ -10,59 +10,45 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread-safe, lock-free view of one bucket's applied state. Readers never observe a partial transaction. This is advanced API.
+ * A thread-safe, lock-free view of one bucket's applied state. Readers never observe a partial
+ * transaction. This is advanced API.
  */
 public interface BucketView {
-  /**
- * Returns the bucket's name and incarnation.
- */
+  /** Returns the bucket's name and incarnation. */
   BucketId id();
 
-  /**
- * Returns the current configuration.
- */
+  /** Returns the current configuration. */
   BucketConfig config();
 
-  /**
- * Returns the configuration and counters at a single revision.
- */
+  /** Returns the configuration and counters at a single revision. */
   BucketStatus status();
 
-  /**
- * Returns the copy positions, keyed by {@link io.holdfast.kv.BucketSource#id}.
- */
+  /** Returns the copy positions, keyed by {@link io.holdfast.kv.BucketSource#id}. */
   Map<String, SourcePosition> sourcePositions();
 
-  /**
- * Returns the last revision visible to readers.
- */
+  /** Returns the last revision visible to readers. */
   long lastRevision();
 
-  /**
- * Returns the newest value or marker of {@code key}, or null if none is retained.
- */
+  /** Returns the newest value or marker of {@code key}, or null if none is retained. */
   @Nullable Entry latest(String key);
 
-  /**
- * Returns the entry at {@code revision}, or null if it is not retained.
- */
+  /** Returns the entry at {@code revision}, or null if it is not retained. */
   @Nullable Entry at(long revision);
 
-  /**
- * Returns the first matching entry at or after revision {@code from}, or null.
- */
+  /** Returns the first matching entry at or after revision {@code from}, or null. */
   @Nullable Entry next(long from, String filter);
 
-  /**
- * Returns the retained entries of {@code key}, oldest first.
- */
+  /** Returns the retained entries of {@code key}, oldest first. */
   List<Entry> history(String key);
 
   /**
- * Opens a cursor.
- * @param options the filters and starting point
- * @param ready called on the apply thread when entries arrive or the bucket is deleted, but only after a {@link Cursor#read} that returned less than requested; must not block or call the cursor
- * @return the cursor
- */
+   * Opens a cursor.
+   *
+   * @param options the filters and starting point
+   * @param ready called on the apply thread when entries arrive or the bucket is deleted, but only
+   *     after a {@link Cursor#read} that returned less than requested; must not block or call the
+   *     cursor
+   * @return the cursor
+   */
   Cursor open(WatchOptions options, Runnable ready);
 }

@@ -7,7 +7,8 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable, copy-on-write snapshot of a table's entries in revision order. It keeps removed entries in memory for as long as it is referenced.
+ * An immutable, copy-on-write snapshot of a table's entries in revision order. It keeps removed
+ * entries in memory for as long as it is referenced.
  */
 final class CapturedEntries extends AbstractCollection<StoredEntry> {
   private final RevisionNode root;

@@ -5,7 +5,10 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table's entries, indexed by key and revision. Installing a snapshot replaces this object. <p>Only the apply thread may modify it or read its counters. Lookups are thread-safe as specified by {@link KeyTable} and {@link RevisionTree}.
+ * A table's entries, indexed by key and revision. Installing a snapshot replaces this object.
+ *
+ * <p>Only the apply thread may modify it or read its counters. Lookups are thread-safe as specified
+ * by {@link KeyTable} and {@link RevisionTree}.
  */
 final class Contents {
   final KeyTable traces = new KeyTable();
@@ -15,9 +18,7 @@ final class Contents {
   private long keys;
   private long bytes;
 
-  /**
- * Indexes snapshot entries, which must be in revision order.
- */
+  /** Indexes snapshot entries, which must be in revision order. */
   static Contents of(Collection<StoredEntry> stored) {
     var contents = new Contents();
     for (StoredEntry next : stored) {
@@ -52,9 +53,7 @@ final class Contents {
     bytes += stored.size();
   }
 
-  /**
- * Appends an entry to a key and removes the key's {@code surplus} oldest entries.
- */
+  /** Appends an entry to a key and removes the key's {@code surplus} oldest entries. */
   void append(KeyTrace trace, StoredEntry stored, int surplus) {
     index.put(stored);
     traces.put(trace.plus(stored, surplus));
@@ -67,9 +66,7 @@ final class Contents {
     }
   }
 
-  /**
- * Removes an entry and returns the key's remaining history, or null if empty.
- */
+  /** Removes an entry and returns the key's remaining history, or null if empty. */
   @Nullable KeyTrace remove(KeyTrace trace, StoredEntry stored) {
     KeyTrace left = trace.count() == 1 ? null : trace.without(stored);
     if (left == null) {
@@ -82,9 +79,7 @@ final class Contents {
     return left;
   }
 
-  /**
- * Replaces a key's newest entry with one of the same revision.
- */
+  /** Replaces a key's newest entry with one of the same revision. */
   void replaceNewest(KeyTrace trace, StoredEntry after) {
     index.put(after);
     traces.put(trace.withNewest(after));

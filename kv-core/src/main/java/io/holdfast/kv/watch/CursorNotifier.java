@@ -6,7 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Notifies a table's cursors of changes. Registration and {@link #upTo} are thread-safe; the rest is confined to the apply thread. <p>A cursor issues a memory fence between registering and reading, and the writer between publishing and notifying, so no wakeup is lost.
+ * Notifies a table's cursors of changes. Registration and {@link #upTo} are thread-safe; the rest
+ * is confined to the apply thread.
+ *
+ * <p>A cursor issues a memory fence between registering and reading, and the writer between
+ * publishing and notifying, so no wakeup is lost.
  */
 final class CursorNotifier {
   private final CursorTrie cursors = new CursorTrie();
@@ -17,25 +21,19 @@ final class CursorNotifier {
     return cursors;
   }
 
-  /**
- * Returns the revision up to which all matching cursors have been notified.
- */
+  /** Returns the revision up to which all matching cursors have been notified. */
   long upTo() {
     return upTo;
   }
 
-  /**
- * Records an entry removed before its notification, so that cursors are still woken.
- */
+  /** Records an entry removed before its notification, so that cursors are still woken. */
   void recordLoss(StoredEntry stored) {
     if (stored.revision() > upTo && !cursors.isEmpty()) {
       lost.add(stored);
     }
   }
 
-  /**
- * Notifies cursors of entries up to {@code last}. The caller must issue a memory fence first.
- */
+  /** Notifies cursors of entries up to {@code last}. The caller must issue a memory fence first. */
   void notifyCursors(RevisionTree index, long last) {
     if (!cursors.isEmpty()) {
       // Signal removals first: a cursor jumps to its first signal and must not skip past a removal.
@@ -53,18 +51,14 @@ final class CursorNotifier {
     upTo = last;
   }
 
-  /**
- * Resets notification state after a snapshot that ends at {@code last} was installed.
- */
+  /** Resets notification state after a snapshot that ends at {@code last} was installed. */
   void replaced(long last) {
     lost.clear();
     upTo = last;
     wakeAll();
   }
 
-  /**
- * Wakes all cursors.
- */
+  /** Wakes all cursors. */
   void wakeAll() {
     VarHandle.fullFence();
     cursors.signalAll();

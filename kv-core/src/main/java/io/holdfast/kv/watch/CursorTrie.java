@@ -8,16 +8,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes open cursors by filter token, so that a write finds its watchers without a scan. Registration takes a lock. The apply thread traverses without locking and sees all cursors added before it started.
+ * Indexes open cursors by filter token, so that a write finds its watchers without a scan.
+ * Registration takes a lock. The apply thread traverses without locking and sees all cursors added
+ * before it started.
  */
 final class CursorTrie {
   private static final class Node {
     final ConcurrentHashMap<String, Node> children = new ConcurrentHashMap<>(4);
     final Set<TableCursor> here = new ConcurrentSkipListSet<>();
 
-    /**
- * Cursors whose filter ends with {@code >} after this node.
- */
+    /** Cursors whose filter ends with {@code >} after this node. */
     final Set<TableCursor> below = new ConcurrentSkipListSet<>();
 
     boolean isEmpty() {
@@ -30,9 +30,7 @@ final class CursorTrie {
   private final AtomicInteger cursors = new AtomicInteger();
   private final AtomicLong numbers = new AtomicLong();
 
-  /**
- * Returns the next cursor sequence number, which determines notification order.
- */
+  /** Returns the next cursor sequence number, which determines notification order. */
   long nextNumber() {
     return numbers.incrementAndGet();
   }
@@ -57,7 +55,6 @@ final class CursorTrie {
     }
   }
 
-  
   boolean isEmpty() {
     return cursors.get() == 0;
   }
@@ -67,9 +64,7 @@ final class CursorTrie {
     signal(root, key, 0, revision);
   }
 
-  /**
- * Wakes all cursors, including those waiting for a future revision.
- */
+  /** Wakes all cursors, including those waiting for a future revision. */
   void signalAll() {
     signalAll(root);
   }

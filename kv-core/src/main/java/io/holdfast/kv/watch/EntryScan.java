@@ -8,18 +8,14 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 interface EntryScan {
   /**
- * The maximum number of literal keys to look up on each step; beyond this, scanning is cheaper.
- */
+   * The maximum number of literal keys to look up on each step; beyond this, scanning is cheaper.
+   */
   int MAX_LOOKUPS = 16;
 
-  /**
- * Returns the first matching entry in the inclusive revision range, or null.
- */
+  /** Returns the first matching entry in the inclusive revision range, or null. */
   @Nullable StoredEntry next(long from, long to);
 
-  /**
- * Chooses key lookups for literal filters and a revision scan for patterns.
- */
+  /** Chooses key lookups for literal filters and a revision scan for patterns. */
   static EntryScan of(KeyFilter filter, KeyTable traces, RevisionTree index) {
     List<String> keys = filter.literals();
     if (keys != null && keys.size() <= MAX_LOOKUPS) {

@@ -16,12 +16,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retained entries of one bucket, with a single writer and lock-free readers. <p>The {@link BucketView} methods are thread-safe. Only the apply thread may modify or capture the table. It adds new entries, removes displaced ones, then makes a volatile write in {@link #publish}. A reader that finds an unpublished entry waits the few microseconds until its transaction is published, or throws if the writer has failed.
+ * The retained entries of one bucket, with a single writer and lock-free readers.
+ *
+ * <p>The {@link BucketView} methods are thread-safe. Only the apply thread may modify or capture
+ * the table. It adds new entries, removes displaced ones, then makes a volatile write in {@link
+ * #publish}. A reader that finds an unpublished entry waits the few microseconds until its
+ * transaction is published, or throws if the writer has failed.
  */
 public final class EntryTable implements BucketView {
-  /**
- * The number of spins before a waiting reader parks.
- */
+  /** The number of spins before a waiting reader parks. */
   private static final int SPINS = 200;
 
   private static final long PAUSE_NANOS = 1_000;
@@ -35,14 +38,10 @@ public final class EntryTable implements BucketView {
   private volatile @Nullable Throwable failure;
   private volatile Map<String, SourcePosition> sourcePositions = Map.of();
 
-  /**
- * Updated before an entry is removed, so that a check after scanning detects the removal.
- */
+  /** Updated before an entry is removed, so that a check after scanning detects the removal. */
   private volatile Losses losses = Losses.NONE;
 
-  /**
- * Creates an empty table.
- */
+  /** Creates an empty table. */
   public EntryTable(BucketId id, BucketConfig config, Instant created) {
     this.id = id;
     this.created = created;
@@ -59,12 +58,9 @@ public final class EntryTable implements BucketView {
     return published.config();
   }
 
-  /**
- * Retries until no publication intervenes, so that all fields are consistent.
- */
+  /** Retries until no publication intervenes, so that all fields are consistent. */
   @Override
-  @SuppressWarnings(
-      "ReferenceEquality") // Equal publications can differ in first revision.
+  @SuppressWarnings("ReferenceEquality") // Equal publications can differ in first revision.
   public BucketStatus status() {
     PublishedState now = published;
     long first = firstRevision(now);
@@ -142,44 +138,32 @@ public final class EntryTable implements BucketView {
     return TableCursor.open(this, options, ready);
   }
 
-  /**
- * Returns the history of {@code key}, including unpublished entries, or null.
- */
+  /** Returns the history of {@code key}, including unpublished entries, or null. */
   public @Nullable KeyTrace trace(String key) {
     return contents().traces.get(key);
   }
 
-  /**
- * Returns the newest entry of {@code key}, published or not, or null.
- */
+  /** Returns the newest entry of {@code key}, published or not, or null. */
   public @Nullable StoredEntry newest(String key) {
     return contents().traces.newest(key);
   }
 
-  /**
- * Returns the entry at {@code revision}, published or not, or null.
- */
+  /** Returns the entry at {@code revision}, published or not, or null. */
   public @Nullable StoredEntry stored(long revision) {
     return contents().index.get(revision);
   }
 
-  /**
- * Returns the first entry at or after {@code from}, published or not, or null.
- */
+  /** Returns the first entry at or after {@code from}, published or not, or null. */
   public @Nullable StoredEntry nextStored(long from) {
     return contents().index.walk().next(from, Long.MAX_VALUE);
   }
 
-  /**
- * Visits each key's history in unspecified order. The action must not modify the table.
- */
+  /** Visits each key's history in unspecified order. The action must not modify the table. */
   public void forEachTrace(Consumer<KeyTrace> action) {
     contents().traces.forEach(action);
   }
 
-  /**
- * Visits all entries in revision order. The action must not modify the table.
- */
+  /** Visits all entries in revision order. The action must not modify the table. */
   public void forEachEntry(Consumer<StoredEntry> action) {
     var walk = contents().index.walk();
     for (StoredEntry next = walk.next(1, Long.MAX_VALUE);
@@ -189,30 +173,22 @@ public final class EntryTable implements BucketView {
     }
   }
 
-  /**
- * Returns the number of retained entries.
- */
+  /** Returns the number of retained entries. */
   public long entries() {
     return contents().entries();
   }
 
-  /**
- * Returns the number of keys with a retained entry.
- */
+  /** Returns the number of keys with a retained entry. */
   public long keys() {
     return contents().keys();
   }
 
-  /**
- * Returns the total size of retained keys, headers and values.
- */
+  /** Returns the total size of retained keys, headers and values. */
   public long bytes() {
     return contents().bytes();
   }
 
-  /**
- * Returns the revision below which a watch cannot resume.
- */
+  /** Returns the revision below which a watch cannot resume. */
   public long traceFloor() {
     return losses.traceFloor();
   }
@@ -222,18 +198,17 @@ public final class EntryTable implements BucketView {
     contents().insert(stored);
   }
 
-  /**
- * Appends an entry to a key and removes the key's {@code surplus} oldest entries.
- */
+  /** Appends an entry to a key and removes the key's {@code surplus} oldest entries. */
   public void append(KeyTrace trace, StoredEntry stored, int surplus) {
     contents().append(trace, stored, surplus);
   }
 
   /**
- * Removes an entry. If it is the key's newest, cursors that missed it are notified.
- * @param lastRevision the bucket's last revision, published or not
- * @return the key's remaining history, or null if empty
- */
+   * Removes an entry. If it is the key's newest, cursors that missed it are notified.
+   *
+   * @param lastRevision the bucket's last revision, published or not
+   * @return the key's remaining history, or null if empty
+   */
   public @Nullable KeyTrace remove(KeyTrace trace, StoredEntry stored, long lastRevision) {
     if (trace.newest().revision() == stored.revision()) {
       losses =
@@ -245,16 +220,12 @@ public final class EntryTable implements BucketView {
     return contents().remove(trace, stored);
   }
 
-  /**
- * Replaces a key's newest entry with one of the same revision.
- */
+  /** Replaces a key's newest entry with one of the same revision. */
   public void replaceNewest(KeyTrace trace, StoredEntry after) {
     contents().replaceNewest(trace, after);
   }
 
-  /**
- * Publishes the copy positions. The copied entries must already be published.
- */
+  /** Publishes the copy positions. The copied entries must already be published. */
   public void sourcePositions(Map<String, SourcePosition> positions) {
     sourcePositions = Map.copyOf(positions);
   }
@@ -266,50 +237,42 @@ public final class EntryTable implements BucketView {
 
   private void publish(Contents now, BucketConfig config, long lastRevision) {
     published =
-        new PublishedState(now, config, lastRevision, losses, now.entries(), now.keys(), now.bytes());
+        new PublishedState(
+            now, config, lastRevision, losses, now.entries(), now.keys(), now.bytes());
   }
 
-  /**
- * Notifies cursors of newly published entries. The caller must issue a memory fence first.
- */
+  /** Notifies cursors of newly published entries. The caller must issue a memory fence first. */
   public void signal() {
     signals.notifyCursors(contents().index, published.lastRevision());
   }
 
-  /**
- * Marks the bucket as deleted and notifies cursors. The view remains readable.
- */
+  /** Marks the bucket as deleted and notifies cursors. The view remains readable. */
   public void end() {
     gone = true;
     signals.wakeAll();
   }
 
-  /**
- * Reports a writer failure to waiting readers and cursors.
- */
+  /** Reports a writer failure to waiting readers and cursors. */
   public void fail(Throwable cause) {
     failure = cause;
     signals.wakeAll();
   }
 
-  /**
- * Creates the exception thrown to a reader after a writer failure.
- */
+  /** Creates the exception thrown to a reader after a writer failure. */
   public static StoreClosedException halfChanged(Throwable cause) {
     return new StoreClosedException(
         "the store has stopped: applying an earlier command failed", cause);
   }
 
-  /**
- * Captures all entries in revision order, in constant time.
- */
+  /** Captures all entries in revision order, in constant time. */
   public Collection<StoredEntry> capture() {
     return contents().index.capture(contents().entries());
   }
 
   /**
- * Replaces the contents with snapshot entries in revision order. Open cursors must resynchronize, because the changes they missed are unknown.
- */
+   * Replaces the contents with snapshot entries in revision order. Open cursors must resynchronize,
+   * because the changes they missed are unknown.
+   */
   public void restore(
       Collection<StoredEntry> stored, BucketConfig config, long lastRevision, long traceFloor) {
     losses = Losses.atFloor(traceFloor);
@@ -318,7 +281,6 @@ public final class EntryTable implements BucketView {
     signals.replaced(lastRevision);
   }
 
-  
   boolean isGone() {
     return gone;
   }
@@ -327,9 +289,7 @@ public final class EntryTable implements BucketView {
     return published;
   }
 
-  /**
- * Returns the compaction state, including unpublished removals.
- */
+  /** Returns the compaction state, including unpublished removals. */
   Losses losses() {
     return losses;
   }
@@ -357,9 +317,10 @@ public final class EntryTable implements BucketView {
   }
 
   /**
- * Waits until {@code revision} is published or a snapshot replaces the contents.
- * @throws StoreClosedException if the writer has failed
- */
+   * Waits until {@code revision} is published or a snapshot replaces the contents.
+   *
+   * @throws StoreClosedException if the writer has failed
+   */
   private void awaitPublished(long revision, Contents era) {
     for (int spins = 0; published.lastRevision() < revision && isCurrent(era); spins++) {
       if (spins < SPINS) {
@@ -378,9 +339,7 @@ public final class EntryTable implements BucketView {
     }
   }
 
-  /**
- * Returns an exception if the writer has failed, otherwise null.
- */
+  /** Returns an exception if the writer has failed, otherwise null. */
   @Nullable StoreClosedException stopped() {
     Throwable cause = failure;
     return cause == null ? null : halfChanged(cause);

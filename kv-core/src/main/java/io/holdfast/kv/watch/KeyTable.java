@@ -7,25 +7,27 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps keys to their entries using extendible hashing over {@link KeySegment}s, with one writer and lock-free readers. Overhead is about 9 bytes per key, and a resize moves only one segment of a few hundred keys. <p>The leading hash bits index a directory of segments. The writer fills a segment before publishing it with release semantics, and doubles the directory by copying. A reader of a replaced segment sees a state no older than the start of its lookup.
+ * Maps keys to their entries using extendible hashing over {@link KeySegment}s, with one writer and
+ * lock-free readers. Overhead is about 9 bytes per key, and a resize moves only one segment of a
+ * few hundred keys.
+ *
+ * <p>The leading hash bits index a directory of segments. The writer fills a segment before
+ * publishing it with release semantics, and doubles the directory by copying. A reader of a
+ * replaced segment sees a state no older than the start of its lookup.
  */
 final class KeyTable {
-  /**
- * A split that leaves more than this many eighths on one side indicates hash collisions.
- */
+  /** A split that leaves more than this many eighths on one side indicates hash collisions. */
   private static final int UNEVEN_EIGHTHS = 7;
 
   private static final VarHandle PLACE = MethodHandles.arrayElementVarHandle(KeySegment[].class);
 
   private volatile KeySegment[] directory = {KeySegment.empty()};
 
-  
   @Nullable KeyTrace get(String key) {
     Object kept = kept(key);
     return kept == null ? null : new KeyTrace(kept);
   }
 
-  
   @Nullable StoredEntry newest(String key) {
     Object kept = kept(key);
     return kept == null ? null : KeyTrace.newestOf(kept);
@@ -38,9 +40,7 @@ final class KeyTable {
     return segment.get(key, hash);
   }
 
-  /**
- * Adds or replaces a key's history. Writer only.
- */
+  /** Adds or replaces a key's history. Writer only. */
   void put(KeyTrace trace) {
     String key = trace.key();
     int hash = KeySegment.hash(key);
@@ -55,9 +55,7 @@ final class KeyTable {
     segment.add(key, hash, trace.kept());
   }
 
-  /**
- * Removes a key. Writer only.
- */
+  /** Removes a key. Writer only. */
   void remove(String key) {
     int hash = KeySegment.hash(key);
     KeySegment segment = segment(hash);
@@ -117,17 +115,13 @@ final class KeyTable {
     return places[place(places, hash)];
   }
 
-  /**
- * Returns the directory index, taken from the leading bits of the hash.
- */
+  /** Returns the directory index, taken from the leading bits of the hash. */
   private static int place(KeySegment[] places, int hash) {
     int bits = Integer.numberOfTrailingZeros(places.length);
     return (int) ((hash & 0xffff_ffffL) >>> (Integer.SIZE - bits));
   }
 
-  /**
- * Returns the number of consecutive directory slots that point to {@code segment}.
- */
+  /** Returns the number of consecutive directory slots that point to {@code segment}. */
   private static int width(KeySegment[] places, KeySegment segment) {
     return places.length >>> segment.depth;
   }

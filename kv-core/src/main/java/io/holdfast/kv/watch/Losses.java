@@ -3,30 +3,28 @@ package io.holdfast.kv.watch;
 import io.holdfast.kv.StoredEntry;
 
 /**
- * Records removals that can invalidate watches. Only the trace floor is replicated; the other fields serve local cursors. Immutable.
+ * Records removals that can invalidate watches. Only the trace floor is replicated; the other
+ * fields serve local cursors. Immutable.
+ *
  * @param traceFloor the revision below which a watch cannot resume
- * @param overtaken the highest revision removed while it was its key's newest entry; cursors below it have missed that entry
+ * @param overtaken the highest revision removed while it was its key's newest entry; cursors below
+ *     it have missed that entry
  * @param overtakings the number of such removals
- * @param surfaced the highest revision whose removal exposed an older entry, which a listing may already have skipped
+ * @param surfaced the highest revision whose removal exposed an older entry, which a listing may
+ *     already have skipped
  * @param surfacings the number of removals that exposed an older entry
  */
 public record Losses(
     long traceFloor, long overtaken, long overtakings, long surfaced, long surfacings) {
-  /**
- * The state before any removal.
- */
+  /** The state before any removal. */
   public static final Losses NONE = atFloor(0);
 
-  /**
- * Creates the state of a bucket without open cursors.
- */
+  /** Creates the state of a bucket without open cursors. */
   public static Losses atFloor(long traceFloor) {
     return new Losses(traceFloor, 0, 0, 0, 0);
   }
 
-  /**
- * Records the removal of a key's only entry.
- */
+  /** Records the removal of a key's only entry. */
   Losses plusTrace(StoredEntry lost, long lastRevision) {
     long revision = lost.revision();
     return new Losses(
@@ -37,9 +35,7 @@ public record Losses(
         surfacings);
   }
 
-  /**
- * Records the removal of a key's newest entry while older ones remain.
- */
+  /** Records the removal of a key's newest entry while older ones remain. */
   Losses plusSurfacing(StoredEntry lost) {
     return new Losses(
         traceFloor,

@@ -1,7 +1,9 @@
 package io.holdfast.kv.watch;
 
 /**
- * Maintains an upper bound on a cursor's unread entries. For a large backlog, it adjusts the count incrementally and recounts once half is consumed, because entries can also be removed unread. Confined to the cursor's consumer.
+ * Maintains an upper bound on a cursor's unread entries. For a large backlog, it adjusts the count
+ * incrementally and recounts once half is consumed, because entries can also be removed unread.
+ * Confined to the cursor's consumer.
  */
 final class PendingCount {
   /** Counts deliverable entries in a range of revisions. */
@@ -10,9 +12,7 @@ final class PendingCount {
     long count(long from, long to);
   }
 
-  /**
- * Backlogs of up to this many revisions are always counted exactly.
- */
+  /** Backlogs of up to this many revisions are always counted exactly. */
   private static final long EXACT_RANGE = 1024;
 
   private final Counter counter;
@@ -25,8 +25,9 @@ final class PendingCount {
   }
 
   /**
- * Returns the backlog up to {@code last} after reading {@code read} entries and reaching {@code position}.
- */
+   * Returns the backlog up to {@code last} after reading {@code read} entries and reaching {@code
+   * position}.
+   */
   long after(long position, long last, int read) {
     left -= read;
     if (last - position > EXACT_RANGE && position < countedTo && left > recountAt) {

@@ -3,7 +3,9 @@ package io.holdfast.kv.watch;
 import io.holdfast.kv.BucketConfig;
 
 /**
- * The immutable status of a bucket. Publishing it atomically makes all entries up to {@code lastRevision} visible.
+ * The immutable status of a bucket. Publishing it atomically makes all entries up to {@code
+ * lastRevision} visible.
+ *
  * @param contents the entry indexes, replaced when a snapshot is installed
  */
 record PublishedState(

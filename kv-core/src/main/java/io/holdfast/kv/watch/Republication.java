@@ -5,6 +5,7 @@ import io.holdfast.kv.Republish;
 
 /**
  * An entry to republish. Immutable.
+ *
  * @param rule the bucket's rule at the time of the write
  * @param entry the entry
  * @param previousRevision the key's previous revision, or 0 if none

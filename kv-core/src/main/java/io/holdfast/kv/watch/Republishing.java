@@ -7,7 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Buffers the republished entries of a log entry until they are all visible. Confined to the apply thread, except for {@link #add} and {@link #remove}.
+ * Buffers the republished entries of a log entry until they are all visible. Confined to the apply
+ * thread, except for {@link #add} and {@link #remove}.
  */
 public final class Republishing {
   private static final Logger log = LoggerFactory.getLogger(Republishing.class);
@@ -15,37 +16,27 @@ public final class Republishing {
   private final List<RepublishListener> listeners = new CopyOnWriteArrayList<>();
   private final List<Republication> due = new ArrayList<>();
 
-  /**
- * Creates an instance without listeners.
- */
+  /** Creates an instance without listeners. */
   public Republishing() {}
 
-  /**
- * Registers a listener for future writes.
- */
+  /** Registers a listener for future writes. */
   public void add(RepublishListener listener) {
     listeners.add(listener);
   }
 
-  /**
- * Unregisters a listener. A call in progress may still finish.
- */
+  /** Unregisters a listener. A call in progress may still finish. */
   public void remove(RepublishListener listener) {
     listeners.remove(listener);
   }
 
-  /**
- * Buffers an entry until the next {@link #tell}.
- */
+  /** Buffers an entry until the next {@link #tell}. */
   public void note(Republication republication) {
     if (!listeners.isEmpty()) {
       due.add(republication);
     }
   }
 
-  /**
- * Delivers the buffered entries. Listener exceptions are logged.
- */
+  /** Delivers the buffered entries. Listener exceptions are logged. */
   public void tell() {
     if (due.isEmpty()) {
       return;

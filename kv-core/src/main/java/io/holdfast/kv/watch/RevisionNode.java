@@ -6,7 +6,10 @@ import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link RevisionTree} node with 64 slots, holding entries in a leaf and children otherwise. <p>Only nodes of the current generation are modified. Older nodes belong to snapshots and are immutable except for {@link #isRetired}. Slots use release/acquire access.
+ * A {@link RevisionTree} node with 64 slots, holding entries in a leaf and children otherwise.
+ *
+ * <p>Only nodes of the current generation are modified. Older nodes belong to snapshots and are
+ * immutable except for {@link #isRetired}. Slots use release/acquire access.
  */
 final class RevisionNode {
   static final int BITS = 6;
@@ -14,24 +17,16 @@ final class RevisionNode {
   private static final int MASK = WIDTH - 1;
   private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(Object[].class);
 
-  /**
- * The first revision that this node covers.
- */
+  /** The first revision that this node covers. */
   final long base;
 
-  /**
- * The tree generation in which this node was created.
- */
+  /** The tree generation in which this node was created. */
   final int generation;
 
-  /**
- * The number of revision bits resolved below this node; 0 for a leaf.
- */
+  /** The number of revision bits resolved below this node; 0 for a leaf. */
   private final byte shift;
 
-  /**
- * The number of occupied slots. Writer only.
- */
+  /** The number of occupied slots. Writer only. */
   private byte used;
 
   private volatile boolean retired;
@@ -49,9 +44,7 @@ final class RevisionNode {
     this.slots = slots;
   }
 
-  /**
- * Creates the node that covers {@code revision} at the given height.
- */
+  /** Creates the node that covers {@code revision} at the given height. */
   static RevisionNode at(long revision, int shift, int generation) {
     return new RevisionNode(revision >>> shift >>> BITS << BITS << shift, shift, generation);
   }
@@ -94,9 +87,7 @@ final class RevisionNode {
     SLOT.setRelease(slots, slot, null);
   }
 
-  /**
- * Returns a writable copy and marks this node as retired.
- */
+  /** Returns a writable copy and marks this node as retired. */
   RevisionNode successor(int newGeneration) {
     var copy = new RevisionNode(base, shift, used, newGeneration, slots.clone());
     retired = true;
@@ -104,15 +95,14 @@ final class RevisionNode {
   }
 
   /**
- * Returns whether this node has been replaced. If this is false after a read, the read saw everything published before it began.
- */
+   * Returns whether this node has been replaced. If this is false after a read, the read saw
+   * everything published before it began.
+   */
   boolean isRetired() {
     return retired;
   }
 
-  /**
- * Returns this leaf's first entry at or after {@code from}, or null.
- */
+  /** Returns this leaf's first entry at or after {@code from}, or null. */
   @Nullable StoredEntry firstEntry(long from) {
     for (int slot = from <= base ? 0 : slotOf(from); slot < WIDTH; slot++) {
       Object found = at(slot);
@@ -123,9 +113,7 @@ final class RevisionNode {
     return null;
   }
 
-  /**
- * Returns the first leaf that may contain a revision at or after {@code from}, or null.
- */
+  /** Returns the first leaf that may contain a revision at or after {@code from}, or null. */
   @Nullable RevisionNode leafFrom(long from) {
     if (from > base && !covers(from)) {
       return null;

@@ -4,26 +4,27 @@ import io.holdfast.kv.StoredEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A 64-way radix tree of entries by revision. It grows at the root and frees empty nodes. There is one writer; readers are lock-free and may miss concurrent changes. <p>{@link #capture} takes a copy-on-write snapshot, after which each node is copied on its first change. <p>A lookup takes one step per 6 revision bits. With random overwrites, each entry uses about five 4-byte slots.
+ * A 64-way radix tree of entries by revision. It grows at the root and frees empty nodes. There is
+ * one writer; readers are lock-free and may miss concurrent changes.
+ *
+ * <p>{@link #capture} takes a copy-on-write snapshot, after which each node is copied on its first
+ * change.
+ *
+ * <p>A lookup takes one step per 6 revision bits. With random overwrites, each entry uses about
+ * five 4-byte slots.
  */
 final class RevisionTree {
   private static final int WIDTH = RevisionNode.WIDTH;
 
-  /**
- * Nodes of older generations belong to snapshots. Writer only.
- */
+  /** Nodes of older generations belong to snapshots. Writer only. */
   private int generation;
 
   private volatile RevisionNode root = new RevisionNode(0, 0, generation);
 
-  /**
- * The last leaf, kept even when empty because it receives the next revision. Writer only.
- */
+  /** The last leaf, kept even when empty because it receives the next revision. Writer only. */
   private RevisionNode tail = root;
 
-  /**
- * Adds an entry or replaces the one with the same revision. Writer only.
- */
+  /** Adds an entry or replaces the one with the same revision. Writer only. */
   void put(StoredEntry stored) {
     long revision = stored.revision();
     RevisionNode leaf =
@@ -38,7 +39,6 @@ final class RevisionTree {
     }
   }
 
-  
   @Nullable StoredEntry get(long revision) {
     RevisionNode node = root;
     if (!node.covers(revision)) {
@@ -54,30 +54,22 @@ final class RevisionTree {
     return (StoredEntry) node.at(node.slotOf(revision));
   }
 
-  /**
- * Returns a forward iterator for use by one thread.
- */
+  /** Returns a forward iterator for use by one thread. */
   Walk walk() {
     return new Walk();
   }
 
-  /**
- * Captures the current {@code size} entries in constant time. Writer only.
- */
+  /** Captures the current {@code size} entries in constant time. Writer only. */
   CapturedEntries capture(long size) {
     generation++;
     return new CapturedEntries(root, size);
   }
 
-  /**
- * Iterates in revision order, caching the current leaf.
- */
+  /** Iterates in revision order, caching the current leaf. */
   final class Walk {
     private @Nullable RevisionNode leaf;
 
-    /**
- * Returns the first entry in the inclusive range, or null.
- */
+    /** Returns the first entry in the inclusive range, or null. */
     @Nullable StoredEntry next(long from, long to) {
       long low = from;
       RevisionNode at = leaf;
@@ -139,9 +131,7 @@ final class RevisionTree {
     return now;
   }
 
-  /**
- * Returns the writable child that covers {@code revision}, creating it if necessary.
- */
+  /** Returns the writable child that covers {@code revision}, creating it if necessary. */
   private RevisionNode ownChild(RevisionNode parent, long revision) {
     int slot = parent.slotOf(revision);
     Object found = parent.at(slot);
@@ -166,9 +156,7 @@ final class RevisionTree {
     return copy;
   }
 
-  /**
- * Clears a slot and frees empty ancestors. {@code node} must be writable.
- */
+  /** Clears a slot and frees empty ancestors. {@code node} must be writable. */
   private void remove(RevisionNode node, long revision) {
     int slot = node.slotOf(revision);
     if (node.at(slot) == null) {

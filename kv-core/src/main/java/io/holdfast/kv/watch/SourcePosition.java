@@ -2,6 +2,7 @@ package io.holdfast.kv.watch;
 
 /**
  * The progress of copying from a source bucket.
+ *
  * @param incarnation the source's incarnation
  * @param revision the last source revision copied
  */
@@ -10,8 +11,8 @@ public record SourcePosition(long incarnation, long revision) {
   public static final SourcePosition NONE = new SourcePosition(0, 0);
 
   /**
- * Returns the position for the given source incarnation: 0 if it is newer, or -1 if it is older.
- */
+   * Returns the position for the given source incarnation: 0 if it is newer, or -1 if it is older.
+   */
   public long revisionIn(long ofIncarnation) {
     return ofIncarnation == incarnation ? revision : ofIncarnation > incarnation ? 0 : -1;
   }

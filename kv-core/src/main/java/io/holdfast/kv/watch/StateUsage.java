@@ -6,44 +6,35 @@ import io.holdfast.kv.Names;
 import io.holdfast.kv.Republish;
 
 /**
- * The quota usage of a store. Immutable. <p>An entry counts as its key, headers and value plus {@link #ENTRY_BYTES}. A bucket counts as its configuration text plus {@link #BUCKET_BYTES}. Deduplication records count while retained: for the duplicate window, and at least 2 minutes for Holdfast clients.
+ * The quota usage of a store. Immutable.
+ *
+ * <p>An entry counts as its key, headers and value plus {@link #ENTRY_BYTES}. A bucket counts as
+ * its configuration text plus {@link #BUCKET_BYTES}. Deduplication records count while retained:
+ * for the duplicate window, and at least 2 minutes for Holdfast clients.
+ *
  * @param bytes the current usage
  * @param quota the limit, or {@link #NO_QUOTA}
  */
 public record StateUsage(long bytes, long quota) {
-  /**
- * The value for an unlimited quota.
- */
+  /** The value for an unlimited quota. */
   public static final long NO_QUOTA = -1;
 
-  /**
- * The memory overhead per entry, measured at 130 to 147 bytes with a million keys (ADR 007).
- */
+  /** The memory overhead per entry, measured at 130 to 147 bytes with a million keys (ADR 007). */
   public static final int ENTRY_BYTES = 150;
 
-  /**
- * The measured memory overhead of an empty bucket.
- */
+  /** The measured memory overhead of an empty bucket. */
   public static final int BUCKET_BYTES = 2_400;
 
-  /**
- * The memory overhead of a retained message ID, excluding its text.
- */
+  /** The memory overhead of a retained message ID, excluding its text. */
   public static final int ID_BYTES = 150;
 
-  /**
- * The memory overhead per Holdfast client, excluding its name and outcomes.
- */
+  /** The memory overhead per Holdfast client, excluding its name and outcomes. */
   public static final int CLIENT_BYTES = 350;
 
-  /**
- * The memory used by a stored request outcome.
- */
+  /** The memory used by a stored request outcome. */
   public static final int ANSWER_BYTES = 100;
 
-  /**
- * Returns the usage of an empty bucket with this configuration.
- */
+  /** Returns the usage of an empty bucket with this configuration. */
   public static long ofConfig(BucketConfig config) {
     long text = Names.utf8Length(config.name());
     text += Names.utf8Length(config.description());
@@ -62,8 +53,9 @@ public record StateUsage(long bytes, long quota) {
   }
 
   /**
- * Returns the usage of {@code entries} entries whose keys, headers and values total {@code bytes}.
- */
+   * Returns the usage of {@code entries} entries whose keys, headers and values total {@code
+   * bytes}.
+   */
   public static long ofEntries(long entries, long bytes) {
     return entries * ENTRY_BYTES + bytes;
   }

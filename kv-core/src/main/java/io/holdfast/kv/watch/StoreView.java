@@ -4,41 +4,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread-safe, lock-free view of all buckets. Each call observes the state at some instant during the call. This is advanced API.
+ * A thread-safe, lock-free view of all buckets. Each call observes the state at some instant during
+ * the call. This is advanced API.
  */
 public interface StoreView {
   /**
- * Returns the named bucket, or null if absent. The view stays readable after the bucket is deleted.
- */
+   * Returns the named bucket, or null if absent. The view stays readable after the bucket is
+   * deleted.
+   */
   @Nullable BucketView bucket(String name);
 
-  /**
- * Returns all bucket names in sorted order.
- */
+  /** Returns all bucket names in sorted order. */
   List<String> bucketNames();
 
-  /**
- * Returns the total usage and the quota.
- */
+  /** Returns the total usage and the quota. */
   StateUsage usage();
 
-  /**
- * Registers a listener for entries republished from now on.
- */
+  /** Registers a listener for entries republished from now on. */
   void addListener(RepublishListener listener);
 
   /**
- * Registers a callback for bucket creation, deletion and reconfiguration. It runs on the apply thread and must not block.
- */
+   * Registers a callback for bucket creation, deletion and reconfiguration. It runs on the apply
+   * thread and must not block.
+   */
   void addBucketsListener(Runnable changed);
 
-  /**
- * Unregisters a bucket callback. A call in progress may still finish.
- */
+  /** Unregisters a bucket callback. A call in progress may still finish. */
   void removeBucketsListener(Runnable changed);
 
-  /**
- * Unregisters a republish listener. A call in progress may still finish.
- */
+  /** Unregisters a republish listener. A call in progress may still finish. */
   void removeListener(RepublishListener listener);
 }

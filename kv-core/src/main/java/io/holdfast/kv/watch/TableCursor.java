@@ -14,7 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A cursor over an {@link EntryTable}. One consumer reads, the apply thread signals, and any thread may close or count. <p>They coordinate through {@link #signal}, which is {@link #READING} from the start of a read until caught up, {@link #ARMED} while waiting, {@link #CLOSED}, or the first matching revision written since the read began. Every match is thus either read or signalled, and a caught-up cursor can jump directly to the signalled revision.
+ * A cursor over an {@link EntryTable}. One consumer reads, the apply thread signals, and any thread
+ * may close or count.
+ *
+ * <p>They coordinate through {@link #signal}, which is {@link #READING} from the start of a read
+ * until caught up, {@link #ARMED} while waiting, {@link #CLOSED}, or the first matching revision
+ * written since the read began. Every match is thus either read or signalled, and a caught-up
+ * cursor can jump directly to the signalled revision.
  */
 final class TableCursor implements Cursor, Comparable<TableCursor> {
   private static final Logger log = LoggerFactory.getLogger(TableCursor.class);
@@ -36,21 +42,15 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
 
   private volatile long position;
 
-  /**
- * The compaction state before this cursor skipped any entry.
- */
+  /** The compaction state before this cursor skipped any entry. */
   private Losses relied = Losses.NONE;
 
-  /**
- * Whether the last read reached the end, so that the next can jump to the signalled revision.
- */
+  /** Whether the last read reached the end, so that the next can jump to the signalled revision. */
   private boolean caughtUp;
 
   private boolean delivered;
 
-  /**
- * Registers the cursor before choosing its start, so that concurrent writes are not missed.
- */
+  /** Registers the cursor before choosing its start, so that concurrent writes are not missed. */
   static Cursor open(EntryTable table, WatchOptions options, Runnable ready) {
     return new TableCursor(table, options, ready);
   }
@@ -74,9 +74,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     this.pendingCount = new PendingCount(this::count);
   }
 
-  /**
- * Orders cursors by creation, which keeps simulations deterministic.
- */
+  /** Orders cursors by creation, which keeps simulations deterministic. */
   @Override
   public int compareTo(TableCursor other) {
     return Long.compare(number, other.number);
@@ -133,9 +131,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     }
   }
 
-  /**
- * Signals a matching entry at {@code revision}. Apply thread only.
- */
+  /** Signals a matching entry at {@code revision}. Apply thread only. */
   void signal(long revision) {
     while (true) {
       // Read the signal before the position, which is always set before the cursor is armed.
@@ -181,8 +177,9 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
   }
 
   /**
- * Fills the batch from {@code now} and returns null, or adds nothing and returns a terminal result.
- */
+   * Fills the batch from {@code now} and returns null, or adds nothing and returns a terminal
+   * result.
+   */
   private @Nullable Batch readOn(Reading reading, PublishedState now) {
     long before = position;
     int taken = reading.entries.size();
@@ -205,9 +202,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     return end;
   }
 
-  /**
- * Reads up to {@code last}. Returns false if the batch filled up first.
- */
+  /** Reads up to {@code last}. Returns false if the batch filled up first. */
   private boolean readOn(Reading reading, long last) {
     long from = position + 1;
     for (StoredEntry next = scan.next(from, last); next != null; next = scan.next(from, last)) {
@@ -235,8 +230,9 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
   }
 
   /**
- * Counts matches written after {@code last}. They may have displaced unread entries, so the view is incomplete without them.
- */
+   * Counts matches written after {@code last}. They may have displaced unread entries, so the view
+   * is incomplete without them.
+   */
   private long countUnpublished(long last) {
     if (table.scan(filter).next(last + 1, Long.MAX_VALUE) == null) {
       return 0;
@@ -258,9 +254,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
     return count;
   }
 
-  /**
- * A batch being assembled.
- */
+  /** A batch being assembled. */
   private final class Reading {
     final List<Entry> entries = new ArrayList<>();
     private final int maxEntries;
@@ -272,9 +266,7 @@ final class TableCursor implements Cursor, Comparable<TableCursor> {
       this.maxBytes = maxBytes;
     }
 
-    /**
- * Returns whether the requested count was reached, which tells the consumer to read again.
- */
+    /** Returns whether the requested count was reached, which tells the consumer to read again. */
     boolean isComplete() {
       return entries.size() >= maxEntries;
     }

@@ -113,8 +113,7 @@ class CommandCodecTest {
     String damage = damage(bytes);
 
     assertTrue(
-        damage.startsWith("command batch at offset 0: found version 3, known are 1 and 2;"),
-        damage);
+        damage.startsWith("command batch at offset 0: found version 3, expected 1 and 2;"), damage);
   }
 
   @Test
@@ -127,7 +126,7 @@ class CommandCodecTest {
     String damage = damage(bytes);
 
     assertTrue(
-        damage.startsWith("command batch at offset 18: found command tag 99, known are 1 to 11;"),
+        damage.startsWith("command batch at offset 18: found command tag 99, expected 1 to 11;"),
         damage);
   }
 

@@ -21,7 +21,8 @@ class CopyTest {
       new BucketSource("a", List.of(new BucketSource.Mapping("$KV.a.>", "$KV.bench.>")), 0, 0);
 
   private final StateFixture bench =
-      StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(9).sources(List.of(SOURCE)));
+      StateFixture.with(
+          BucketConfig.builder(StateFixture.BUCKET).history(9).sources(List.of(SOURCE)));
 
   @Test
   void shouldTakeEachCopyOnce() {
@@ -57,7 +58,10 @@ class CopyTest {
   void shouldStayWhereItWasWhenTheWriteIsRefused() {
     bench.apply(
         new Command.UpdateBucket(
-            BucketConfig.builder(StateFixture.BUCKET).sources(List.of(SOURCE)).maxValueBytes(1).build()));
+            BucketConfig.builder(StateFixture.BUCKET)
+                .sources(List.of(SOURCE))
+                .maxValueBytes(1)
+                .build()));
 
     var refused = assertInstanceOf(Outcome.Refused.class, copy(1, 0, 3));
 

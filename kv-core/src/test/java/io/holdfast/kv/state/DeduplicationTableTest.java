@@ -57,7 +57,8 @@ class DeduplicationTableTest {
   void shouldTakeARetryWithALaterDeadlineForTheSameRequest() {
     bench.write(absent, request(1, 0), put);
     var retry =
-        new Command.Write(StateFixture.BUCKET, absent, List.of(put), request(1, 0), new LeaseTime(77));
+        new Command.Write(
+            StateFixture.BUCKET, absent, List.of(put), request(1, 0), new LeaseTime(77));
     assertEquals(1, written(bench.apply(retry)).firstRevision());
   }
 
@@ -79,7 +80,8 @@ class DeduplicationTableTest {
   @Test
   void shouldRememberRequestsLongerThanAShortWindow() {
     StateFixture brief =
-        StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).ttl(Duration.ofMillis(100)).history(2));
+        StateFixture.with(
+            BucketConfig.builder(StateFixture.BUCKET).ttl(Duration.ofMillis(100)).history(2));
     Outcome.Written first = written(brief.write(absent, request(1, 0), put));
     brief.tick(MEMORY.minusNanos(1));
     Outcome.Written again = written(brief.write(absent, request(1, 0), put));
@@ -90,7 +92,8 @@ class DeduplicationTableTest {
   @Test
   void shouldRememberRequestsForAWindowLongerThanUsual() {
     Duration window = MEMORY.multipliedBy(2);
-    StateFixture patient = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).duplicateWindow(window));
+    StateFixture patient =
+        StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).duplicateWindow(window));
     patient.write(List.of(), request(1, 0), put);
     patient.at(window.minusNanos(1)).write(List.of(), request(1, 0), put);
     assertEquals(1, patient.view().lastRevision());

@@ -95,7 +95,9 @@ class ExpiryTest {
   @Test
   void shouldRaiseATtlBelowThatOfMarkersWhereHistoryIsKept() {
     var marker = SECOND.multipliedBy(5);
-    var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(2).limitMarkerTtl(marker));
+    var bench =
+        StateFixture.with(
+            BucketConfig.builder(StateFixture.BUCKET).history(2).limitMarkerTtl(marker));
     put(bench, "a", SECOND);
     assertEquals(Ttl.of(marker), bench.latest("a").ttl());
   }

@@ -60,7 +60,9 @@ class LeaseTest {
 
   @Test
   void shouldGiveMarkersOfOwnedKeysTheLimitMarkerTtl() {
-    bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(Duration.ofSeconds(5)));
+    bench =
+        StateFixture.with(
+            BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(Duration.ofSeconds(5)));
     LeaseRef lease = bench.lease("l.x", TTL);
     bench.putOwned("lock", lease);
     bench.delete("l.x");
@@ -82,7 +84,8 @@ class LeaseTest {
   void shouldApplyARenewalThatComesInTheBatchOfTheTickBeforeIt() {
     bench.lease("l.x", TTL);
     Command renewal =
-        Command.Write.of(StateFixture.BUCKET, Operation.Put.of("l.x", Bytes.EMPTY).withTtl(Ttl.of(TTL)));
+        Command.Write.of(
+            StateFixture.BUCKET, Operation.Put.of("l.x", Bytes.EMPTY).withTtl(Ttl.of(TTL)));
     bench.at(TTL).apply(List.of(renewal, new Command.AdvanceTime(StateFixture.TERM)));
     assertFalse(bench.latest("l.x").isMarker());
   }

@@ -117,7 +117,8 @@ class LimitsTest {
     assertRefused(
         Code.PURGE_DISABLED,
         bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, ">", Long.MAX_VALUE, 0)));
-    assertRefused(Code.DELETE_DISABLED, bench.apply(new Command.RemoveRevision(StateFixture.BUCKET, 1)));
+    assertRefused(
+        Code.DELETE_DISABLED, bench.apply(new Command.RemoveRevision(StateFixture.BUCKET, 1)));
     assertEquals(1, bench.view().status().entries());
   }
 
@@ -128,7 +129,8 @@ class LimitsTest {
       bench.put(key, "1");
     }
     assertEquals(
-        new Outcome.Removed(1), bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, "a.*", 2, 0)));
+        new Outcome.Removed(1),
+        bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, "a.*", 2, 0)));
     assertEquals(
         new Outcome.Removed(2),
         bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, "a.*", Long.MAX_VALUE, 1)));
@@ -182,7 +184,8 @@ class LimitsTest {
     return bench.write(List.of(), MessageId.NONE, Operation.Put.of(key, Bytes.utf8(value)));
   }
 
-  private static void assertForbidden(StateFixture bench, BucketConfig.Builder config, String field) {
+  private static void assertForbidden(
+      StateFixture bench, BucketConfig.Builder config, String field) {
     Outcome outcome = bench.apply(new Command.UpdateBucket(config.build()));
     assertEquals(Refusal.of(Code.BUCKET_UPDATE_FORBIDDEN, field), StateFixture.refusal(outcome));
   }

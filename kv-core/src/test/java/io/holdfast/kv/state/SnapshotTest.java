@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SnapshotTest {
-  private final StateFixture bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(3));
+  private final StateFixture bench =
+      StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(3));
 
   @BeforeEach
   void fill() {

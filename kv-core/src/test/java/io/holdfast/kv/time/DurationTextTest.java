@@ -32,4 +32,16 @@ class DurationTextTest {
         Long.MAX_VALUE + "s", DurationText.of(Duration.ofSeconds(Long.MAX_VALUE, 999_000_000)));
     assertEquals(Long.MAX_VALUE + "s", DurationText.of(Duration.ofSeconds(Long.MAX_VALUE, 1)));
   }
+
+  @Test
+  void shouldRoundForDisplay() {
+    assertEquals("16.1 s", DurationText.display(Duration.ofNanos(16_130_157_463L)));
+    assertEquals("0 s", DurationText.display(Duration.ZERO));
+    assertEquals("7 ns", DurationText.display(Duration.ofNanos(7)));
+    assertEquals("-250 ms", DurationText.display(Duration.ofMillis(-250)));
+    assertEquals("90 s", DurationText.display(Duration.ofSeconds(90)));
+    assertEquals("5 min", DurationText.display(Duration.ofMinutes(5)));
+    assertEquals("1.5 h", DurationText.display(Duration.ofMinutes(90)));
+    assertEquals("7 d", DurationText.display(Duration.ofDays(7)));
+  }
 }

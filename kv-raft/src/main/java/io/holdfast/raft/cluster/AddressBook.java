@@ -1,6 +1,5 @@
 package io.holdfast.raft.cluster;
 
-import java.util.stream.Stream;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.link.LinkSecurity;
@@ -12,47 +11,44 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks peer addresses and removed members. Thread-safe. <p>Either the member list or the startup configuration can be stale after a node moves, so connections alternate between both addresses. The handshake verifies the peer's identity.
+ * Tracks peer addresses and removed members. Thread-safe.
+ *
+ * <p>Either the member list or the startup configuration can be stale after a node moves, so
+ * connections alternate between both addresses. The handshake verifies the peer's identity.
  */
 public final class AddressBook implements LinkSecurity.Names {
   private final Map<String, InetSocketAddress> configured;
   private final Map<Integer, Integer> attempts = new ConcurrentHashMap<>();
 
-  /**
- * Previous members by number. A removed node must stay reachable until it loses its vote.
- */
+  /** Previous members by number. A removed node must stay reachable until it loses its vote. */
   private final Map<Integer, ClusterNode> former = new ConcurrentHashMap<>();
 
   private volatile Roster roster;
 
-  /**
- * Empty until a Raft configuration has been read.
- */
+  /** Empty until a Raft configuration has been read. */
   private volatile Set<Member> voters = Set.of();
 
   /**
- * Creates an address book.
- * @param configured the addresses given at startup, by name
- * @param known the latest known member list
- */
+   * Creates an address book.
+   *
+   * @param configured the addresses given at startup, by name
+   * @param known the latest known member list
+   */
   public AddressBook(Map<String, InetSocketAddress> configured, Roster known) {
     this.configured = Map.copyOf(configured);
     this.roster = known;
   }
 
-  /**
- * Returns the latest known member list.
- */
+  /** Returns the latest known member list. */
   public Roster roster() {
     return roster;
   }
 
-  /**
- * Adopts a member list if it is newer, and returns whether it was.
- */
+  /** Adopts a member list if it is newer, and returns whether it was. */
   public synchronized boolean learn(Roster found) {
     if (found.version() <= roster.version()) {
       return false;
@@ -64,23 +60,17 @@ public final class AddressBook implements LinkSecurity.Names {
     return true;
   }
 
-  /**
- * Returns all current members.
- */
+  /** Returns all current members. */
   public Set<Member> members() {
     return roster.members();
   }
 
-  /**
- * Returns the permanent numbers of all current members.
- */
+  /** Returns the permanent numbers of all current members. */
   public Set<Integer> numbers() {
     return members().stream().map(Member::number).collect(Collectors.toUnmodifiableSet());
   }
 
-  /**
- * Returns the next address to try for {@code peer}, or null if unknown.
- */
+  /** Returns the next address to try for {@code peer}, or null if unknown. */
   public @Nullable InetSocketAddress find(Endpoint peer) {
     int number = Member.at(peer).number();
     List<InetSocketAddress> places = places(number);
@@ -108,23 +98,20 @@ public final class AddressBook implements LinkSecurity.Names {
     return places;
   }
 
-  /**
- * Records the voters of the latest Raft configuration entry.
- */
+  /** Records the voters of the latest Raft configuration entry. */
   public void voting(Set<Member> now) {
     voters = now;
   }
 
-  /**
- * Returns the voters, including the old ones during joint consensus.
- */
+  /** Returns the voters, including the old ones during joint consensus. */
   Set<Member> voters() {
     return voters;
   }
 
   /**
- * Returns the reason to reject {@code peer}, or null. A removed node is accepted while it is still a voter, because committing its removal may need its vote.
- */
+   * Returns the reason to reject {@code peer}, or null. A removed node is accepted while it is
+   * still a voter, because committing its removal may need its vote.
+   */
   public @Nullable String refusal(Endpoint peer) {
     Member who = Member.at(peer);
     return voters.contains(who) ? null : roster.refusal(who);
@@ -140,6 +127,19 @@ public final class AddressBook implements LinkSecurity.Names {
     return roster.nodes().stream().anyMatch(node -> node.name().equalsIgnoreCase(name));
   }
 
-/** Returns a peer's configured name for messages, with its incarnation if that is not the listed one. Unknown peers are described by their Raft identity. */
-public String nameOf(Endpoint peer) { return Stream.concat(roster.nodes().stream(), former.values().stream()).filter(node -> node.member().endpoint().getIp().equals(peer.getIp())).findFirst().map(node -> node.member().incarnation() == peer.getPort() ? node.name() : node.name() + " (incarnation " + peer.getPort() + ")").orElseGet(peer::toString); }
+  /**
+   * Returns a peer's configured name for messages, with its incarnation if that is not the listed
+   * one. Unknown peers are described by their Raft identity.
+   */
+  public String nameOf(Endpoint peer) {
+    return Stream.concat(roster.nodes().stream(), former.values().stream())
+        .filter(node -> node.member().endpoint().getIp().equals(peer.getIp()))
+        .findFirst()
+        .map(
+            node ->
+                node.member().incarnation() == peer.getPort()
+                    ? node.name()
+                    : node.name() + " (incarnation " + peer.getPort() + ")")
+        .orElseGet(peer::toString);
+  }
 }

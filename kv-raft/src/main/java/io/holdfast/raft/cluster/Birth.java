@@ -10,20 +10,23 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * A node's cluster bootstrap state, exchanged in the peer handshake. Encoded as a keyword followed by fields. Immutable.
+ * A node's cluster bootstrap state, exchanged in the peer handshake. Encoded as a keyword followed
+ * by fields. Immutable.
  */
 public sealed interface Birth {
   /**
- * Waiting to hear from all initial members.
- * @param place an ID shared by the nodes that bootstrap together
- * @param claim this node's random directory ID
- */
+   * Waiting to hear from all initial members.
+   *
+   * @param place an ID shared by the nodes that bootstrap together
+   * @param claim this node's random directory ID
+   */
   record Awaited(String place, long claim) implements Birth {}
 
   /**
- * Permanently committed to a set of directories.
- * @param claims the directory IDs of the initial members, by node number
- */
+   * Permanently committed to a set of directories.
+   *
+   * @param claims the directory IDs of the initial members, by node number
+   */
   record Agreed(SortedMap<Integer, Long> claims) implements Birth {
     /** Copies the map. */
     public Agreed {
@@ -34,9 +37,7 @@ public sealed interface Birth {
       return Long.valueOf(claim).equals(claims.get(number));
     }
 
-    /**
- * Derives the cluster ID from all directory IDs.
- */
+    /** Derives the cluster ID from all directory IDs. */
     Begun begun() {
       String all = "holdfast cluster of " + claimsText(claims);
       return new Begun(UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString());
@@ -44,9 +45,10 @@ public sealed interface Birth {
   }
 
   /**
- * Bootstrap is complete, so elections and writes may proceed.
- * @param id the unique cluster ID
- */
+   * Bootstrap is complete, so elections and writes may proceed.
+   *
+   * @param id the unique cluster ID
+   */
   record Begun(String id) implements Birth {}
 
   private static String claimsText(Map<Integer, Long> claims) {
@@ -66,9 +68,7 @@ public sealed interface Birth {
     return claims;
   }
 
-  /**
- * Returns the encoding used on disk and on the wire.
- */
+  /** Returns the encoding used on disk and on the wire. */
   default String text() {
     if (this instanceof Awaited awaited) {
       return "awaited " + awaited.place() + " " + Long.toHexString(awaited.claim());
@@ -78,17 +78,16 @@ public sealed interface Birth {
         : "begun " + ((Begun) this).id();
   }
 
-  /**
- * Returns the cluster ID in an encoded state, or an empty string before bootstrap completes.
- */
+  /** Returns the cluster ID in an encoded state, or an empty string before bootstrap completes. */
   static String idIn(String text) {
     return !text.isEmpty() && parse(text) instanceof Begun begun ? begun.id() : "";
   }
 
   /**
- * Parses {@link #text}.
- * @throws DamagedException if it is malformed or unsupported
- */
+   * Parses {@link #text}.
+   *
+   * @throws DamagedException if it is malformed or unsupported
+   */
   static Birth parse(String text) {
     String[] parts = text.split(" ", -1);
     try {

@@ -17,9 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Implements cluster administration on one node. Thread-safe.
- */
+/** Implements cluster administration on one node. Thread-safe. */
 public final class Cluster implements ClusterControl {
   private static final Logger logger = LoggerFactory.getLogger(Cluster.class);
 
@@ -35,11 +33,12 @@ public final class Cluster implements ClusterControl {
   private final FullDiskLeaderTransfer fullDiskTransfer;
 
   /**
- * Creates the cluster controls.
- * @param directories the ID shared by the members' directories
- * @param id supplies the cluster ID chosen at bootstrap
- * @param ownAddress the configured peer address, or null to use the member list
- */
+   * Creates the cluster controls.
+   *
+   * @param directories the ID shared by the members' directories
+   * @param id supplies the cluster ID chosen at bootstrap
+   * @param ownAddress the configured peer address, or null to use the member list
+   */
   public Cluster(
       String directories,
       Supplier<String> id,
@@ -58,9 +57,7 @@ public final class Cluster implements ClusterControl {
     this.fullDiskTransfer = new FullDiskLeaderTransfer(book, log, peerClient, desk);
   }
 
-  /**
- * Runs membership maintenance. Call a few times a second, from one thread at a time.
- */
+  /** Runs membership maintenance. Call a few times a second, from one thread at a time. */
   public void look() {
     // Stay connected to all peers, so that any node can report cluster status.
     for (Member member : book.members()) {
@@ -73,23 +70,17 @@ public final class Cluster implements ClusterControl {
     fullDiskTransfer.poll();
   }
 
-  /**
- * Fails pending removals. Call after the last {@link #look}.
- */
+  /** Fails pending removals. Call after the last {@link #look}. */
   public void close() {
     removals.close();
   }
 
-  /**
- * Publishes this node's client address to its peers.
- */
+  /** Publishes this node's client address to its peers. */
   public void announce(String address) {
     desk.announce(address);
   }
 
-  /**
- * Returns the handler for membership requests from peers.
- */
+  /** Returns the handler for membership requests from peers. */
   public ClusterDesk desk() {
     return desk;
   }
@@ -142,8 +133,9 @@ public final class Cluster implements ClusterControl {
   }
 
   /**
- * Waits for the node to lose its vote, unless it is this node, which its peers stop responding to.
- */
+   * Waits for the node to lose its vote, unless it is this node, which its peers stop responding
+   * to.
+   */
   private CompletableFuture<Void> departure(RemovalCheck removal) {
     logger.info("Removing node {} from the cluster", removal.name());
     return removal.number() == log.self().number()

@@ -13,9 +13,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Handles membership and health requests from peers. Thread-safe.
- */
+/** Handles membership and health requests from peers. Thread-safe. */
 public final class ClusterDesk {
   private static final Logger logger = LoggerFactory.getLogger(ClusterDesk.class);
 
@@ -26,7 +24,6 @@ public final class ClusterDesk {
   private final String release;
   private volatile String clients = "";
 
-  
   ClusterDesk(
       ClusterLog log,
       MemberListUpdater edits,
@@ -40,9 +37,7 @@ public final class ClusterDesk {
     this.release = version == null ? "development" : version;
   }
 
-  /**
- * Handles an encoded {@link PeerQuestion}. The response may be delivered on any thread.
- */
+  /** Handles an encoded {@link PeerQuestion}. The response may be delivered on any thread. */
   public void answer(byte[] question, Consumer<byte[]> to) {
     CompletableFuture<Answer> answer;
     try {
@@ -59,9 +54,7 @@ public final class ClusterDesk {
             .thenAccept(each -> to.accept(PeerQuestion.encode(each)));
   }
 
-  /**
- * Sets the client address reported in health responses.
- */
+  /** Sets the client address reported in health responses. */
   void announce(String address) {
     clients = address;
   }
@@ -79,9 +72,7 @@ public final class ClusterDesk {
     return CompletableFuture.completedFuture(health());
   }
 
-  /**
- * Updates the address of a peer that the leader may no longer be able to reach.
- */
+  /** Updates the address of a peer that the leader may no longer be able to reach. */
   private CompletableFuture<Answer> hasMoved(PeerQuestion.HaveMoved moved) {
     var to = InetSocketAddress.createUnresolved(moved.host(), moved.port());
     return edits
@@ -90,7 +81,9 @@ public final class ClusterDesk {
               ClusterNode node = roster.node(moved.member().number()).orElse(null);
               if (node == null || !node.member().equals(moved.member())) {
                 throw new InvalidArgumentException(
-                    "cannot update the address of " + log.nameOf(moved.member()) + ": it is not a cluster member");
+                    "cannot update the address of "
+                        + log.nameOf(moved.member())
+                        + ": it is not a cluster member");
               }
               return roster.moved(node.name(), to);
             })
@@ -123,21 +116,24 @@ public final class ClusterDesk {
       return refused(true, "node " + log.nameOf(to) + " is already the leader");
     }
     if (!log.voters().now().contains(to)) {
-      return refused(true, "node " + log.nameOf(to) + " cannot become leader because it is not a voter yet");
+      return refused(
+          true, "node " + log.nameOf(to) + " cannot become leader because it is not a voter yet");
     }
     if (!log.voters().reaches(to)) {
-      return refused(false, "node " + log.nameOf(to) + " cannot become leader because it is unreachable");
+      return refused(
+          false, "node " + log.nameOf(to) + " cannot become leader because it is unreachable");
     }
     String reason = log.voters().transfer(to);
-    logger.info("Transferring leadership to {}{}", log.nameOf(to), reason == null ? "" : " failed: " + reason);
+    logger.info(
+        "Transferring leadership to {}{}",
+        log.nameOf(to),
+        reason == null ? "" : " failed: " + reason);
     return reason == null
         ? CompletableFuture.completedFuture(new Answer.Done())
         : refused(false, "could not transfer leadership to " + log.nameOf(to) + ": " + reason);
   }
 
-  /**
- * Binds a member to the first directory that joins as it. Idempotent (guarantee G13).
- */
+  /** Binds a member to the first directory that joins as it. Idempotent (guarantee G13). */
   private CompletableFuture<Answer> mayJoin(Member member, long claim) {
     return edits
         .edit(
@@ -146,14 +142,17 @@ public final class ClusterDesk {
               ClusterNode node = roster.node(member.number()).orElse(null);
               if (against != null || node == null || !node.member().equals(member)) {
                 throw new InvalidArgumentException(
-                    against != null ? against : "the member list does not contain " + log.nameOf(member));
+                    against != null
+                        ? against
+                        : "the member list does not contain " + log.nameOf(member));
               }
               if (node.claim() == claim) {
                 return roster;
               }
               if (node.claim() != 0) {
                 throw new InvalidArgumentException(
-                    ("another directory has joined as node '%s' with this token: if it was lost, run" + " 'holdfast cluster heal' to get a new token")
+                    ("another directory has joined as node '%s' with this token: if it was lost, run"
+                            + " 'holdfast cluster heal' to get a new token")
                         .formatted(node.name()));
               }
               return roster.claimed(node, claim);

@@ -9,33 +9,21 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The log operations needed for membership management. Thread-safe.
- */
+/** The log operations needed for membership management. Thread-safe. */
 public interface ClusterLog {
-  /**
- * Returns this node's identity.
- */
+  /** Returns this node's identity. */
   Member self();
 
-  /**
- * Returns the leader of {@link #term}, or null if unknown.
- */
+  /** Returns the leader of {@link #term}, or null if unknown. */
   @Nullable Member leader();
 
-  /**
- * Returns the highest term in which a leader was known.
- */
+  /** Returns the highest term in which a leader was known. */
   long term();
 
-  /**
- * Returns the last applied log index.
- */
+  /** Returns the last applied log index. */
   long appliedIndex();
 
-  /**
- * Returns whether the log has disk space to grow.
- */
+  /** Returns whether the log has disk space to grow. */
   boolean hasRoom();
 
   /** See {@link io.holdfast.kv.log.CommandLog#submit}. */
@@ -50,12 +38,13 @@ public interface ClusterLog {
   /** See {@link Voters}. */
   Voters voters();
 
-  /**
- * Returns whether this node is leader and has applied all entries of earlier terms.
- */
+  /** Returns whether this node is leader and has applied all entries of earlier terms. */
   default boolean leads() {
     return self().equals(leader());
   }
 
-/** Returns a member's name for messages. The default is its Raft identity. */ default String nameOf(Member member) { return member.toString(); }
+  /** Returns a member's name for messages. The default is its Raft identity. */
+  default String nameOf(Member member) {
+    return member.toString();
+  }
 }

@@ -7,30 +7,29 @@ import java.util.regex.Pattern;
 
 /**
  * An entry in the member list. Immutable.
+ *
  * @param name 1 to 64 letters, digits, '-' and '_'
  * @param member the Raft identity
  * @param host the peer host name or IP address
  * @param port the peer port, from 1 to 65535
- * @param claim the ID of the directory that joined as this node, or 0 if none has or it is an initial member
+ * @param claim the ID of the directory that joined as this node, or 0 if none has or it is an
+ *     initial member
  */
 public record ClusterNode(String name, Member member, String host, int port, long claim) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,63}");
 
-  /**
- * Validates the name and address.
- */
+  /** Validates the name and address. */
   public ClusterNode {
     checkName(name);
     checkAddress(name, host, port);
   }
 
-  /**
- * Validates a node name.
- */
+  /** Validates a node name. */
   public static void checkName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new InvalidArgumentException(
-          ("invalid node name '%s': expected 1 to 64 letters, digits, '-' and '_', " + "starting with a letter or digit")
+          ("invalid node name '%s': expected 1 to 64 letters, digits, '-' and '_', "
+                  + "starting with a letter or digit")
               .formatted(name));
     }
   }
@@ -47,21 +46,16 @@ public record ClusterNode(String name, Member member, String host, int port, lon
     }
   }
 
-  
   static ClusterNode at(String name, Member member, InetSocketAddress address) {
     return new ClusterNode(name, member, address.getHostString(), address.getPort(), 0);
   }
 
-  /**
- * Returns the unresolved address, so that DNS is queried on each connection.
- */
+  /** Returns the unresolved address, so that DNS is queried on each connection. */
   public InetSocketAddress unresolved() {
     return InetSocketAddress.createUnresolved(host, port);
   }
 
-  /**
- * Returns the peer address as {@code HOST:PORT}.
- */
+  /** Returns the peer address as {@code HOST:PORT}. */
   public String address() {
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
   }

@@ -18,7 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bootstraps a cluster by having its initial members agree on their directory IDs before any vote. This makes the cluster ID unique, even on reused addresses, and prevents a member from returning with an empty directory (guarantee G13). <p>First, a node that has received all IDs commits to them durably. Second, once all nodes have committed to the same IDs, bootstrap is complete. Raft messages pass only between nodes that have completed it, so every peer can later detect a lost directory. <p>Thread-safe. State is persisted under the monitor.
+ * Bootstraps a cluster by having its initial members agree on their directory IDs before any vote.
+ * This makes the cluster ID unique, even on reused addresses, and prevents a member from returning
+ * with an empty directory (guarantee G13).
+ *
+ * <p>First, a node that has received all IDs commits to them durably. Second, once all nodes have
+ * committed to the same IDs, bootstrap is complete. Raft messages pass only between nodes that have
+ * completed it, so every peer can later detect a lost directory.
+ *
+ * <p>Thread-safe. State is persisted under the monitor.
  */
 public final class Founding implements Belonging {
   private static final Logger logger = LoggerFactory.getLogger(Founding.class);
@@ -34,12 +42,14 @@ public final class Founding implements Belonging {
   private boolean replaced;
 
   /**
- * Resumes bootstrap from a stored state.
- * @param self this node's number
- * @param founders the initial members' numbers; ignored after agreement
- * @param persist persists the encoded state
- * @param onReplaced called once if the cluster bootstrapped with a different directory for this node; must stop the node asynchronously
- */
+   * Resumes bootstrap from a stored state.
+   *
+   * @param self this node's number
+   * @param founders the initial members' numbers; ignored after agreement
+   * @param persist persists the encoded state
+   * @param onReplaced called once if the cluster bootstrapped with a different directory for this
+   *     node; must stop the node asynchronously
+   */
   public Founding(
       int self,
       Set<Integer> founders,
@@ -110,7 +120,8 @@ public final class Founding implements Belonging {
     if (birth instanceof Awaited mine) {
       if (!mine.place().equals(theirs.place())) {
         return new Apart(
-            "the nodes are bootstrapping different clusters: start both with the same list " + "of nodes, and either both with empty directories or both with their data");
+            "the nodes are bootstrapping different clusters: start both with the same list "
+                + "of nodes, and either both with empty directories or both with their data");
       }
       claims.put(number, theirs.claim());
       commitIfAllReceived();
@@ -119,7 +130,8 @@ public final class Founding implements Belonging {
     return birth instanceof Agreed mine && mine.has(number, theirs.claim())
         ? NOT_BEGUN
         : new Apart(
-            "the peer has a new data directory instead of its original one: if that was " + "lost, replace the node with 'holdfast cluster heal'");
+            "the peer has a new data directory instead of its original one: if that was "
+                + "lost, replace the node with 'holdfast cluster heal'");
   }
 
   private void commitIfAllReceived() {
@@ -153,7 +165,8 @@ public final class Founding implements Belonging {
 
   private Verdict apart(Begun theirs) {
     return new Apart(
-        ("the peer belongs to cluster %s and this node to %s: one was started on another" + " cluster's data directory; check both")
+        ("the peer belongs to cluster %s and this node to %s: one was started on another"
+                + " cluster's data directory; check both")
             .formatted(theirs.id(), idOf(birth).id()));
   }
 
@@ -162,8 +175,11 @@ public final class Founding implements Belonging {
       replaced = true;
       onReplaced.accept(
           new DirectoryRefusedException(
-              "the cluster was bootstrapped with a different data directory for this node: if" + " that was lost, run 'holdfast cluster heal' and start with the token it " + "prints; to create a new cluster, give every node an empty directory"));
+              "the cluster was bootstrapped with a different data directory for this node: if"
+                  + " that was lost, run 'holdfast cluster heal' and start with the token it "
+                  + "prints; to create a new cluster, give every node an empty directory"));
     }
-    return new Apart("the peer's cluster was bootstrapped with a different data directory for this " + "node");
+    return new Apart(
+        "the peer's cluster was bootstrapped with a different data directory for this " + "node");
   }
 }

@@ -12,14 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership from a node with a full disk, which would reject writes for the whole cluster, to a voter with free space if there is one (guarantee G15). Nodes being removed are excluded because they may be stopped at any time. Calls to {@link #poll} must not overlap.
+ * Transfers leadership from a node with a full disk, which would reject writes for the whole
+ * cluster, to a voter with free space if there is one (guarantee G15). Nodes being removed are
+ * excluded because they may be stopped at any time. Calls to {@link #poll} must not overlap.
  */
 final class FullDiskLeaderTransfer {
   private static final Logger logger = LoggerFactory.getLogger(FullDiskLeaderTransfer.class);
 
   /**
- * In polls, at five per second. The initial delay lets a snapshot free space; retries are spaced out because transfers stall writes.
- */
+   * In polls, at five per second. The initial delay lets a snapshot free space; retries are spaced
+   * out because transfers stall writes.
+   */
   private static final int FIRST_POLL = 5;
 
   private static final int POLLS_BETWEEN_ATTEMPTS = 25;
@@ -31,16 +34,15 @@ final class FullDiskLeaderTransfer {
   private final AtomicBoolean busy = new AtomicBoolean();
   private int polls; // confined to poll()
 
-  FullDiskLeaderTransfer(AddressBook book, ClusterLog log, PeerClient peerClient, ClusterDesk handler) {
+  FullDiskLeaderTransfer(
+      AddressBook book, ClusterLog log, PeerClient peerClient, ClusterDesk handler) {
     this.book = book;
     this.log = log;
     this.peerClient = peerClient;
     this.handler = handler;
   }
 
-  /**
- * Starts a transfer if one is due. Call a few times a second.
- */
+  /** Starts a transfer if one is due. Call a few times a second. */
   void poll() {
     if (!log.leads() || log.hasRoom()) {
       polls = 0;
@@ -70,7 +72,8 @@ final class FullDiskLeaderTransfer {
         .map(
             each -> {
               logger.warn(
-                  "The leader's disk is full; transferring leadership to {}, which has free space", log.nameOf(each.getKey()));
+                  "The leader's disk is full; transferring leadership to {}, which has free space",
+                  log.nameOf(each.getKey()));
               return handler.transferLeadership(each.getKey());
             })
         .orElseGet(

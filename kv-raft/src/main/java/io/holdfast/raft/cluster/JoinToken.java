@@ -9,7 +9,10 @@ import java.util.Base64;
 import java.util.zip.CRC32C;
 
 /**
- * The information that a new node needs to join a cluster. It is not a secret: the cluster must still admit the node, and admits only one directory. This is advanced API; applications pass the token as a string.
+ * The information that a new node needs to join a cluster. It is not a secret: the cluster must
+ * still admit the node, and admits only one directory. This is advanced API; applications pass the
+ * token as a string.
+ *
  * @param cluster the ID shared by the members' directories
  * @param birth the unique cluster ID
  * @param number the new node's number
@@ -18,29 +21,24 @@ import java.util.zip.CRC32C;
 public record JoinToken(String cluster, String birth, int number, Roster roster) {
   private static final String MARK = "hfjoin2.";
 
-  /**
- * Checks that the cluster has bootstrapped and that the node is in the list.
- */
+  /** Checks that the cluster has bootstrapped and that the node is in the list. */
   public JoinToken {
     if (birth.isEmpty()) {
       throw new InvalidArgumentException(
-          "cannot join a cluster that has not bootstrapped: start all of its initial " + "nodes first");
+          "cannot join a cluster that has not bootstrapped: start all of its initial "
+              + "nodes first");
     }
     if (roster.node(number).isEmpty()) {
       throw new InvalidArgumentException("the join token's member list has no node " + number);
     }
   }
 
-  /**
- * Returns the node that this token is for.
- */
+  /** Returns the node that this token is for. */
   public ClusterNode self() {
     return roster.node(number).orElseThrow();
   }
 
-  /**
- * Returns the token as a string of letters, digits, '.', '-' and '_'.
- */
+  /** Returns the token as a string of letters, digits, '.', '-' and '_'. */
   public String text() {
     byte[] content =
         "%s\n%s\n%d\n%d\n%s"
@@ -52,16 +50,19 @@ public record JoinToken(String cluster, String birth, int number, Roster roster)
   }
 
   /**
- * Parses a token.
- * @param text the result of {@link #text}
- * @return the token
- * @throws InvalidArgumentException if the text is malformed or truncated
- */
+   * Parses a token.
+   *
+   * @param text the result of {@link #text}
+   * @return the token
+   * @throws InvalidArgumentException if the text is malformed or truncated
+   */
   public static JoinToken parse(String text) {
     String trimmed = text.strip();
     if (!trimmed.startsWith(MARK)) {
       throw new InvalidArgumentException(
-          "invalid join token: expected one that starts with '" + MARK + "', as printed by 'cluster add' or 'cluster heal'");
+          "invalid join token: expected one that starts with '"
+              + MARK
+              + "', as printed by 'cluster add' or 'cluster heal'");
     }
     try {
       var all = ByteBuffer.wrap(Base64.getUrlDecoder().decode(trimmed.substring(MARK.length())));

@@ -14,7 +14,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Obtains the cluster's permission before a new node participates in Raft. A token admits one directory, so a node that has lost its votes and log cannot reuse its identity (guarantee G13).
+ * Obtains the cluster's permission before a new node participates in Raft. A token admits one
+ * directory, so a node that has lost its votes and log cannot reuse its identity (guarantee G13).
  */
 public final class Joining {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
@@ -23,11 +24,12 @@ public final class Joining {
   private Joining() {}
 
   /**
- * Polls the nodes listed in the token until one gives a final response.
- * @param claim this node's directory ID
- * @throws DirectoryRefusedException if the cluster rejects the node
- * @throws UnavailableException if {@code wait} elapses first
- */
+   * Polls the nodes listed in the token until one gives a final response.
+   *
+   * @param claim this node's directory ID
+   * @throws DirectoryRefusedException if the cluster rejects the node
+   * @throws UnavailableException if {@code wait} elapses first
+   */
   public static void await(PeerLink link, JoinToken token, long claim, Duration wait) {
     long end = System.nanoTime() + wait.toNanos();
     String last = "no other node was reached";

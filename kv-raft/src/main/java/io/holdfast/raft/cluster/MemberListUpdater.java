@@ -6,9 +6,7 @@ import io.holdfast.kv.command.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/**
- * Updates the replicated member list with a compare-and-set loop. Thread-safe.
- */
+/** Updates the replicated member list with a compare-and-set loop. Thread-safe. */
 final class MemberListUpdater {
   private static final int ATTEMPTS = 5;
 
@@ -20,16 +18,12 @@ final class MemberListUpdater {
     this.log = log;
   }
 
-  /**
- * Applies {@code change} and completes with the new list, or with the exception it throws.
- */
+  /** Applies {@code change} and completes with the new list, or with the exception it throws. */
   CompletableFuture<Roster> edit(UnaryOperator<Roster> change) {
     return edit(change, ATTEMPTS);
   }
 
-  /**
- * Reads the member list linearizably.
- */
+  /** Reads the member list linearizably. */
   CompletableFuture<Roster> read() {
     return log.readBarrier()
         .thenApply(
@@ -37,7 +31,8 @@ final class MemberListUpdater {
               Roster now = book.roster();
               if (now.version() == 0) {
                 throw new UnavailableException(
-                    "the member list has not been written yet: try again when the cluster has a " + "leader");
+                    "the member list has not been written yet: try again when the cluster has a "
+                        + "leader");
               }
               return now;
             });
@@ -69,6 +64,7 @@ final class MemberListUpdater {
         ? edit(change, attempts - 1)
         : CompletableFuture.failedFuture(
             new UnavailableException(
-                "the member list keeps being modified concurrently; this change was not " + "applied: try again"));
+                "the member list keeps being modified concurrently; this change was not "
+                    + "applied: try again"));
   }
 }

@@ -3,19 +3,18 @@ package io.holdfast.raft.cluster;
 import io.holdfast.kv.InvalidArgumentException;
 import java.net.InetSocketAddress;
 
-/**
- * Parses peer addresses.
- */
+/** Parses peer addresses. */
 public final class PeerAddress {
   private static final int LARGEST_PORT = 65_535;
 
   private PeerAddress() {}
 
   /**
- * Parses {@code HOST:PORT}, with IPv6 addresses in brackets, without resolving the host.
- * @param who describes the address in error messages
- * @throws InvalidArgumentException if the text is malformed
- */
+   * Parses {@code HOST:PORT}, with IPv6 addresses in brackets, without resolving the host.
+   *
+   * @param who describes the address in error messages
+   * @throws InvalidArgumentException if the text is malformed
+   */
   public static InetSocketAddress parse(String who, String text) {
     int colon = text.lastIndexOf(':');
     int port = colon < 1 ? 0 : port(text.substring(colon + 1));
@@ -28,9 +27,7 @@ public final class PeerAddress {
         text.substring(0, colon).replaceAll("^\\[|\\]$", ""), port);
   }
 
-  /**
- * Returns the port, or 0 if invalid.
- */
+  /** Returns the port, or 0 if invalid. */
   private static int port(String text) {
     try {
       int port = Integer.parseInt(text);

@@ -13,9 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends membership requests to peers. Thread-safe.
- */
+/** Sends membership requests to peers. Thread-safe. */
 final class PeerClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -25,14 +23,15 @@ final class PeerClient {
     this.log = log;
   }
 
-  /**
- * Collects the health of the members that respond. Never fails.
- */
+  /** Collects the health of the members that respond. Never fails. */
   CompletableFuture<Map<Member, Answer.Health>> health(Collection<Member> members) {
     var response = new ConcurrentHashMap<Member, Answer.Health>();
     return CompletableFuture.allOf(
             members.stream()
-                .map(each -> send(each, new PeerQuestion.HowAreYou()).handle(collectInto(each, response)))
+                .map(
+                    each ->
+                        send(each, new PeerQuestion.HowAreYou())
+                            .handle(collectInto(each, response)))
                 .toArray(CompletableFuture<?>[]::new))
         .thenApply(all -> response);
   }
@@ -44,8 +43,9 @@ final class PeerClient {
   }
 
   /**
- * Sends a request. Fails as unavailable without a response, although the peer may have received it.
- */
+   * Sends a request. Fails as unavailable without a response, although the peer may have received
+   * it.
+   */
   CompletableFuture<Answer> send(Member member, PeerQuestion question) {
     var response = new CompletableFuture<Answer>();
     log.ask(
@@ -64,13 +64,16 @@ final class PeerClient {
 
           @Override
           public void notSent(String reason) {
-            response.completeExceptionally(new UnavailableException("node " + log.nameOf(member) + " is unreachable: " + reason));
+            response.completeExceptionally(
+                new UnavailableException(
+                    "node " + log.nameOf(member) + " is unreachable: " + reason));
           }
 
           @Override
           public void lost(String reason) {
             response.completeExceptionally(
-                new UnavailableException("node " + log.nameOf(member) + " did not answer: " + reason));
+                new UnavailableException(
+                    "node " + log.nameOf(member) + " did not answer: " + reason));
           }
         });
     return response;

@@ -13,46 +13,35 @@ import java.util.Set;
  * A membership or health request between peers, encoded as {@link #MARK}, a type byte and fields.
  */
 public sealed interface PeerQuestion {
-  /**
- * The first byte, which distinguishes this from a forwarded batch.
- */
+  /** The first byte, which distinguishes this from a forwarded batch. */
   int MARK = 0xC1;
 
-  /**
- * Requests a health report.
- */
+  /** Requests a health report. */
   record HowAreYou() implements PeerQuestion {}
 
-  /**
- * Requests a leadership transfer to {@code to}.
- */
+  /** Requests a leadership transfer to {@code to}. */
   record LetLead(Member to) implements PeerQuestion {}
 
-  /**
- * Requests that the directory with ID {@code claim} be admitted as {@code member}.
- */
+  /** Requests that the directory with ID {@code claim} be admitted as {@code member}. */
   record MayJoin(Member member, long claim) implements PeerQuestion {}
 
-  /**
- * Reports the sender's new peer address.
- */
+  /** Reports the sender's new peer address. */
   record HaveMoved(Member member, String host, int port) implements PeerQuestion {}
 
-  /**
- * A response to a request.
- */
+  /** A response to a request. */
   sealed interface Answer {
     /**
- * A node's health report.
- * @param term the highest known term
- * @param leads whether the node is leader
- * @param voters the voters, or empty if it is not leader
- * @param coming the target voters of a configuration change in progress
- * @param applied the last applied index
- * @param room whether the log has disk space to grow
- * @param release the software version
- * @param clients the client address, or empty if none
- */
+     * A node's health report.
+     *
+     * @param term the highest known term
+     * @param leads whether the node is leader
+     * @param voters the voters, or empty if it is not leader
+     * @param coming the target voters of a configuration change in progress
+     * @param applied the last applied index
+     * @param room whether the log has disk space to grow
+     * @param release the software version
+     * @param clients the client address, or empty if none
+     */
     record Health(
         long term,
         boolean leads,
@@ -70,28 +59,23 @@ public sealed interface PeerQuestion {
       }
     }
 
-    /**
- * The request succeeded.
- */
+    /** The request succeeded. */
     record Done() implements Answer {}
 
     /**
- * The request was rejected.
- * @param forGood whether retrying is pointless
- */
+     * The request was rejected.
+     *
+     * @param forGood whether retrying is pointless
+     */
     record Refused(boolean forGood, String why) implements Answer {}
   }
 
-  /**
- * Returns whether {@code bytes} encode a request of this type.
- */
+  /** Returns whether {@code bytes} encode a request of this type. */
   static boolean is(byte[] bytes) {
     return bytes.length > 0 && (bytes[0] & 0xff) == MARK;
   }
 
-  /**
- * Encodes this request.
- */
+  /** Encodes this request. */
   default byte[] encode() {
     var out = new BinaryWriter(32);
     out.u8(MARK);
@@ -114,9 +98,10 @@ public sealed interface PeerQuestion {
   }
 
   /**
- * Decodes a request.
- * @throws DamagedException if it is malformed or unsupported
- */
+   * Decodes a request.
+   *
+   * @throws DamagedException if it is malformed or unsupported
+   */
   static PeerQuestion read(byte[] bytes) {
     var in = new BinaryReader("peer request", ByteBuffer.wrap(bytes));
     in.u8();
@@ -133,9 +118,7 @@ public sealed interface PeerQuestion {
     return question;
   }
 
-  /**
- * Encodes a response.
- */
+  /** Encodes a response. */
   static byte[] encode(Answer answer) {
     var out = new BinaryWriter(64);
     out.u8(MARK);
@@ -160,9 +143,10 @@ public sealed interface PeerQuestion {
   }
 
   /**
- * Decodes a response.
- * @throws DamagedException if it is malformed or unsupported
- */
+   * Decodes a response.
+   *
+   * @throws DamagedException if it is malformed or unsupported
+   */
   static Answer answer(byte[] bytes) {
     var in = new BinaryReader("peer response", ByteBuffer.wrap(bytes));
     int mark = in.u8();

@@ -10,12 +10,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Waits until removed nodes have lost their votes and can be stopped safely. Thread-safe, but calls to {@link #poll} must not overlap.
+ * Waits until removed nodes have lost their votes and can be stopped safely. Thread-safe, but calls
+ * to {@link #poll} must not overlap.
  */
 final class PendingRemovals {
-  /**
- * 30 seconds at five polls per second.
- */
+  /** 30 seconds at five polls per second. */
   private static final int MAX_POLLS = 150;
 
   private static final class Departure {
@@ -41,9 +40,7 @@ final class PendingRemovals {
     this.handler = handler;
   }
 
-  /**
- * Completes when the node is no longer a voter, or fails after 30 seconds.
- */
+  /** Completes when the node is no longer a voter, or fails after 30 seconds. */
   CompletableFuture<Void> of(int number) {
     var departure = new Departure(number);
     awaited.add(departure);
@@ -53,9 +50,7 @@ final class PendingRemovals {
     return departure.over;
   }
 
-  /**
- * Fails all pending waits.
- */
+  /** Fails all pending waits. */
   void close() {
     closed = true;
     failAll();
@@ -71,7 +66,8 @@ final class PendingRemovals {
     awaited.remove(departure);
     departure.over.completeExceptionally(
         new IndeterminateException(
-            ("the node is being removed but may still be a voter (%s): keep it running until " + "it disappears from the cluster status")
+            ("the node is being removed but may still be a voter (%s): keep it running until "
+                    + "it disappears from the cluster status")
                 .formatted(reason)));
   }
 
@@ -80,9 +76,7 @@ final class PendingRemovals {
     departure.over.complete(null);
   }
 
-  /**
- * Checks the leader's voter set. Call a few times a second.
- */
+  /** Checks the leader's voter set. Call a few times a second. */
   void poll() {
     for (Departure each : awaited) {
       if (++each.polls > MAX_POLLS) {

@@ -1,6 +1,5 @@
 package io.holdfast.raft.cluster;
 
-import java.util.List;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.raft.engine.Member;
@@ -8,6 +7,7 @@ import io.holdfast.raft.engine.Voters;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles the Raft configuration with the member list, one step at a time. The leader changes voters, and each node updates its own address. A new leader resumes unfinished work. Calls to {@link #poll} must not overlap.
+ * Reconciles the Raft configuration with the member list, one step at a time. The leader changes
+ * voters, and each node updates its own address. A new leader resumes unfinished work. Calls to
+ * {@link #poll} must not overlap.
  */
 final class Reconciler {
   private static final Logger logger = LoggerFactory.getLogger(Reconciler.class);
@@ -30,20 +32,17 @@ final class Reconciler {
   private final AtomicBoolean busy = new AtomicBoolean();
   private volatile String lastFailure = "";
 
-  /**
- * The previous voters, while a change may be in progress.
- */
+  /** The previous voters, while a change may be in progress. */
   private volatile Set<Member> before = Set.of();
 
-  /**
- * The target voters of the change in progress.
- */
+  /** The target voters of the change in progress. */
   private volatile Set<Member> coming = Set.of();
 
   /**
- * Creates a reconciler.
- * @param ownAddress the configured peer address, or null to use the member list
- */
+   * Creates a reconciler.
+   *
+   * @param ownAddress the configured peer address, or null to use the member list
+   */
   Reconciler(
       AddressBook book,
       ClusterLog log,
@@ -58,8 +57,9 @@ final class Reconciler {
   }
 
   /**
- * Returns all voters, or an empty set if not leader. During joint consensus JRaft reports only the new voters, so this adds the old ones, even if a previous leader started the change.
- */
+   * Returns all voters, or an empty set if not leader. During joint consensus JRaft reports only
+   * the new voters, so this adds the old ones, even if a previous leader started the change.
+   */
   Set<Member> voters() {
     Set<Member> now = log.voters().now();
     if (now.isEmpty()) {
@@ -71,14 +71,11 @@ final class Reconciler {
     return all;
   }
 
-  
   Set<Member> coming() {
     return coming;
   }
 
-  /**
- * Starts the next step unless one is running. Never blocks.
- */
+  /** Starts the next step unless one is running. Never blocks. */
   void poll() {
     if (!busy.compareAndSet(false, true)) {
       return;
@@ -93,9 +90,7 @@ final class Reconciler {
     }
   }
 
-  /**
- * Returns whether a step was started that will reset {@link #busy}.
- */
+  /** Returns whether a step was started that will reset {@link #busy}. */
   private boolean begin() {
     Roster roster = book.roster();
     if (log.leads()) {
@@ -105,7 +100,8 @@ final class Reconciler {
   }
 
   private boolean writeFirst(Roster founding) {
-    return track(log.submit(new Command.SetMembers(0, founding.text())), "write the initial member list");
+    return track(
+        log.submit(new Command.SetMembers(0, founding.text())), "write the initial member list");
   }
 
   private boolean changeVoters(Roster roster) {
@@ -116,7 +112,8 @@ final class Reconciler {
     }
     before = Set.of(); // no local change is in progress
     Set<Member> next =
-        VoterPlanner.next(now, roster.members(), each -> each.equals(log.self()) || voters.reaches(each));
+        VoterPlanner.next(
+            now, roster.members(), each -> each.equals(log.self()) || voters.reaches(each));
     if (next.equals(now)) {
       return moveSelf(roster);
     }
@@ -147,16 +144,16 @@ final class Reconciler {
     return true;
   }
 
-  /**
- * Transfers leadership so that the next leader can remove this node.
- */
+  /** Transfers leadership so that the next leader can remove this node. */
   private void transferLeadership(Voters voters, Set<Member> next) {
     next.stream()
         .filter(voters::reaches)
         .min(Comparator.comparingInt(Member::number))
         .ifPresent(
             successor -> {
-              logger.info("Transferring leadership to {} before leaving the cluster", log.nameOf(successor));
+              logger.info(
+                  "Transferring leadership to {} before leaving the cluster",
+                  log.nameOf(successor));
               String reason = voters.transfer(successor);
               if (reason != null) {
                 logFailure("make " + log.nameOf(successor) + " the leader", reason);
@@ -183,8 +180,8 @@ final class Reconciler {
   }
 
   /**
- * Notifies any reachable peer. The leader may be unknown, since it still uses the old address.
- */
+   * Notifies any reachable peer. The leader may be unknown, since it still uses the old address.
+   */
   private CompletableFuture<?> notifyAnyPeer(Roster roster, PeerQuestion news) {
     return roster.members().stream()
         .filter(each -> !each.equals(log.self()) && log.voters().reaches(each))
@@ -215,9 +212,7 @@ final class Reconciler {
     return true;
   }
 
-  /**
- * Logs a failure unless it repeats the previous one.
- */
+  /** Logs a failure unless it repeats the previous one. */
   private void logFailure(String what, String reason) {
     String both = what + ": " + reason;
     if (!both.equals(lastFailure)) {
@@ -226,5 +221,7 @@ final class Reconciler {
     }
   }
 
-private List<String> names(Set<Member> members) { return members.stream().map(log::nameOf).sorted().toList(); }
+  private List<String> names(Set<Member> members) {
+    return members.stream().map(log::nameOf).sorted().toList();
+  }
 }

@@ -9,10 +9,11 @@ import java.util.List;
 
 /**
  * Checks whether a node can be removed safely.
+ *
  * @param status the cluster status for the member list being changed
  */
 record RemovalCheck(ClusterStatus status, String name) {
-  
+
   int number() {
     return status.nodes().stream()
         .filter(node -> node.name().equals(name))
@@ -22,10 +23,11 @@ record RemovalCheck(ClusterStatus status, String name) {
   }
 
   /**
- * Returns the member list without the node.
- * @throws InvalidArgumentException if too few voters would remain
- * @throws UnavailableException if removal is temporarily unsafe
- */
+   * Returns the member list without the node.
+   *
+   * @throws InvalidArgumentException if too few voters would remain
+   * @throws UnavailableException if removal is temporarily unsafe
+   */
   Roster from(Roster now) {
     Roster left = now.without(name);
     if (status.version() != now.version()) {
@@ -49,9 +51,7 @@ record RemovalCheck(ClusterStatus status, String name) {
             .formatted(name, reason));
   }
 
-  /**
- * Requires at least two voters to remain when removing a voter, and a reachable majority.
- */
+  /** Requires at least two voters to remain when removing a voter, and a reachable majority. */
   private void requireRest() {
     List<NodeStatus> staying =
         status.nodes().stream()
@@ -66,7 +66,8 @@ record RemovalCheck(ClusterStatus status, String name) {
     long answering = left.stream().filter(NodeStatus::answers).count();
     if (answering * 2 <= left.size()) {
       throw new UnavailableException(
-          ("removing '%s' would leave %d voters, of which only %d are reachable: no " + "majority; nothing was changed, restore the other nodes first")
+          ("removing '%s' would leave %d voters, of which only %d are reachable: no "
+                  + "majority; nothing was changed, restore the other nodes first")
               .formatted(name, left.size(), answering));
     }
   }

@@ -17,21 +17,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The desired member list of a cluster, replicated as {@link #text}. Immutable.
+ *
  * @param version see {@link MemberList#version}; 0 if not yet written
  * @param nextNumber the number for the next added node; numbers are never reused
  * @param nodes the members, ordered by number
  */
 public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
-  /**
- * The value before any member list has been written.
- */
+  /** The value before any member list has been written. */
   public static final Roster NONE = new Roster(0, 1, List.of());
 
   private static final String FORM = "1";
 
-  /**
- * Sorts the nodes and checks that names, numbers and addresses are unique.
- */
+  /** Sorts the nodes and checks that names, numbers and addresses are unique. */
   public Roster {
     nodes = nodes.stream().sorted(Comparator.comparingInt(each -> each.member().number())).toList();
     for (int i = 0; i < nodes.size(); i++) {
@@ -58,9 +55,7 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
     }
   }
 
-  /**
- * Creates the initial member list, numbering the nodes in name order.
- */
+  /** Creates the initial member list, numbering the nodes in name order. */
   public static Roster founding(SortedMap<String, InetSocketAddress> addresses) {
     var nodes = new ArrayList<ClusterNode>();
     addresses.forEach(
@@ -70,9 +65,10 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
   }
 
   /**
- * Parses the replicated member list.
- * @throws DamagedException if it is malformed or has a newer format
- */
+   * Parses the replicated member list.
+   *
+   * @throws DamagedException if it is malformed or has a newer format
+   */
   public static Roster of(MemberList list) {
     if (list.version() == 0) {
       return NONE;
@@ -90,7 +86,11 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
       return new Roster(list.version(), Integer.parseInt(head[1]), nodes);
     } catch (IllegalArgumentException | InvalidArgumentException e) {
       throw new DamagedException(
-          "cannot read version " + list.version() + " of the member list: " + e.getMessage() + "; start the release that wrote it",
+          "cannot read version "
+              + list.version()
+              + " of the member list: "
+              + e.getMessage()
+              + "; start the release that wrote it",
           e);
     }
   }
@@ -109,8 +109,9 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
   }
 
   /**
- * Encodes the list as the line {@code 1 NEXT-NUMBER}, where 1 is the format version, followed by one line {@code NAME NUMBER INCARNATION HOST PORT CLAIM} per node.
- */
+   * Encodes the list as the line {@code 1 NEXT-NUMBER}, where 1 is the format version, followed by
+   * one line {@code NAME NUMBER INCARNATION HOST PORT CLAIM} per node.
+   */
   public String text() {
     return nodes.stream()
         .map(
@@ -126,38 +127,31 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
         .collect(Collectors.joining("", FORM + " " + nextNumber, ""));
   }
 
-  /**
- * Returns the comma-separated node names.
- */
+  /** Returns the comma-separated node names. */
   public String names() {
     return nodes.stream().map(ClusterNode::name).collect(Collectors.joining(", "));
   }
 
-  /**
- * Returns the desired voters.
- */
+  /** Returns the desired voters. */
   public Set<Member> members() {
     return nodes.stream().map(ClusterNode::member).collect(Collectors.toUnmodifiableSet());
   }
 
-  /**
- * Finds a node by number, ignoring its incarnation.
- */
+  /** Finds a node by number, ignoring its incarnation. */
   public Optional<ClusterNode> node(int number) {
     return nodes.stream().filter(node -> node.member().number() == number).findFirst();
   }
 
-  /**
- * Finds a node by name.
- */
+  /** Finds a node by name. */
   public Optional<ClusterNode> named(String name) {
     return nodes.stream().filter(node -> node.name().equals(name)).findFirst();
   }
 
   /**
- * Returns the named node.
- * @throws InvalidArgumentException if there is none
- */
+   * Returns the named node.
+   *
+   * @throws InvalidArgumentException if there is none
+   */
   public ClusterNode require(String name) {
     return named(name)
         .orElseThrow(
@@ -166,13 +160,12 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
                     "the cluster has no node '%s', its nodes are %s".formatted(name, names())));
   }
 
-  /**
- * Returns a copy with a new node, which gets the next number.
- */
+  /** Returns a copy with a new node, which gets the next number. */
   Roster with(String name, InetSocketAddress address) {
     if (named(name).isPresent()) {
       throw new InvalidArgumentException(
-          ("the cluster already has a node '%s': choose another name, or use 'holdfast " + "cluster heal' if it lost its data")
+          ("the cluster already has a node '%s': choose another name, or use 'holdfast "
+                  + "cluster heal' if it lost its data")
               .formatted(name));
     }
     var more = new ArrayList<>(nodes);
@@ -180,28 +173,22 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
     return new Roster(version, nextNumber + 1, more);
   }
 
-  
   Roster without(String name) {
     ClusterNode gone = require(name);
     return new Roster(
         version, nextNumber, nodes.stream().filter(node -> !node.equals(gone)).toList());
   }
 
-  
   Roster moved(String name, InetSocketAddress to) {
     return changed(require(name), node -> node.moved(to));
   }
 
-  /**
- * Returns a copy in which the node has a new incarnation and no directory.
- */
+  /** Returns a copy in which the node has a new incarnation and no directory. */
   Roster renewed(String name) {
     return changed(require(name), ClusterNode::renewed);
   }
 
-  /**
- * Returns a copy in which the node is bound to a directory ID.
- */
+  /** Returns a copy in which the node is bound to a directory ID. */
   Roster claimed(ClusterNode node, long by) {
     return changed(node, each -> each.claimed(by));
   }
@@ -213,20 +200,20 @@ public record Roster(long version, int nextNumber, List<ClusterNode> nodes) {
         nodes.stream().map(node -> node.equals(which) ? change.apply(node) : node).toList());
   }
 
-  /**
- * Returns the reason to reject a removed or replaced peer, otherwise null.
- */
+  /** Returns the reason to reject a removed or replaced peer, otherwise null. */
   @Nullable String refusal(Member peer) {
     Optional<ClusterNode> known = node(peer.number());
     if (known.isEmpty()) {
       // A higher number may belong to a newer list that this node has not seen.
       return peer.number() < nextNumber
-          ? ("node %d was removed from the cluster: to rejoin, add it again with an empty " + "directory")
+          ? ("node %d was removed from the cluster: to rejoin, add it again with an empty "
+                  + "directory")
               .formatted(peer.number())
           : null;
     }
     return peer.incarnation() < known.get().member().incarnation()
-        ? ("this instance of node '%s' has been replaced: move its directory away and run " + "'holdfast cluster heal'")
+        ? ("this instance of node '%s' has been replaced: move its directory away and run "
+                + "'holdfast cluster heal'")
             .formatted(known.get().name())
         : null;
   }

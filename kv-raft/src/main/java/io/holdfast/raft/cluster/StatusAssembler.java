@@ -11,9 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Combines the nodes' health reports into a cluster status.
- */
+/** Combines the nodes' health reports into a cluster status. */
 final class StatusAssembler {
   private StatusAssembler() {}
 
@@ -31,7 +29,8 @@ final class StatusAssembler {
     var nodes = new ArrayList<NodeStatus>();
     for (ClusterNode node : roster.nodes()) {
       Role role = role(node.member(), leader, voters);
-      nodes.add(status(node.name(), node.member(), node.address(), role, reports.get(node.member())));
+      nodes.add(
+          status(node.name(), node.member(), node.address(), role, reports.get(node.member())));
     }
     voters.stream()
         .filter(voter -> !roster.members().contains(voter))

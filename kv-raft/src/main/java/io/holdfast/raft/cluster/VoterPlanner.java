@@ -5,11 +5,11 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Computes the next Raft configuration from the current and desired voters. Stateless, so a new leader continues where the last one stopped.
+ * Computes the next Raft configuration from the current and desired voters. Stateless, so a new
+ * leader continues where the last one stopped.
  */
 final class VoterPlanner {
   private static final Comparator<Member> ORDER =
@@ -18,10 +18,16 @@ final class VoterPlanner {
   private VoterPlanner() {}
 
   /**
- * Returns the next voter set, or {@code voters} if no change is possible yet. <p>A node is added once it is reachable, and a node it replaces is removed only afterward. Voters change one at a time: JRaft confirms reads with only the new configuration during a change, which is safe only if the majorities overlap. A sole voter can add several at once, and waits for two if more are planned, because a two-voter cluster tolerates no failure.
- * @param wanted the desired voters
- * @param reached tests whether a node is reachable
- */
+   * Returns the next voter set, or {@code voters} if no change is possible yet.
+   *
+   * <p>A node is added once it is reachable, and a node it replaces is removed only afterward.
+   * Voters change one at a time: JRaft confirms reads with only the new configuration during a
+   * change, which is safe only if the majorities overlap. A sole voter can add several at once, and
+   * waits for two if more are planned, because a two-voter cluster tolerates no failure.
+   *
+   * @param wanted the desired voters
+   * @param reached tests whether a node is reachable
+   */
   static Set<Member> next(Set<Member> voters, Set<Member> wanted, Predicate<Member> reached) {
     List<Member> coming =
         wanted.stream()
@@ -54,13 +60,9 @@ final class VoterPlanner {
     return next;
   }
 
-  /**
- * Returns whether the replacement for {@code voter} has yet to be added.
- */
+  /** Returns whether the replacement for {@code voter} has yet to be added. */
   private static boolean isAwaited(Member voter, Set<Member> wanted, Set<Member> voters) {
     return wanted.stream()
         .anyMatch(each -> each.number() == voter.number() && !voters.contains(each));
   }
-
-  
 }

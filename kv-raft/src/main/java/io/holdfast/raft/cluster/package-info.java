@@ -1,5 +1,6 @@
 /**
- * Cluster bootstrap and membership: node names, addresses and the member list that the leader reconciles with Raft.
+ * Cluster bootstrap and membership: node names, addresses and the member list that the leader
+ * reconciles with Raft.
  */
 @Internal
 @NullMarked

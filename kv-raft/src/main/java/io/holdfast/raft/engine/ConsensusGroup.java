@@ -8,9 +8,7 @@ import java.util.concurrent.Executor;
 
 /** One node's membership in a consensus group. Thread-safe. */
 public sealed interface ConsensusGroup extends AutoCloseable permits EngineGroup, StandaloneGroup {
-  /**
- * A factory for groups, normally {@link ConsensusGroup#open}.
- */
+  /** A factory for groups, normally {@link ConsensusGroup#open}. */
   @FunctionalInterface
   interface Opener {
     /** See {@link ConsensusGroup#open}. */
@@ -23,10 +21,14 @@ public sealed interface ConsensusGroup extends AutoCloseable permits EngineGroup
   }
 
   /**
- * Restores the latest snapshot into {@code replica} and starts the node. <p>A node that has always been the only voter runs without JRaft. It uses the same file formats, so JRaft can take over when the group grows.
- * @param background writes snapshots; other callbacks run on the group's threads
- * @throws HoldfastException if the node cannot start
- */
+   * Restores the latest snapshot into {@code replica} and starts the node.
+   *
+   * <p>A node that has always been the only voter runs without JRaft. It uses the same file
+   * formats, so JRaft can take over when the group grows.
+   *
+   * @param background writes snapshots; other callbacks run on the group's threads
+   * @throws HoldfastException if the node cannot start
+   */
   static ConsensusGroup open(
       GroupSettings settings,
       GroupStorage storage,
@@ -41,53 +43,56 @@ public sealed interface ConsensusGroup extends AutoCloseable permits EngineGroup
   }
 
   /**
- * Proposes an entry in the given term without blocking. The caller must keep pending proposals well below JRaft's queue size.
- */
+   * Proposes an entry in the given term without blocking. The caller must keep pending proposals
+   * well below JRaft's queue size.
+   */
   void propose(long term, byte[] entry, Proposal proposal);
 
   /**
- * Sends a request to a peer's {@link Replica#asked} without blocking. Requests to one peer arrive in order.
- */
+   * Sends a request to a peer's {@link Replica#asked} without blocking. Requests to one peer arrive
+   * in order.
+   */
   void ask(Member peer, byte[] request, Duration timeout, PeerAnswer answer);
 
-  /**
- * Returns the locally known commit index.
- */
+  /** Returns the locally known commit index. */
   long committed();
 
   /**
- * Advances the commit index as the leader's next heartbeat would. Returns false if this node has no entry of that term or follows another leader.
- */
+   * Advances the commit index as the leader's next heartbeat would. Returns false if this node has
+   * no entry of that term or follows another leader.
+   */
   boolean learnCommitted(Member leader, long term, long committed);
 
-  /**
- * Returns the voter controls, or empty for a standalone group.
- */
+  /** Returns the voter controls, or empty for a standalone group. */
   Optional<Voters> voters();
 
   /**
- * Returns whether this node is the only voter in every known configuration, so that reads need no quorum.
- */
+   * Returns whether this node is the only voter in every known configuration, so that reads need no
+   * quorum.
+   */
   boolean isSoleVoter();
 
   /**
- * Performs a Raft ReadIndex: confirms leadership with a quorum, then waits until the commit index is applied locally.
- */
+   * Performs a Raft ReadIndex: confirms leadership with a quorum, then waits until the commit index
+   * is applied locally.
+   */
   void confirmReads(ReadConfirmation confirmation);
 
   /**
- * Takes a snapshot, unless one is in progress, and then compacts the log. Always runs {@code done}.
- */
+   * Takes a snapshot, unless one is in progress, and then compacts the log. Always runs {@code
+   * done}.
+   */
   void takeSnapshot(Runnable done);
 
   /**
- * Takes a snapshot if needed and possible, compacts the log up to the latest snapshot, then runs {@code done} (guarantee G15).
- */
+   * Takes a snapshot if needed and possible, compacts the log up to the latest snapshot, then runs
+   * {@code done} (guarantee G15).
+   */
   void makeRoom(Runnable done);
 
   /**
- * Stops this node's threads, logging a warning if they take more than a few seconds. Idempotent.
- */
+   * Stops this node's threads, logging a warning if they take more than a few seconds. Idempotent.
+   */
   @Override
   void close();
 }

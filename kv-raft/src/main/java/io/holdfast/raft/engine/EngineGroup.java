@@ -1,6 +1,5 @@
 package io.holdfast.raft.engine;
 
-import io.holdfast.kv.internal.DaemonThreads;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
@@ -13,6 +12,7 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.link.PeerLink;
 import io.holdfast.raft.storage.SnapshotFolder;
@@ -27,16 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A consensus group run by JRaft. Thread-safe. JRaft shares some daemon thread pools across the JVM, and they outlive the group.
+ * A consensus group run by JRaft. Thread-safe. JRaft shares some daemon thread pools across the
+ * JVM, and they outlive the group.
  */
 public final class EngineGroup implements ConsensusGroup {
   private static final Logger logger = LoggerFactory.getLogger(EngineGroup.class);
   private static final String NODE_CLASS = "com.alipay.sofa.jraft.core.NodeImpl";
   private static final byte[] NO_CONTEXT = new byte[0];
 
-  /**
- * Bounds {@link #close}, since a hung disk can block a JRaft thread forever.
- */
+  /** Bounds {@link #close}, since a hung disk can block a JRaft thread forever. */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
   private final Node node;
@@ -80,7 +79,8 @@ public final class EngineGroup implements ConsensusGroup {
             log,
             new JRaftMetaStorage(storage.vote(), start),
             new JRaftSnapshotStorage(storage.snapshots(), sole, settings.self()));
-    var options = JRaftOptions.of(settings, services, link, new JRaftStateMachine(start, background));
+    var options =
+        JRaftOptions.of(settings, services, link, new JRaftStateMachine(start, background));
     // Never unregistered, because other groups in this JVM may use the same node number.
     NodeManager.getInstance().addAddress(self.getEndpoint());
     loadEngine();
@@ -103,8 +103,7 @@ public final class EngineGroup implements ConsensusGroup {
     try {
       SignalGuard.load(NODE_CLASS);
     } catch (ClassNotFoundException e) {
-      throw new IllegalStateException(
-          "JRaft is not on the class path: " + NODE_CLASS, e);
+      throw new IllegalStateException("JRaft is not on the class path: " + NODE_CLASS, e);
     }
   }
 
@@ -130,8 +129,9 @@ public final class EngineGroup implements ConsensusGroup {
   }
 
   /**
- * Injects the heartbeat that the leader would send next. JRaft checks that the last local entry has the leader's term, which implies that the logs match (Raft paper, section 5.3).
- */
+   * Injects the heartbeat that the leader would send next. JRaft checks that the last local entry
+   * has the leader's term, which implies that the logs match (Raft paper, section 5.3).
+   */
   @Override
   public boolean learnCommitted(Member leader, long term, long committed) {
     var heartbeat =
@@ -217,8 +217,9 @@ public final class EngineGroup implements ConsensusGroup {
   }
 
   /**
- * JRaft retains the log since the previous snapshot. A second snapshot request compacts it up to the one just taken.
- */
+   * JRaft retains the log since the previous snapshot. A second snapshot request compacts it up to
+   * the one just taken.
+   */
   private void compactToLatest(Runnable done) {
     long index = snapshots.latest().map(each -> each.meta().lastIncludedIndex()).orElse(0L);
     node.snapshot(
@@ -230,9 +231,7 @@ public final class EngineGroup implements ConsensusGroup {
         });
   }
 
-  /**
- * Stops JRaft, logging a warning if that exceeds {@link #CLOSE_WAIT}. Idempotent.
- */
+  /** Stops JRaft, logging a warning if that exceeds {@link #CLOSE_WAIT}. Idempotent. */
   @Override
   public void close() {
     if (!closed.compareAndSet(false, true)) {

@@ -8,13 +8,13 @@ import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timer;
 
 /**
- * A JRaft service that gives each timer its own lazily started thread. JRaft's default timers either wake a thousand times a second, or are shared across the JVM and can be shut down while another node needs them.
+ * A JRaft service that gives each timer its own lazily started thread. JRaft's default timers
+ * either wake a thousand times a second, or are shared across the JVM and can be shut down while
+ * another node needs them.
  */
 @SPI(priority = 100)
 public final class EngineTimers implements RaftTimerFactory {
-  /**
- * Omits the node name, because JRaft keeps statistics per thread name until the JVM exits.
- */
+  /** Omits the node name, because JRaft keeps statistics per thread name until the JVM exits. */
   private static final String PREFIX = "holdfast-raft-";
 
   @Override

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delegates to a replica and records the first fatal failure, because JRaft does not report why startup failed.
+ * Delegates to a replica and records the first fatal failure, because JRaft does not report why
+ * startup failed.
  */
 final class FailureRecordingReplica implements Replica {
   private static final Logger logger = LoggerFactory.getLogger(FailureRecordingReplica.class);
@@ -33,7 +34,12 @@ final class FailureRecordingReplica implements Replica {
     return cause != null
         ? cause
         : new UnavailableException(
-            "JRaft could not start " + settings.self() + " of group '" + settings.group() + "'; check whether the data directory is already open in this JVM, and see the " + "com.alipay.sofa.jraft log");
+            "JRaft could not start "
+                + settings.self()
+                + " of group '"
+                + settings.group()
+                + "'; check whether the data directory is already open in this JVM, and see the "
+                + "com.alipay.sofa.jraft log");
   }
 
   @Override

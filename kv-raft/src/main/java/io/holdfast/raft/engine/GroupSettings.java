@@ -6,10 +6,13 @@ import java.util.List;
 
 /**
  * A node's Raft settings.
- * @param group the group ID, equal on all members and unique in this JVM; letters, digits and hyphens, starting with a letter
+ *
+ * @param group the group ID, equal on all members and unique in this JVM; letters, digits and
+ *     hyphens, starting with a letter
  * @param self this node
  * @param founders the initial voters, ignored once the log has a configuration
- * @param electionTimeout at least 50 ms; heartbeats are sent ten times as often, and RPC timeouts scale with it
+ * @param electionTimeout at least 50 ms; heartbeats are sent ten times as often, and RPC timeouts
+ *     scale with it
  * @param mostEntryBytes the maximum entry size
  */
 public record GroupSettings(
@@ -23,10 +26,13 @@ public record GroupSettings(
     founders = List.copyOf(founders);
     if (electionTimeout.compareTo(Duration.ofMillis(50)) < 0) {
       throw new IllegalArgumentException(
-          "election timeout is " + DurationText.display(electionTimeout) + ", expected at least 50 ms");
+          "election timeout is "
+              + DurationText.display(electionTimeout)
+              + ", expected at least 50 ms");
     }
     if (mostEntryBytes < 1) {
-      throw new IllegalArgumentException("the maximum entry size must be positive, got " + mostEntryBytes + " bytes");
+      throw new IllegalArgumentException(
+          "the maximum entry size must be positive, got " + mostEntryBytes + " bytes");
     }
   }
 }

@@ -14,7 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds failure handling to log writes (guarantees G15, G16). A fault stops the node before the call returns. A full disk instead blocks until there is space, because the log is known to be unchanged. Each write returns whether it succeeded. <p>Only {@link #stopWaiting} and {@link #allowCompactionBefore} may be called from outside the writer thread.
+ * Adds failure handling to log writes (guarantees G15, G16). A fault stops the node before the call
+ * returns. A full disk instead blocks until there is space, because the log is known to be
+ * unchanged. Each write returns whether it succeeded.
+ *
+ * <p>Only {@link #stopWaiting} and {@link #allowCompactionBefore} may be called from outside the
+ * writer thread.
  */
 final class GuardedLog {
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -25,9 +30,7 @@ final class GuardedLog {
   private final Replica replica;
   private final CountDownLatch closing = new CountDownLatch(1);
 
-  /**
- * Entries before this index may be compacted by a write that is waiting for space.
- */
+  /** Entries before this index may be compacted by a write that is waiting for space. */
   private volatile long compactableBefore;
 
   GuardedLog(SegmentedLog log, Replica replica) {
@@ -35,16 +38,12 @@ final class GuardedLog {
     this.replica = replica;
   }
 
-  /**
- * Makes current and future writes fail instead of waiting for space.
- */
+  /** Makes current and future writes fail instead of waiting for space. */
   void stopWaiting() {
     closing.countDown();
   }
 
-  /**
- * Takes a supplier so that encoding failures are handled too.
- */
+  /** Takes a supplier so that encoding failures are handled too. */
   boolean append(Supplier<List<LogRecord>> batch) {
     return write(() -> log.append(batch.get()));
   }
@@ -54,9 +53,7 @@ final class GuardedLog {
     boolean cut = write(() -> log.truncateBefore(firstKept));
     if (cut && log.firstIndex() > firstBefore) {
       logger.info(
-          "Compacted the log; it now holds entries {} to {}",
-          log.firstIndex(),
-          log.lastIndex());
+          "Compacted the log; it now holds entries {} to {}", log.firstIndex(), log.lastIndex());
     }
     return cut;
   }
@@ -83,8 +80,9 @@ final class GuardedLog {
   }
 
   /**
- * Lets a blocked write perform the compaction queued behind it. {@code firstKept} must match that compaction.
- */
+   * Lets a blocked write perform the compaction queued behind it. {@code firstKept} must match that
+   * compaction.
+   */
   void allowCompactionBefore(long firstKept) {
     compactableBefore = firstKept;
   }

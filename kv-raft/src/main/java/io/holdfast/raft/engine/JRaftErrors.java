@@ -7,7 +7,9 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
 
 /**
- * Classifies JRaft failures (guarantee G6). Only rejections before an entry is appended are definite; all others are indeterminate. JRaft uses some codes for both, so the message is checked too.
+ * Classifies JRaft failures (guarantee G6). Only rejections before an entry is appended are
+ * definite; all others are indeterminate. JRaft uses some codes for both, so the message is checked
+ * too.
  */
 final class JRaftErrors {
   private static final String NOT_LEADER = "Is not leader.";
@@ -21,7 +23,9 @@ final class JRaftErrors {
         ? new UnavailableException(
             "not written: " + reason(status) + "; try again, the commands had no effect")
         : new IndeterminateException(
-            "it is not known whether the commands took effect: " + reason(status) + "; read the key before retrying");
+            "it is not known whether the commands took effect: "
+                + reason(status)
+                + "; read the key before retrying");
   }
 
   static UnavailableException ofRead(Status status) {
@@ -30,8 +34,9 @@ final class JRaftErrors {
   }
 
   /**
- * Returns whether the entry was rejected before appending because this node is not leader or is closing.
- */
+   * Returns whether the entry was rejected before appending because this node is not leader or is
+   * closing.
+   */
   static boolean isNotLeader(Status status) {
     return switch (status.getRaftError()) {
       case ENODESHUTDOWN -> true;

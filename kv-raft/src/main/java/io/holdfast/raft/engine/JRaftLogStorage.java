@@ -13,7 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts {@link SegmentedLog} to JRaft, which writes from one thread and reads from any. JRaft keeps running briefly after a failed append, so {@link GuardedLog} stops the node before the call returns.
+ * Adapts {@link SegmentedLog} to JRaft, which writes from one thread and reads from any. JRaft
+ * keeps running briefly after a failed append, so {@link GuardedLog} stops the node before the call
+ * returns.
  */
 final class JRaftLogStorage implements LogStorage {
   private final SegmentedLog log;
@@ -50,9 +52,7 @@ final class JRaftLogStorage implements LogStorage {
     // The log is closed by its owner.
   }
 
-  /**
- * Aborts an append that is waiting for disk space.
- */
+  /** Aborts an append that is waiting for disk space. */
   void stopWaiting() {
     guarded.stopWaiting();
   }
@@ -67,9 +67,7 @@ final class JRaftLogStorage implements LogStorage {
     return log.lastIndex();
   }
 
-  /**
- * Returns null for a missing or corrupt entry, as JRaft expects.
- */
+  /** Returns null for a missing or corrupt entry, as JRaft expects. */
   @Override
   @SuppressWarnings(
       "NullAway") // JRaft's interface is not annotated, but its callers check for null

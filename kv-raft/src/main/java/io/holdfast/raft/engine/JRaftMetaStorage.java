@@ -8,7 +8,8 @@ import io.holdfast.raft.storage.VoteFile;
 import io.holdfast.raft.storage.VoteFile.Vote;
 
 /**
- * Adapts {@link VoteFile} to JRaft, under JRaft's lock. JRaft only logs a failure to persist a vote, so this class stops the node before returning.
+ * Adapts {@link VoteFile} to JRaft, under JRaft's lock. JRaft only logs a failure to persist a
+ * vote, so this class stops the node before returning.
  */
 final class JRaftMetaStorage implements RaftMetaStorage {
   private final VoteFile file;
@@ -39,7 +40,8 @@ final class JRaftMetaStorage implements RaftMetaStorage {
     String name = file.read().votedFor();
     var peer = new PeerId();
     if (!name.isEmpty() && !peer.parse(name)) {
-      throw new IllegalStateException("invalid candidate '" + name + "' in the vote file, expected host:port");
+      throw new IllegalStateException(
+          "invalid candidate '" + name + "' in the vote file, expected host:port");
     }
     return peer;
   }

@@ -9,42 +9,31 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import io.holdfast.raft.link.LinkedNodeOptions;
 import io.holdfast.raft.link.PeerLink;
 
-/**
- * Builds the JRaft configuration.
- */
+/** Builds the JRaft configuration. */
 final class JRaftOptions {
   /**
- * Well above the number of batches in flight, so that JRaft never blocks on its queue while holding its lock.
- */
+   * Well above the number of batches in flight, so that JRaft never blocks on its queue while
+   * holding its lock.
+   */
   private static final int QUEUE_ENTRIES = 1024;
 
-  /**
- * JRaft's memory limit for unapplied entries, above our own in-flight limit.
- */
+  /** JRaft's memory limit for unapplied entries, above our own in-flight limit. */
   private static final long MEMORY_BYTES = 512L << 20;
 
-  /**
- * The maximum number of bytes written per sync.
- */
+  /** The maximum number of bytes written per sync. */
   private static final int APPEND_BYTES = 4 << 20;
 
   private static final int REPLICATION_TIMERS = 2;
 
-  /**
- * The maximum number of requests in flight per follower, reduced for large entries.
- */
+  /** The maximum number of requests in flight per follower, reduced for large entries. */
   private static final int REPLICATION_WINDOW = 32;
 
   private static final long REPLICATION_BYTES = 32L << 20;
 
-  /**
- * The minimum replication timeout. The transport adds an allowance for transfer time.
- */
+  /** The minimum replication timeout. The transport adds an allowance for transfer time. */
   private static final int RPC_TIMEOUT_MILLIS = 1000;
 
-  /**
- * JRaft requires a storage URI even though the storage is injected.
- */
+  /** JRaft requires a storage URI even though the storage is injected. */
   private static final String UNUSED_PLACE = "storage of this node";
 
   private JRaftOptions() {}

@@ -15,9 +15,7 @@ import io.holdfast.raft.link.PeerRequests;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Dispatches peer requests to JRaft or the replica. Thread-safe.
- */
+/** Dispatches peer requests to JRaft or the replica. Thread-safe. */
 final class JRaftRequestHandler implements PeerRequests {
   private final RaftServerService node;
   private final SnapshotChunks snapshots;
@@ -43,9 +41,7 @@ final class JRaftRequestHandler implements PeerRequests {
     }
   }
 
-  /**
- * Returns the response, or null if it will be sent asynchronously.
- */
+  /** Returns the response, or null if it will be sent asynchronously. */
   private @Nullable Message begin(Message request, Consumer<Message> answer) {
     if (request instanceof RpcRequests.AppendEntriesRequest append) {
       return node.handleAppendEntriesRequest(
@@ -85,9 +81,7 @@ final class JRaftRequestHandler implements PeerRequests {
     return new RpcRequestClosure(new AnswerContext(answer), kind);
   }
 
-  /**
- * Lets JRaft send a response without access to the connection.
- */
+  /** Lets JRaft send a response without access to the connection. */
   private record AnswerContext(Consumer<Message> answer) implements RpcContext {
     @Override
     public void sendResponse(Object response) {

@@ -9,9 +9,7 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 
-/**
- * Supplies Holdfast's storage to JRaft.
- */
+/** Supplies Holdfast's storage to JRaft. */
 record JRaftServices(JRaftLogStorage log, JRaftMetaStorage vote, JRaftSnapshotStorage snapshots)
     implements JRaftServiceFactory {
   @Override
@@ -29,9 +27,7 @@ record JRaftServices(JRaftLogStorage log, JRaftMetaStorage vote, JRaftSnapshotSt
     return vote;
   }
 
-  /**
- * Required by JRaft, although only its built-in log storage uses it.
- */
+  /** Required by JRaft, although only its built-in log storage uses it. */
   @Override
   public LogEntryCodecFactory createLogEntryCodecFactory() {
     return LogEntryV2CodecFactory.getInstance();

@@ -11,9 +11,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Exposes a stored snapshot to JRaft. Immutable.
- */
+/** Exposes a stored snapshot to JRaft. Immutable. */
 final class JRaftSnapshotReader extends SnapshotReader {
   private final Snapshot snapshot;
   private final SoleVoter sole;

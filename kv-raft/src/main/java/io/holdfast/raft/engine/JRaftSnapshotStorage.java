@@ -1,19 +1,17 @@
 package io.holdfast.raft.engine;
 
-import io.holdfast.kv.internal.DaemonThreads;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.storage.SnapshotThrottle;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.raft.storage.SnapshotFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Adapts {@link SnapshotFolder} to JRaft. Thread-safe.
- */
+/** Adapts {@link SnapshotFolder} to JRaft. Thread-safe. */
 final class JRaftSnapshotStorage implements SnapshotStorage {
   private static final Logger logger = LoggerFactory.getLogger(JRaftSnapshotStorage.class);
 
@@ -60,7 +58,8 @@ final class JRaftSnapshotStorage implements SnapshotStorage {
 
   @Override
   public SnapshotReader copyFrom(String source, SnapshotCopierOptions options) {
-    throw new UnsupportedOperationException("synchronous snapshot copy is not supported; use startToCopyFrom");
+    throw new UnsupportedOperationException(
+        "synchronous snapshot copy is not supported; use startToCopyFrom");
   }
 
   @Override
@@ -75,10 +74,12 @@ final class JRaftSnapshotStorage implements SnapshotStorage {
     }
     var copy =
         new SnapshotCopy(
-            folder, wanted, options.getRaftClientService(), this, DaemonThreads.named("holdfast-raft-snapshot-copy"));
+            folder,
+            wanted,
+            options.getRaftClientService(),
+            this,
+            DaemonThreads.named("holdfast-raft-snapshot-copy"));
     copy.start();
     return copy;
   }
-
-  
 }

@@ -9,7 +9,8 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * Writes one snapshot for JRaft, on one thread. JRaft is notified, and compacts the log, only after the snapshot is durable (guarantee G18).
+ * Writes one snapshot for JRaft, on one thread. JRaft is notified, and compacts the log, only after
+ * the snapshot is durable (guarantee G18).
  */
 final class JRaftSnapshotWriter extends SnapshotWriter {
   private final SnapshotFolder folder;
@@ -19,9 +20,7 @@ final class JRaftSnapshotWriter extends SnapshotWriter {
     this.folder = folder;
   }
 
-  /**
- * Writes the state durably and returns its size in bytes.
- */
+  /** Writes the state durably and returns its size in bytes. */
   long write(AppliedState.Captured state) throws IOException {
     long bytes = SnapshotSaver.write(folder, getCurrentMeta(), state);
     durable = true;

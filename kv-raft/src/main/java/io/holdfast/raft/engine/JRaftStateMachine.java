@@ -21,7 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adapts a {@link Replica} to JRaft's state machine. Runs on the apply thread, except for writing snapshots. <p>Failures stop the node with their cause instead of being thrown into JRaft, since a bad entry would recur on every node and restart.
+ * Adapts a {@link Replica} to JRaft's state machine. Runs on the apply thread, except for writing
+ * snapshots.
+ *
+ * <p>Failures stop the node with their cause instead of being thrown into JRaft, since a bad entry
+ * would recur on every node and restart.
  */
 final class JRaftStateMachine extends StateMachineAdapter {
   private static final Logger logger = LoggerFactory.getLogger(JRaftStateMachine.class);

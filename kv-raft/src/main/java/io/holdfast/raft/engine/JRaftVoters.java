@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and changes the JRaft configuration. Thread-safe. <p>Learners are not used, because JRaft keeps a promoted learner's replicator in learner mode and then stops it. A new node instead catches up before the configuration change starts.
+ * Reads and changes the JRaft configuration. Thread-safe.
+ *
+ * <p>Learners are not used, because JRaft keeps a promoted learner's replicator in learner mode and
+ * then stops it. A new node instead catches up before the configuration change starts.
  */
 record JRaftVoters(Node node, PeerLink link) implements Voters {
   @Override

@@ -15,7 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between JRaft entries and log records. <p>A {@link #CONFIGURATION} record is one ASCII line with five fields separated by {@code ;}: the version {@code 1}, voters, learners, old voters and old learners. Members are separated by {@code ,}.
+ * Converts between JRaft entries and log records.
+ *
+ * <p>A {@link #CONFIGURATION} record is one ASCII line with five fields separated by {@code ;}: the
+ * version {@code 1}, voters, learners, old voters and old learners. Members are separated by {@code
+ * ,}.
  */
 final class LogEntryCodec {
   /** An entry without content. */
@@ -24,9 +28,7 @@ final class LogEntryCodec {
   /** A command batch. */
   static final int DATA = 2;
 
-  /**
- * A Raft configuration change.
- */
+  /** A Raft configuration change. */
   static final int CONFIGURATION = 3;
 
   private static final String VERSION = "1";
@@ -47,9 +49,7 @@ final class LogEntryCodec {
     };
   }
 
-  /**
- * Creates a configuration record with a single voter.
- */
+  /** Creates a configuration record with a single voter. */
   static LogRecord configuration(long index, long term, PeerId voter) {
     var entry = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
     entry.setId(new LogId(index, term));
@@ -69,7 +69,11 @@ final class LogEntryCodec {
           case CONFIGURATION -> withMembers(record);
           default ->
               throw new DamagedException(
-                  "log record " + record.index() + " is of kind " + record.kind() + ", but this release supports 1 to 3; start the release that wrote it");
+                  "log record "
+                      + record.index()
+                      + " is of kind "
+                      + record.kind()
+                      + ", but this release supports 1 to 3; start the release that wrote it");
         };
     entry.setId(new LogId(record.index(), record.term()));
     return entry;

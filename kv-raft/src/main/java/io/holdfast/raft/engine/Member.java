@@ -4,7 +4,9 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 /**
- * A node's Raft identity, which is independent of its address. JRaft sees it as host {@code node-<number>} and port {@code incarnation}.
+ * A node's Raft identity, which is independent of its address. JRaft sees it as host {@code
+ * node-<number>} and port {@code incarnation}.
+ *
  * @param number unique in the cluster, starting at 1
  * @param incarnation starts at 0 and is incremented when the node is replaced
  */
@@ -15,20 +17,20 @@ public record Member(int number, int incarnation) {
   public Member {
     if (number < 1 || incarnation < 0) {
       throw new IllegalArgumentException(
-          "invalid member " + number + "/" + incarnation + ": the number must be positive and the incarnation must not be negative");
+          "invalid member "
+              + number
+              + "/"
+              + incarnation
+              + ": the number must be positive and the incarnation must not be negative");
     }
   }
 
-  /**
- * Converts a logical endpoint to a member.
- */
+  /** Converts a logical endpoint to a member. */
   public static Member at(Endpoint peer) {
     return new Member(Integer.parseInt(peer.getIp().substring(HOST.length())), peer.getPort());
   }
 
-  /**
- * Returns the logical endpoint used by the transport.
- */
+  /** Returns the logical endpoint used by the transport. */
   public Endpoint endpoint() {
     return peer().getEndpoint();
   }

@@ -1,21 +1,13 @@
 package io.holdfast.raft.engine;
 
-/**
- * Receives the result of a peer request exactly once, on a transport thread or the caller's.
- */
+/** Receives the result of a peer request exactly once, on a transport thread or the caller's. */
 public interface PeerAnswer {
-  /**
- * Receives the peer's response.
- */
+  /** Receives the peer's response. */
   void answered(byte[] answer);
 
-  /**
- * Reports that the request was definitely not sent.
- */
+  /** Reports that the request was definitely not sent. */
   void notSent(String reason);
 
-  /**
- * Reports that no response will arrive, although the peer may have received the request.
- */
+  /** Reports that no response will arrive, although the peer may have received the request. */
   void lost(String reason);
 }

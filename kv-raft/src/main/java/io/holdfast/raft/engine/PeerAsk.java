@@ -6,15 +6,11 @@ import com.google.protobuf.BytesValue;
 import io.holdfast.raft.link.PeerLink;
 import java.time.Duration;
 
-/**
- * Sends requests to a peer's {@link Replica#asked}.
- */
+/** Sends requests to a peer's {@link Replica#asked}. */
 public final class PeerAsk {
   private PeerAsk() {}
 
-  /**
- * Sends a request without blocking. Requests to one peer arrive in order.
- */
+  /** Sends a request without blocking. Requests to one peer arrive in order. */
   public static void ask(
       PeerLink link, Member peer, byte[] request, Duration timeout, PeerAnswer answer) {
     try {

@@ -4,23 +4,26 @@ import io.holdfast.kv.HoldfastException;
 import java.util.function.Supplier;
 
 /**
- * Callbacks for a proposed entry, which must not block. Either {@link #committed} and {@link Replica#apply} are called, in any order, or {@link #failed} is, possibly after {@link #committed}.
+ * Callbacks for a proposed entry, which must not block. Either {@link #committed} and {@link
+ * Replica#apply} are called, in any order, or {@link #failed} is, possibly after {@link
+ * #committed}.
  */
 public interface Proposal {
-  /**
- * Reports that the entry is durable on a quorum, so the next can be proposed.
- */
+  /** Reports that the entry is durable on a quorum, so the next can be proposed. */
   void committed();
 
   /**
- * Reports a failure.
- * @param cause creates one exception per caller: an {@link io.holdfast.kv.IndeterminateException} unless the entry will definitely never apply
- */
+   * Reports a failure.
+   *
+   * @param cause creates one exception per caller: an {@link io.holdfast.kv.IndeterminateException}
+   *     unless the entry will definitely never apply
+   */
   void failed(Supplier<? extends HoldfastException> cause);
 
   /**
- * Reports that the entry was not appended because this node is not leader or is transferring leadership. It is safe to retry on the next leader.
- */
+   * Reports that the entry was not appended because this node is not leader or is transferring
+   * leadership. It is safe to retry on the next leader.
+   */
   default void notLed(Supplier<? extends HoldfastException> cause) {
     failed(cause);
   }

@@ -3,9 +3,7 @@ package io.holdfast.raft.engine;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.TaskClosure;
 
-/**
- * Passes JRaft's commit and failure callbacks to a proposal. Success is reported on apply.
- */
+/** Passes JRaft's commit and failure callbacks to a proposal. Success is reported on apply. */
 record ProposalClosure(Proposal proposal) implements TaskClosure {
   @Override
   public void onCommitted() {

@@ -5,7 +5,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads a class while preserving the application's SIGUSR2 handler. JRaft otherwise installs its own, which writes dumps to the working directory.
+ * Loads a class while preserving the application's SIGUSR2 handler. JRaft otherwise installs its
+ * own, which writes dumps to the working directory.
  */
 final class SignalGuard {
   private static final Logger logger = LoggerFactory.getLogger(SignalGuard.class);

@@ -11,12 +11,12 @@ import io.holdfast.raft.storage.SnapshotFolder.Snapshot;
 import java.nio.ByteBuffer;
 
 /**
- * Serves chunks of the latest snapshot by log index and offset. No state is kept between requests, so abandoned transfers leak nothing. If the snapshot is replaced, the peer restarts its transfer. Thread-safe.
+ * Serves chunks of the latest snapshot by log index and offset. No state is kept between requests,
+ * so abandoned transfers leak nothing. If the snapshot is replaced, the peer restarts its transfer.
+ * Thread-safe.
  */
 final class SnapshotChunks {
-  /**
- * The maximum chunk size, which bounds memory use on both nodes.
- */
+  /** The maximum chunk size, which bounds memory use on both nodes. */
   static final int MAX_BYTES = 1 << 20;
 
   private final SnapshotFolder folder;
@@ -25,9 +25,7 @@ final class SnapshotChunks {
     this.folder = folder;
   }
 
-  /**
- * Returns the requested chunk or an {@link ErrorResponse}.
- */
+  /** Returns the requested chunk or an {@link ErrorResponse}. */
   Message answer(GetFileRequest request) {
     Snapshot found =
         folder
@@ -58,7 +56,11 @@ final class SnapshotChunks {
     return ErrorResponse.newBuilder()
         .setErrorCode(RaftError.EAGAIN.getNumber())
         .setErrorMsg(
-            "byte " + request.getOffset() + " of the snapshot up to entry " + request.getReaderId() + " is not available")
+            "byte "
+                + request.getOffset()
+                + " of the snapshot up to entry "
+                + request.getReaderId()
+                + " is not available")
         .build();
   }
 }

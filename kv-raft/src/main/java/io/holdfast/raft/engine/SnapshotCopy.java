@@ -1,6 +1,5 @@
 package io.holdfast.raft.engine;
 
-import io.holdfast.kv.time.DurationText;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RaftClientService;
@@ -9,6 +8,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.storage.SnapshotFolder;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,21 +22,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads the leader's snapshot one chunk at a time, in bounded memory. The file is verified, synced and installed atomically; until then the old snapshot remains (guarantee G18). <p>Runs on its own thread. JRaft reads the result after {@link #join}. Any thread may call {@link #cancel}: each side writes one volatile field before reading the other's.
+ * Downloads the leader's snapshot one chunk at a time, in bounded memory. The file is verified,
+ * synced and installed atomically; until then the old snapshot remains (guarantee G18).
+ *
+ * <p>Runs on its own thread. JRaft reads the result after {@link #join}. Any thread may call {@link
+ * #cancel}: each side writes one volatile field before reading the other's.
  */
 final class SnapshotCopy extends SnapshotCopier {
   private static final Logger logger = LoggerFactory.getLogger(SnapshotCopy.class);
 
-  /**
- * Well above the time a healthy disk needs for one chunk.
- */
+  /** Well above the time a healthy disk needs for one chunk. */
   private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-  /**
- * The leader verifies the whole file before sending the first chunk.
- */
+  /** The leader verifies the whole file before sending the first chunk. */
   private static final Duration FIRST_CHUNK_TIMEOUT = Duration.ofMinutes(2);
 
   private final SnapshotFolder folder;
@@ -130,7 +130,10 @@ final class SnapshotCopy extends SnapshotCopier {
     }
     reader = snapshots.open();
     logger.info(
-        "Downloaded {}: {} bytes in {}", source, copied, DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
+        "Downloaded {}: {} bytes in {}",
+        source,
+        copied,
+        DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // the closure receives the result
@@ -168,8 +171,9 @@ final class SnapshotCopy extends SnapshotCopier {
   }
 
   /**
- * Backs off after a failure, because the leader retries immediately even if the disk is still full.
- */
+   * Backs off after a failure, because the leader retries immediately even if the disk is still
+   * full.
+   */
   private void backOff() {
     var end = new CompletableFuture<GetFileResponse>();
     waiting = end;

@@ -8,17 +8,13 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/**
- * Writes snapshots in the format shared by standalone and JRaft groups.
- */
+/** Writes snapshots in the format shared by standalone and JRaft groups. */
 final class SnapshotSaver {
   private static final int BUFFER_BYTES = 1 << 16;
 
   private SnapshotSaver() {}
 
-  /**
- * Writes a snapshot durably and returns the size of the state in bytes.
- */
+  /** Writes a snapshot durably and returns the size of the state in bytes. */
   static long write(SnapshotFolder folder, SnapshotMeta meta, AppliedState.Captured state)
       throws IOException {
     try (var draft =
@@ -34,9 +30,7 @@ final class SnapshotSaver {
     }
   }
 
-  /**
- * Counts the bytes written. Not thread-safe.
- */
+  /** Counts the bytes written. Not thread-safe. */
   private static final class CountedStream extends FilterOutputStream {
     private long bytes;
 

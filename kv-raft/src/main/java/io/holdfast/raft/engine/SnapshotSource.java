@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 
 /**
  * Identifies a snapshot to download. JRaft passes it between nodes as a URI.
+ *
  * @param leader the node that has the snapshot
  * @param index the last included log index
  */
@@ -16,9 +17,10 @@ record SnapshotSource(Member leader, long index) {
       Pattern.compile("remote://node-(\\d{1,9}):(\\d{1,9})/(\\d{1,18})");
 
   /**
- * Parses a snapshot URI.
- * @throws IllegalArgumentException if it is malformed
- */
+   * Parses a snapshot URI.
+   *
+   * @throws IllegalArgumentException if it is malformed
+   */
   static SnapshotSource of(String uri) {
     Matcher parts = FORM.matcher(uri);
     if (!parts.matches()) {

@@ -11,7 +11,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether this node is the only voter in every configuration it has seen. Once false, this stays false. Thread-safe. <p>While it is true, no other node can acknowledge a write, because adding a voter requires an entry in this node's log. {@link #onConfiguration} must therefore be called before an append returns (guarantee G1). <p>It also reports the old and new voters of the latest configuration seen. After a restart, that may be the snapshot's until the next leader writes its own.
+ * Tracks whether this node is the only voter in every configuration it has seen. Once false, this
+ * stays false. Thread-safe.
+ *
+ * <p>While it is true, no other node can acknowledge a write, because adding a voter requires an
+ * entry in this node's log. {@link #onConfiguration} must therefore be called before an append
+ * returns (guarantee G1).
+ *
+ * <p>It also reports the old and new voters of the latest configuration seen. After a restart, that
+ * may be the snapshot's until the next leader writes its own.
  */
 final class SoleVoter {
   private final PeerId self;
@@ -23,9 +31,7 @@ final class SoleVoter {
     this.onVoters = onVoters;
   }
 
-  /**
- * Initializes from the initial voters, the latest snapshot and the log.
- */
+  /** Initializes from the initial voters, the latest snapshot and the log. */
   static SoleVoter of(
       GroupSettings settings, GroupStorage storage, Consumer<Set<Member>> onVoters) {
     var sole = new SoleVoter(settings.self().peer(), onVoters);
@@ -45,9 +51,7 @@ final class SoleVoter {
     return sole;
   }
 
-  /**
- * Records a configuration. {@code before} holds the old voters during joint consensus.
- */
+  /** Records a configuration. {@code before} holds the old voters during joint consensus. */
   void onConfiguration(@Nullable List<PeerId> voters, @Nullable List<PeerId> before) {
     boolean single = voters != null && voters.size() == 1 && voters.get(0).equals(self);
     if (!single || (before != null && !before.isEmpty())) {

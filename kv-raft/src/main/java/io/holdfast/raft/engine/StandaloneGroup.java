@@ -1,9 +1,9 @@
 package io.holdfast.raft.engine;
 
-import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.storage.LogRecord;
 import io.holdfast.raft.storage.VoteFile.Vote;
@@ -22,14 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group whose only voter has always been this node, so a local sync is a quorum. One thread appends, applies and acknowledges each entry without JRaft, while the next batch fills. <p>It writes the same files as JRaft: the vote before any entry of a term, a configuration at the start of each term, and identical snapshots. Either can therefore open the other's data. <p>Thread-safe. Mutable state is confined to {@link #thread}.
+ * A group whose only voter has always been this node, so a local sync is a quorum. One thread
+ * appends, applies and acknowledges each entry without JRaft, while the next batch fills.
+ *
+ * <p>It writes the same files as JRaft: the vote before any entry of a term, a configuration at the
+ * start of each term, and identical snapshots. Either can therefore open the other's data.
+ *
+ * <p>Thread-safe. Mutable state is confined to {@link #thread}.
  */
 final class StandaloneGroup implements ConsensusGroup {
   private static final Logger logger = LoggerFactory.getLogger(StandaloneGroup.class);
 
-  /**
- * Bounds {@link #close}, since a hung disk can block the thread forever.
- */
+  /** Bounds {@link #close}, since a hung disk can block the thread forever. */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
   private final Member self;
@@ -72,12 +76,9 @@ final class StandaloneGroup implements ConsensusGroup {
                 StandaloneGroup.this.stop(what, cause);
               }
             });
-    
   }
 
-  /**
- * Opens the group. The stored configurations must contain no other voter.
- */
+  /** Opens the group. The stored configurations must contain no other voter. */
   static StandaloneGroup open(
       GroupSettings settings, GroupStorage storage, Executor background, Replica replica) {
     var group = new StandaloneGroup(settings, storage, background, replica);
@@ -153,9 +154,7 @@ final class StandaloneGroup implements ConsensusGroup {
     }
   }
 
-  /**
- * Submits a task, or runs {@code late} if the group has closed.
- */
+  /** Submits a task, or runs {@code late} if the group has closed. */
   private void submit(Runnable task, Runnable late) {
     if (tasks.offer(task, late)) {
       LockSupport.unpark(thread);
@@ -167,7 +166,11 @@ final class StandaloneGroup implements ConsensusGroup {
       proposal.failed(
           () ->
               new UnavailableException(
-                  "not written: " + self + " is not the leader in term " + expectedTerm + "; try again"));
+                  "not written: "
+                      + self
+                      + " is not the leader in term "
+                      + expectedTerm
+                      + "; try again"));
       return;
     }
     try {
@@ -202,7 +205,9 @@ final class StandaloneGroup implements ConsensusGroup {
     proposal.failed(
         () ->
             new IndeterminateException(
-                "it is not known whether the commands took effect: " + reason + "; read the key before retrying"));
+                "it is not known whether the commands took effect: "
+                    + reason
+                    + "; read the key before retrying"));
   }
 
   @Override
@@ -302,9 +307,7 @@ final class StandaloneGroup implements ConsensusGroup {
     }
   }
 
-  /**
- * Excludes the group's own thread, which may call close() from a fault handler.
- */
+  /** Excludes the group's own thread, which may call close() from a fault handler. */
   private boolean isBusy() {
     return (thread != Thread.currentThread() && thread.isAlive()) || snapshots.areSaving();
   }

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes snapshots and compacts the log for a standalone group. State is captured on the group's thread and written in the background, one snapshot at a time. Only {@link #saving} is shared.
+ * Takes snapshots and compacts the log for a standalone group. State is captured on the group's
+ * thread and written in the background, one snapshot at a time. Only {@link #saving} is shared.
  */
 final class StandaloneSnapshots {
   private static final Logger logger = LoggerFactory.getLogger(StandaloneSnapshots.class);
@@ -27,32 +28,25 @@ final class StandaloneSnapshots {
   private final Replica replica;
   private final Group group;
 
-  /**
- * The index of the latest durable snapshot. The log is retained from the previous one.
- */
+  /** The index of the latest durable snapshot. The log is retained from the previous one. */
   private long newest;
 
   private volatile CompletableFuture<Void> saving = CompletableFuture.completedFuture(null);
 
   /**
- * The group's status at the start of a step.
- * @param last the last durable and applied index
- * @param leads whether it accepts writes; permanently false after a failure
- */
+   * The group's status at the start of a step.
+   *
+   * @param last the last durable and applied index
+   * @param leads whether it accepts writes; permanently false after a failure
+   */
   record Status(long last, boolean leads, boolean closed) {}
 
-  /**
- * Thread-safe callbacks into the group.
- */
+  /** Thread-safe callbacks into the group. */
   interface Group {
-    /**
- * Runs {@code step} on the group's thread, or {@code late} inline if it has closed.
- */
+    /** Runs {@code step} on the group's thread, or {@code late} inline if it has closed. */
     void step(Consumer<Status> step, Runnable late);
 
-    /**
- * Stops the node after a fatal failure.
- */
+    /** Stops the node after a fatal failure. */
     void stop(String what, Throwable cause);
   }
 
@@ -71,16 +65,12 @@ final class StandaloneSnapshots {
     this.group = group;
   }
 
-  /**
- * Records the index of the snapshot loaded at startup.
- */
+  /** Records the index of the snapshot loaded at startup. */
   void restored(long index) {
     newest = index;
   }
 
-  /**
- * Takes a snapshot and compacts the log, unless nothing has changed or one is in progress.
- */
+  /** Takes a snapshot and compacts the log, unless nothing has changed or one is in progress. */
   void capture(Status at, Runnable done) {
     if (!at.leads() || at.closed() || at.last() == newest || areSaving()) {
       done.run();
@@ -130,18 +120,14 @@ final class StandaloneSnapshots {
     }
   }
 
-  /**
- * Compacts up to the previous snapshot, so that a slightly lagging peer can use the log.
- */
+  /** Compacts up to the previous snapshot, so that a slightly lagging peer can use the log. */
   private void cut(long saved, Status at, Runnable done) {
     long before = newest;
     newest = saved;
     compactThrough(before, at, done);
   }
 
-  /**
- * Compacts up to the latest snapshot, for use when the disk is full.
- */
+  /** Compacts up to the latest snapshot, for use when the disk is full. */
   void compactToLatest(Status at, Runnable done) {
     compactThrough(newest, at, done);
   }
@@ -156,16 +142,12 @@ final class StandaloneSnapshots {
     }
   }
 
-  /**
- * Returns whether a snapshot is being written. Thread-safe.
- */
+  /** Returns whether a snapshot is being written. Thread-safe. */
   boolean areSaving() {
     return !saving.isDone();
   }
 
-  /**
- * Waits for the snapshot being written. Thread-safe.
- */
+  /** Waits for the snapshot being written. Thread-safe. */
   void awaitSaved(long nanos) throws InterruptedException, TimeoutException, ExecutionException {
     saving.get(nanos, TimeUnit.NANOSECONDS);
   }

@@ -4,28 +4,22 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads and changes the Raft voter set on the leader (guarantee G32). Thread-safe.
- */
+/** Reads and changes the Raft voter set on the leader (guarantee G32). Thread-safe. */
 public interface Voters {
-  /**
- * Returns the voters, or an empty set if this node is not leader.
- */
+  /** Returns the voters, or an empty set if this node is not leader. */
   Set<Member> now();
 
   /**
- * Changes the voters by joint consensus after new nodes have caught up (Raft dissertation, sections 4.2.1 and 4.3). Only one change may run at a time.
- * @param done receives the error, or null on success, once on a JRaft thread
- */
+   * Changes the voters by joint consensus after new nodes have caught up (Raft dissertation,
+   * sections 4.2.1 and 4.3). Only one change may run at a time.
+   *
+   * @param done receives the error, or null on success, once on a JRaft thread
+   */
   void change(Set<Member> to, Consumer<@Nullable String> done);
 
-  /**
- * Starts a leadership transfer. Returns the error, or null on success.
- */
+  /** Starts a leadership transfer. Returns the error, or null on success. */
   @Nullable String transfer(Member to);
 
-  /**
- * Returns whether {@code peer} is connected, and starts connecting if not.
- */
+  /** Returns whether {@code peer} is connected, and starts connecting if not. */
   boolean reaches(Member peer);
 }

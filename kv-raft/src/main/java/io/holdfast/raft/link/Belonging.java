@@ -4,45 +4,38 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.kv.InvalidArgumentException;
 
 /**
- * Checks during the handshake that a peer belongs to the same cluster. Thread-safe. Runs on transport threads and may block only during bootstrap.
+ * Checks during the handshake that a peer belongs to the same cluster. Thread-safe. Runs on
+ * transport threads and may block only during bootstrap.
  */
 public interface Belonging {
-  /**
- * Returns the cluster identity to send in a handshake, at most 255 bytes.
- */
+  /** Returns the cluster identity to send in a handshake, at most 255 bytes. */
   String told();
 
-  /**
- * Evaluates the cluster identity sent by an already identified peer.
- */
+  /** Evaluates the cluster identity sent by an already identified peer. */
   Verdict hear(Endpoint peer, String told);
 
-/** Returns a node's name for messages. The default is its logical endpoint. */ default String nameOf(Endpoint node) { return node.toString(); }
+  /** Returns a node's name for messages. The default is its logical endpoint. */
+  default String nameOf(Endpoint node) {
+    return node.toString();
+  }
 
-  /**
- * The result of the check.
- */
+  /** The result of the check. */
   sealed interface Verdict {}
 
-  /**
- * Both nodes belong to the same cluster.
- */
+  /** Both nodes belong to the same cluster. */
   record Together() implements Verdict {}
 
-  /**
- * Bootstrap is incomplete, so no requests may be exchanged yet.
- */
+  /** Bootstrap is incomplete, so no requests may be exchanged yet. */
   record NotBegun() implements Verdict {}
 
   /**
- * The nodes belong to different clusters.
- * @param why an explanation logged on both nodes, at most 255 bytes
- */
+   * The nodes belong to different clusters.
+   *
+   * @param why an explanation logged on both nodes, at most 255 bytes
+   */
   record Apart(String why) implements Verdict {}
 
-  /**
- * Returns a check that accepts peers with the given cluster ID.
- */
+  /** Returns a check that accepts peers with the given cluster ID. */
   static Belonging to(String cluster) {
     if (cluster.isEmpty()) {
       throw new InvalidArgumentException("the cluster id must not be empty");
@@ -58,7 +51,8 @@ public interface Belonging {
         return told.equals(cluster)
             ? new Together()
             : new Apart(
-                ("the peer belongs to cluster '%s', this node to '%s': check the addresses of " + "both")
+                ("the peer belongs to cluster '%s', this node to '%s': check the addresses of "
+                        + "both")
                     .formatted(told, cluster));
       }
     };

@@ -9,13 +9,9 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The Netty frame encoder and decoder of a peer connection.
- */
+/** The Netty frame encoder and decoder of a peer connection. */
 final class FrameCodec {
-  /**
- * The maximum number of flushes to coalesce.
- */
+  /** The maximum number of flushes to coalesce. */
   private static final int FLUSHES_IN_ONE = 64;
 
   private FrameCodec() {}

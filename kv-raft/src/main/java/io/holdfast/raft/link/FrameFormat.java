@@ -11,20 +11,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * The big-endian wire format of a frame: the remaining length (4 bytes), a CRC32C of the rest (4), the type (1) and its fields. A string is a length (2) and UTF-8. A message is a {@link MessageTypes} number (2) and protobuf data to the end of the frame. <p>Frames are checksummed because they end up in the log and TCP's checksum is weak.
+ * The big-endian wire format of a frame: the remaining length (4 bytes), a CRC32C of the rest (4),
+ * the type (1) and its fields. A string is a length (2) and UTF-8. A message is a {@link
+ * MessageTypes} number (2) and protobuf data to the end of the frame.
+ *
+ * <p>Frames are checksummed because they end up in the log and TCP's checksum is weak.
  */
 final class FrameFormat {
-  /**
- * The protocol version sent in {@link LinkFrame.Hello}.
- */
+  /** The protocol version sent in {@link LinkFrame.Hello}. */
   static final int VERSION = 2;
 
   static final int LENGTH_BYTES = 4;
   static final int CHECKSUM_BYTES = 4;
 
-  /**
- * The maximum frame size excluding the message. Strings are truncated to fit.
- */
+  /** The maximum frame size excluding the message. Strings are truncated to fit. */
   static final int MAX_OVERHEAD_BYTES = 1024;
 
   private static final int MAX_TEXT_BYTES = 255;
@@ -41,9 +41,7 @@ final class FrameFormat {
 
   private FrameFormat() {}
 
-  /**
- * Returns an upper bound on the encoded size.
- */
+  /** Returns an upper bound on the encoded size. */
   static int sizeBound(LinkFrame frame) {
     int message =
         frame instanceof LinkFrame.Request request
@@ -54,7 +52,6 @@ final class FrameFormat {
     return Math.addExact(MAX_OVERHEAD_BYTES, message);
   }
 
-  
   static void write(LinkFrame frame, ByteBuf out) throws IOException {
     int begin = out.writerIndex();
     out.writeZero(LENGTH_BYTES + CHECKSUM_BYTES);
@@ -93,9 +90,10 @@ final class FrameFormat {
   }
 
   /**
- * Decodes a frame whose length prefix has been removed.
- * @throws MalformedFrameException if it is invalid
- */
+   * Decodes a frame whose length prefix has been removed.
+   *
+   * @throws MalformedFrameException if it is invalid
+   */
   static LinkFrame read(ByteBuf in) {
     try {
       int checksum = in.readInt();
@@ -104,8 +102,7 @@ final class FrameFormat {
       }
       LinkFrame frame = readBody(in);
       if (in.isReadable()) {
-        throw new MalformedFrameException(
-            "a frame has " + in.readableBytes() + " trailing bytes");
+        throw new MalformedFrameException("a frame has " + in.readableBytes() + " trailing bytes");
       }
       return frame;
     } catch (IndexOutOfBoundsException e) {

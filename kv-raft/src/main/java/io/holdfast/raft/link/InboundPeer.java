@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An incoming peer connection. Requests are accepted only after the handshake has verified the cluster and target node. Confined to its event loop; requests run in order on worker threads.
+ * An incoming peer connection. Requests are accepted only after the handshake has verified the
+ * cluster and target node. Confined to its event loop; requests run in order on worker threads.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
@@ -72,7 +73,8 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
     } else if (frame instanceof LinkFrame.Ping) {
       ctx.writeAndFlush(new LinkFrame.Pong());
     } else {
-      throw new MalformedFrameException("expected a request but received a " + frame.getClass().getSimpleName() + " frame");
+      throw new MalformedFrameException(
+          "expected a request but received a " + frame.getClass().getSimpleName() + " frame");
     }
   }
 
@@ -121,8 +123,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
           .formatted(options.nameOf(hello.to()), options.ownName(), options.nameOf(hello.to()));
     }
     return hello.from().equals(options.self())
-        ? "both nodes identify as %s: give each node its own identity"
-            .formatted(options.ownName())
+        ? "both nodes identify as %s: give each node its own identity".formatted(options.ownName())
         : options.refusal().apply(hello.from());
   }
 
@@ -142,7 +143,8 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
       handler.handle(request.content(), answer -> respond(channel, request.id(), answer));
     } catch (RuntimeException | Error e) {
       logger.error("Failed to handle a peer request: {}", request.content().getClass(), e);
-      channel.writeAndFlush(new LinkFrame.Failure(request.id(), "the request failed on the peer: " + e));
+      channel.writeAndFlush(
+          new LinkFrame.Failure(request.id(), "the request failed on the peer: " + e));
     }
   }
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of the peer transport. The functions run on transport threads and must not block.
+ *
  * @param cluster rejects nodes of other clusters
  * @param self this node
  * @param listen the listen address; port 0 picks a free port
@@ -37,14 +38,14 @@ public record LinkOptions(
   public LinkOptions {
     if (mostFrameBytes < FrameFormat.MAX_OVERHEAD_BYTES) {
       throw new InvalidArgumentException(
-          "the maximum frame size is " + mostFrameBytes + " bytes, expected at least "
+          "the maximum frame size is "
+              + mostFrameBytes
+              + " bytes, expected at least "
               + FrameFormat.MAX_OVERHEAD_BYTES);
     }
   }
 
-  /**
- * Creates default options for a cluster with a fixed ID.
- */
+  /** Creates default options for a cluster with a fixed ID. */
   public static LinkOptions of(
       String cluster,
       Endpoint self,
@@ -53,9 +54,7 @@ public record LinkOptions(
     return of(Belonging.to(cluster), self, listen, addresses);
   }
 
-  /**
- * Creates options with default limits and timeouts.
- */
+  /** Creates options with default limits and timeouts. */
   public static LinkOptions of(
       Belonging cluster,
       Endpoint self,
@@ -73,44 +72,52 @@ public record LinkOptions(
         STALLED_AFTER);
   }
 
-  /**
- * Returns a copy that closes a silent connection after {@code time}.
- */
+  /** Returns a copy that closes a silent connection after {@code time}. */
   public LinkOptions stalledAfter(Duration time) {
     return copy(refusal, security, time);
   }
 
-  /**
- * Returns a copy that tolerates silence for at least {@code time}.
- */
+  /** Returns a copy that tolerates silence for at least {@code time}. */
   public LinkOptions pausesOf(Duration time) {
     return time.compareTo(stalledAfter) > 0 ? stalledAfter(time) : this;
   }
 
-  /**
- * Returns a copy that rejects peers for which {@code reason} is not null.
- */
+  /** Returns a copy that rejects peers for which {@code reason} is not null. */
   public LinkOptions refusing(Function<Endpoint, @Nullable String> reason) {
     return copy(reason, security, stalledAfter);
   }
 
-  /**
- * Returns a copy that uses mutual TLS.
- */
+  /** Returns a copy that uses mutual TLS. */
   public LinkOptions secured(LinkSecurity by) {
     return copy(refusal, by, stalledAfter);
   }
 
-  /**
- * Returns the timeout for an incoming handshake.
- */
+  /** Returns the timeout for an incoming handshake. */
   Duration handshakeTimeout() {
     return security == null ? connectTimeout : connectTimeout.plus(LinkTls.HANDSHAKE);
   }
 
-String nameOf(Endpoint node) { return cluster.nameOf(node); }
+  String nameOf(Endpoint node) {
+    return cluster.nameOf(node);
+  }
 
-String ownName() { return nameOf(self); }
+  String ownName() {
+    return nameOf(self);
+  }
 
-private LinkOptions copy(Function<Endpoint, @Nullable String> refusal, @Nullable LinkSecurity security, Duration stalledAfter) { return new LinkOptions(cluster, self, listen, addresses, refusal, security, mostFrameBytes, connectTimeout, stalledAfter); }
+  private LinkOptions copy(
+      Function<Endpoint, @Nullable String> refusal,
+      @Nullable LinkSecurity security,
+      Duration stalledAfter) {
+    return new LinkOptions(
+        cluster,
+        self,
+        listen,
+        addresses,
+        refusal,
+        security,
+        mostFrameBytes,
+        connectTimeout,
+        stalledAfter);
+  }
 }

@@ -14,7 +14,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements JRaft's RPC client on a {@link PeerLink}, which {@link #init} sets before any other call.
+ * Implements JRaft's RPC client on a {@link PeerLink}, which {@link #init} sets before any other
+ * call.
  */
 final class LinkRpcClient implements RpcClient {
   private PeerLink link = new NoPeers();
@@ -54,8 +55,9 @@ final class LinkRpcClient implements RpcClient {
   }
 
   /**
- * Fails immediately. Only JRaft's connection check calls this, under a lock, so blocking would stall the node. The transport connects in the background.
- */
+   * Fails immediately. Only JRaft's connection check calls this, under a lock, so blocking would
+   * stall the node. The transport connects in the background.
+   */
   @Override
   public Object invokeSync(
       Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis) {

@@ -7,9 +7,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.SPI;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A JVM-wide service provider that replaces JRaft's default RPC transport.
- */
+/** A JVM-wide service provider that replaces JRaft's default RPC transport. */
 @SPI(priority = 100)
 public final class LinkRpcFactory implements RaftRpcFactory {
   @Override
@@ -25,6 +23,8 @@ public final class LinkRpcFactory implements RaftRpcFactory {
   @Override
   public RpcServer createRpcServer(Endpoint endpoint, @Nullable ConfigHelper<RpcServer> helper) {
     throw new IllegalStateException(
-        "cannot create a JRaft RPC server for " + endpoint + ": the peer transport accepts connections itself");
+        "cannot create a JRaft RPC server for "
+            + endpoint
+            + ": the peer transport accepts connections itself");
   }
 }

@@ -14,62 +14,57 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates a peer by matching its certificate against its name in the member list (guarantee G41). The local list may be stale, so an unlisted peer is accepted if its certificate names no listed node.
+ * Authenticates a peer by matching its certificate against its name in the member list (guarantee
+ * G41). The local list may be stale, so an unlisted peer is accepted if its certificate names no
+ * listed node.
+ *
  * @param names looks up node names on transport threads; must not block
  */
 public record LinkSecurity(LinkTls tls, Names names) {
-  /**
- * Looks up node names in the member list.
- */
+  /** Looks up node names in the member list. */
   public interface Names {
-    /**
- * Returns the peer's name, ignoring its incarnation, or null if it is not listed.
- */
+    /** Returns the peer's name, ignoring its incarnation, or null if it is not listed. */
     @Nullable String of(Endpoint peer);
 
-    /**
- * Returns whether a listed node has this name.
- */
+    /** Returns whether a listed node has this name. */
     boolean isTaken(String name);
   }
 
-  /**
- * The type code of a DNS subject alternative name (RFC 5280, 4.2.1.6).
- */
+  /** The type code of a DNS subject alternative name (RFC 5280, 4.2.1.6). */
   private static final Integer DNS_NAME = 2;
 
-  /**
- * Returns the reason the certificate does not match {@code peer}, or null if it does.
- */
+  /** Returns the reason the certificate does not match {@code peer}, or null if it does. */
   @Nullable String rejectionReason(ChannelPipeline pipeline, Endpoint peer) {
     String name = names.of(peer);
     List<String> shown = shown(pipeline);
     if (name == null) {
       return !shown.isEmpty() && shown.stream().noneMatch(names::isTaken)
           ? null
-          : ("cannot authenticate %s: it is not in the member list, and its certificate is " + "for %s")
+          : ("cannot authenticate %s: it is not in the member list, and its certificate is "
+                  + "for %s")
               .formatted(peer, shown.isEmpty() ? "no DNS name" : String.join(", ", shown));
     }
     return shown.stream().anyMatch(name::equalsIgnoreCase)
         ? null
-        : ("%s is node '%s', but its certificate is for %s: issue one with DNS:%s among " + "its subject alternative names")
+        : ("%s is node '%s', but its certificate is for %s: issue one with DNS:%s among "
+                + "its subject alternative names")
             .formatted(
                 peer, name, shown.isEmpty() ? "no DNS name" : String.join(", ", shown), name);
   }
 
-  /**
- * Describes a connection failure for the log.
- */
+  /** Describes a connection failure for the log. */
   static String explain(Throwable failure) {
     Throwable cause = failure;
     while (cause.getCause() != null) {
       cause = cause.getCause();
     }
     if (cause instanceof NotSslRecordException) {
-      return "this node uses TLS but the peer does not: give every node a certificate, or " + "none";
+      return "this node uses TLS but the peer does not: give every node a certificate, or "
+          + "none";
     }
     return cause instanceof TooLongFrameException
-        ? "received an invalid frame, possibly because only the peer uses TLS: give every" + " node a certificate, or none"
+        ? "received an invalid frame, possibly because only the peer uses TLS: give every"
+            + " node a certificate, or none"
         : cause.toString();
   }
 

@@ -19,12 +19,11 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * Provides mutual TLS for peer connections (guarantee G42). Changed files are reloaded before the next connection, unless they are invalid. Thread-safe.
+ * Provides mutual TLS for peer connections (guarantee G42). Changed files are reloaded before the
+ * next connection, unless they are invalid. Thread-safe.
  */
 public final class LinkTls {
-  /**
- * The handshake timeout, which allows for key generation on a busy machine.
- */
+  /** The handshake timeout, which allows for key generation on a busy machine. */
   static final Duration HANDSHAKE = Duration.ofSeconds(2);
 
   private static final int MAX_FLIGHTS = 8;
@@ -39,9 +38,10 @@ public final class LinkTls {
   }
 
   /**
- * Loads the files, blocking on I/O.
- * @throws InvalidArgumentException if a file is missing or invalid
- */
+   * Loads the files, blocking on I/O.
+   *
+   * @throws InvalidArgumentException if a file is missing or invalid
+   */
   public static LinkTls load(Path authorities, Path certificate, Path key) {
     return new LinkTls(
         new KeyFiles<>(
@@ -76,9 +76,7 @@ public final class LinkTls {
     }
   }
 
-  /**
- * Performs an in-memory handshake to detect certificates that peers would reject.
- */
+  /** Performs an in-memory handshake to detect certificates that peers would reject. */
   private static void selfTest(SslContext accepting, SslContext connecting) throws SSLException {
     SslHandler server = accepting.newHandler(UnpooledByteBufAllocator.DEFAULT);
     SslHandler client = connecting.newHandler(UnpooledByteBufAllocator.DEFAULT);
@@ -106,16 +104,12 @@ public final class LinkTls {
     }
   }
 
-  /**
- * Creates the handler for an incoming connection.
- */
+  /** Creates the handler for an incoming connection. */
   SslHandler accepting(ByteBufAllocator allocator) {
     return limited(files.newest().accepting().newHandler(allocator));
   }
 
-  /**
- * Creates the handler for an outgoing connection.
- */
+  /** Creates the handler for an outgoing connection. */
   SslHandler connecting(ByteBufAllocator allocator) {
     return limited(files.newest().connecting().newHandler(allocator));
   }

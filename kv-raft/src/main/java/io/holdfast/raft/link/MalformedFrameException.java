@@ -2,9 +2,7 @@ package io.holdfast.raft.link;
 
 import java.io.Serial;
 
-/**
- * Thrown when a peer sends an invalid frame. The connection must be closed.
- */
+/** Thrown when a peer sends an invalid frame. The connection must be closed. */
 final class MalformedFrameException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 

@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The wire numbers of message types. They are part of the protocol, so only append.
- */
+/** The wire numbers of message types. They are part of the protocol, so only append. */
 final class MessageTypes {
   private static final List<Message> IN_ORDER =
       List.of(
@@ -43,9 +41,10 @@ final class MessageTypes {
   }
 
   /**
- * Returns the wire number of a message.
- * @throws IllegalArgumentException if its type is not registered
- */
+   * Returns the wire number of a message.
+   *
+   * @throws IllegalArgumentException if its type is not registered
+   */
   static int of(Message message) {
     Integer number = NUMBERS.get(message.getClass());
     if (number == null) {
@@ -55,9 +54,7 @@ final class MessageTypes {
     return number;
   }
 
-  /**
- * Returns the parser for a wire number, or null if unknown.
- */
+  /** Returns the parser for a wire number, or null if unknown. */
   static @Nullable Parser<? extends Message> parser(int number) {
     return number < 1 || number > IN_ORDER.size()
         ? null

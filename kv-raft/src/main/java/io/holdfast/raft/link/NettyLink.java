@@ -35,18 +35,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TCP peer transport. Each node opens its own connections for its requests and receives responses on them; see {@link OutboundPeer}. Thread-safe.
+ * The TCP peer transport. Each node opens its own connections for its requests and receives
+ * responses on them; see {@link OutboundPeer}. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 public final class NettyLink implements PeerLink {
-  /**
- * Two event loops suffice for four peers.
- */
+  /** Two event loops suffice for four peers. */
   private static final int LOOPS = 2;
 
   /**
- * Exceeds JRaft's replication window, because a rejected request forces all later ones to be resent.
- */
+   * Exceeds JRaft's replication window, because a rejected request forces all later ones to be
+   * resent.
+   */
   private static final WriteBufferWaterMark UNSENT = new WriteBufferWaterMark(32 << 20, 128 << 20);
 
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
@@ -83,9 +83,10 @@ public final class NettyLink implements PeerLink {
   }
 
   /**
- * Starts listening. Requests are rejected until {@link #serve} is called.
- * @throws UnavailableException if the address cannot be bound
- */
+   * Starts listening. Requests are rejected until {@link #serve} is called.
+   *
+   * @throws UnavailableException if the address cannot be bound
+   */
   public static NettyLink open(LinkOptions options) {
     return new NettyLink(options);
   }
@@ -115,15 +116,17 @@ public final class NettyLink implements PeerLink {
     if (!bound.isSuccess()) {
       shutDown();
       throw new UnavailableException(
-          "cannot listen for peers at " + options.listen() + ": " + bound.cause().getMessage() + "; stop the process that uses the port, or choose another one",
+          "cannot listen for peers at "
+              + options.listen()
+              + ": "
+              + bound.cause().getMessage()
+              + "; stop the process that uses the port, or choose another one",
           bound.cause());
     }
     return bound.channel();
   }
 
-  /**
- * Returns the bound address.
- */
+  /** Returns the bound address. */
   public InetSocketAddress address() {
     return (InetSocketAddress) listening.localAddress();
   }

@@ -6,9 +6,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import java.time.Duration;
 
-/**
- * The transport of a standalone node, which opens no socket.
- */
+/** The transport of a standalone node, which opens no socket. */
 public final class NoPeers implements PeerLink {
   @Override
   public boolean isConnected(Endpoint peer) {

@@ -1,11 +1,11 @@
 package io.holdfast.raft.link;
 
-import io.holdfast.kv.time.DurationText;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
+import io.holdfast.kv.time.DurationText;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -25,37 +25,31 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One outgoing connection and its pending requests. Any thread may call {@link #send}; all state except {@link #ready} is confined to the event loop.
+ * One outgoing connection and its pending requests. Any thread may call {@link #send}; all state
+ * except {@link #ready} is confined to the event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 final class OutboundConnection {
-  /**
- * Receives connection events on the event loop.
- */
+  /** Receives connection events on the event loop. */
   interface Owner {
-    /**
- * Called when the handshake succeeds.
- */
+    /** Called when the handshake succeeds. */
     void handshakeCompleted(OutboundConnection which);
 
     /**
- * Called last, when the connection closes or fails to open.
- * @param rejected whether either node rejected the other, which needs operator action
- */
+     * Called last, when the connection closes or fails to open.
+     *
+     * @param rejected whether either node rejected the other, which needs operator action
+     */
     void ended(OutboundConnection which, String reason, boolean rejected);
   }
 
-  /**
- * A pending request.
- */
+  /** A pending request. */
   private record Call(InvokeCallback callback, Executor executor, int bytes, long deadline) {}
 
   private static final Duration TICK = Duration.ofMillis(50);
   private static final Duration HANDSHAKE_RETRY_DELAY = Duration.ofMillis(50);
 
-  /**
- * The minimum assumed bandwidth, used to extend timeouts for large requests.
- */
+  /** The minimum assumed bandwidth, used to extend timeouts for large requests. */
   private static final long SLOWEST_BYTES_PER_SECOND = 1_000_000;
 
   private final Endpoint peer;
@@ -88,23 +82,18 @@ final class OutboundConnection {
     this.owner = owner;
   }
 
-  
   InetSocketAddress address() {
     return address;
   }
 
-  /**
- * Starts connecting. The owner may be notified of a failure before this returns.
- */
+  /** Starts connecting. The owner may be notified of a failure before this returns. */
   void open(Bootstrap bootstrap) {
     ChannelFuture connecting = bootstrap.clone().handler(new Handlers()).connect(address);
     channel = connecting.channel();
     connecting.addListener((ChannelFuture made) -> connected(made));
   }
 
-  /**
- * Returns whether the connection is open and its handshake is complete.
- */
+  /** Returns whether the connection is open and its handshake is complete. */
   boolean isReady() {
     return ready != null;
   }
@@ -142,14 +131,16 @@ final class OutboundConnection {
         .addListener(
             (ChannelFuture sent) -> {
               if (!sent.isSuccess()) {
-                end(id, null, new RemotingException("could not send to " + options.nameOf(peer) + ": " + sent.cause()));
+                end(
+                    id,
+                    null,
+                    new RemotingException(
+                        "could not send to " + options.nameOf(peer) + ": " + sent.cause()));
               }
             });
   }
 
-  /**
- * Returns the extra time allowed for transferring the pending requests.
- */
+  /** Returns the extra time allowed for transferring the pending requests. */
   private long transferAllowance() {
     return TimeUnit.SECONDS.toNanos(unansweredBytes) / SLOWEST_BYTES_PER_SECOND;
   }
@@ -197,9 +188,7 @@ final class OutboundConnection {
     owner.ended(this, reason, rejected);
   }
 
-  /**
- * Times out overdue requests and closes a stalled connection.
- */
+  /** Times out overdue requests and closes a stalled connection. */
   private void tick(Channel on) {
     if (over) {
       return;
@@ -215,7 +204,12 @@ final class OutboundConnection {
     long silent = now - lastReceived;
     long longest = options.stalledAfter().toNanos() + transferAllowance();
     late.forEach(
-        id -> end(id, null, new InvokeTimeoutException("the request to " + options.nameOf(peer) + " timed out")));
+        id ->
+            end(
+                id,
+                null,
+                new InvokeTimeoutException(
+                    "the request to " + options.nameOf(peer) + " timed out")));
     if (silent > longest) {
       reason = "no response for " + DurationText.display(Duration.ofNanos(silent));
       close();
@@ -240,9 +234,7 @@ final class OutboundConnection {
     }
   }
 
-  /**
- * Handles frames from the peer.
- */
+  /** Handles frames from the peer. */
   private final class ResponseHandler extends SimpleChannelInboundHandler<LinkFrame> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, LinkFrame frame) {
@@ -250,14 +242,22 @@ final class OutboundConnection {
       if (frame instanceof LinkFrame.Response response) {
         end(response.id(), response.content(), null);
       } else if (frame instanceof LinkFrame.Failure failure) {
-        end(failure.id(), null, new RemotingException(options.nameOf(peer) + ": " + failure.reason()));
+        end(
+            failure.id(),
+            null,
+            new RemotingException(options.nameOf(peer) + ": " + failure.reason()));
       } else if (frame instanceof LinkFrame.Welcome) {
         handshakeCompleted(ctx);
       } else if (frame instanceof LinkFrame.NotYet) {
         ctx.executor()
-            .schedule(() -> handshake(ctx.channel()), HANDSHAKE_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+            .schedule(
+                () -> handshake(ctx.channel()),
+                HANDSHAKE_RETRY_DELAY.toMillis(),
+                TimeUnit.MILLISECONDS);
       } else if (frame instanceof LinkFrame.Refusal refusal) {
-        abort("%s rejected %s: %s".formatted(options.nameOf(peer), options.ownName(), refusal.reason()));
+        abort(
+            "%s rejected %s: %s"
+                .formatted(options.nameOf(peer), options.ownName(), refusal.reason()));
       } else if (!(frame instanceof LinkFrame.Pong)) {
         throw new MalformedFrameException(
             "expected a response but received a " + frame.getClass().getSimpleName() + " frame");

@@ -1,16 +1,16 @@
 package io.holdfast.raft.link;
 
-import java.util.Random;
-import io.holdfast.kv.time.Backoff;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
+import io.holdfast.kv.time.Backoff;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -18,15 +18,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains two connections to a peer: one for urgent requests (see {@link RequestPriority}) and one for bulk data, so that large entries cannot delay heartbeats and cause an election. <p>The bulk connection opens first, and the urgent one uses the same address. Losing the urgent connection closes both; the bulk connection can reconnect alone. <p>Any thread may send or check the connection. Other state is confined to one event loop.
+ * Maintains two connections to a peer: one for urgent requests (see {@link RequestPriority}) and
+ * one for bulk data, so that large entries cannot delay heartbeats and cause an election.
+ *
+ * <p>The bulk connection opens first, and the urgent one uses the same address. Losing the urgent
+ * connection closes both; the bulk connection can reconnect alone.
+ *
+ * <p>Any thread may send or check the connection. Other state is confined to one event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // scheduled tasks run unless the loop is closed
 final class OutboundPeer implements OutboundConnection.Owner {
   private static final Logger logger = LoggerFactory.getLogger(OutboundPeer.class);
 
-  /**
- * The last logged connection state, which suppresses repeated messages.
- */
+  /** The last logged connection state, which suppresses repeated messages. */
   private enum State {
     NEW,
     CONNECTED,
@@ -35,7 +39,8 @@ final class OutboundPeer implements OutboundConnection.Owner {
 
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(50);
 
-/** With jitter, attempts are at most one second apart. */ private static final Duration MAX_BACKOFF = Duration.ofMillis(666);
+  /** With jitter, attempts are at most one second apart. */
+  private static final Duration MAX_BACKOFF = Duration.ofMillis(666);
 
   private final Endpoint peer;
   private final LinkOptions options;
@@ -43,9 +48,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
   private final Bootstrap bootstrap;
   private final Executor callbacks;
 
-  /**
- * Null between connection attempts.
- */
+  /** Null between connection attempts. */
   private volatile @Nullable OutboundConnection bulk;
 
   private volatile @Nullable OutboundConnection urgent;
@@ -70,9 +73,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
                 ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) options.connectTimeout().toMillis());
   }
 
-  /**
- * Returns whether the peer is connected, and starts connecting if not.
- */
+  /** Returns whether the peer is connected, and starts connecting if not. */
   boolean isConnected() {
     OutboundConnection last = urgent;
     if (last != null && last.isReady()) {
@@ -91,9 +92,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
     chosen.send(request, callback, timeout);
   }
 
-  /**
- * Closes both connections. The next request reconnects.
- */
+  /** Closes both connections. The next request reconnects. */
   void disconnect() {
     loop.execute(this::drop);
   }
@@ -133,9 +132,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
     }
   }
 
-  /**
- * Returns whether the peer has left the cluster, so that reconnecting should stop.
- */
+  /** Returns whether the peer has left the cluster, so that reconnecting should stop. */
   private boolean isRemoved() {
     return options.refusal().apply(peer) != null;
   }
@@ -151,7 +148,10 @@ final class OutboundPeer implements OutboundConnection.Owner {
       second.open(bootstrap);
     } else {
       backoff = newBackoff();
-      logger.info("Restored the replication connection from {} to {}", options.ownName(), options.nameOf(peer));
+      logger.info(
+          "Restored the replication connection from {} to {}",
+          options.ownName(),
+          options.nameOf(peer));
     }
   }
 
@@ -184,28 +184,32 @@ final class OutboundPeer implements OutboundConnection.Owner {
 
   private void logDisconnect(String reason) {
     if (state == State.NEW) {
-      logger.info("No connection from {} to {} yet: {}; still trying", options.ownName(), options.nameOf(peer), reason);
+      logger.info(
+          "No connection from {} to {} yet: {}; still trying",
+          options.ownName(),
+          options.nameOf(peer),
+          reason);
     } else if (state == State.CONNECTED) {
       logger.warn(
-          "Lost the connection from {} to {}: {}; reconnecting", options.ownName(), options.nameOf(peer), reason);
+          "Lost the connection from {} to {}: {}; reconnecting",
+          options.ownName(),
+          options.nameOf(peer),
+          reason);
     }
     state = State.DISCONNECTED;
   }
 
-  /**
- * Logs an error that needs operator action, unless it repeats the last one.
- */
+  /** Logs an error that needs operator action, unless it repeats the last one. */
   private void logError(String reason) {
     if (!reason.equals(lastError)) {
       lastError = reason;
-      logger.error("No connection from {} to {}: {}", options.ownName(), options.nameOf(peer), reason);
+      logger.error(
+          "No connection from {} to {}: {}", options.ownName(), options.nameOf(peer), reason);
     }
     state = State.DISCONNECTED;
   }
 
-  /**
- * Schedules a reconnect with backoff, unless closed.
- */
+  /** Schedules a reconnect with backoff, unless closed. */
   private void scheduleReconnect() {
     if (closed) {
       return;
@@ -216,8 +220,11 @@ final class OutboundPeer implements OutboundConnection.Owner {
           pausing = false;
           connect();
         },
-        backoff.next().toNanos(), TimeUnit.NANOSECONDS);
+        backoff.next().toNanos(),
+        TimeUnit.NANOSECONDS);
   }
 
-private static Backoff newBackoff() { return new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, new Random()); }
+  private static Backoff newBackoff() {
+    return new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, new Random());
+  }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.raft.link;
 
-import com.alipay.sofa.jraft.util.Endpoint;
 import java.net.SocketAddress;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -9,15 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs each distinct peer rejection once a minute, since peers retry every second. Thread-safe, although a race may log a duplicate.
+ * Logs each distinct peer rejection once a minute, since peers retry every second. Thread-safe,
+ * although a race may log a duplicate.
  */
 final class RejectionLog {
   private static final Logger logger = LoggerFactory.getLogger(RejectionLog.class);
   private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /**
- * Bounds memory, since unknown peers can send arbitrary names.
- */
+  /** Bounds memory, since unknown peers can send arbitrary names. */
   private static final int MAX_ENTRIES = 100;
 
   private final ConcurrentMap<String, Long> lastLogged = new ConcurrentHashMap<>();
@@ -28,9 +26,7 @@ final class RejectionLog {
     }
   }
 
-  /**
- * Records a message and returns whether it was absent from the last minute's log.
- */
+  /** Records a message and returns whether it was absent from the last minute's log. */
   boolean shouldLog(String what, long now) {
     Long last = lastLogged.get(what);
     if (last != null && now - last < SILENCE_NANOS) {

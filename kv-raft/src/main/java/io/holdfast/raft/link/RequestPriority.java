@@ -7,7 +7,10 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.google.protobuf.Message;
 
 /**
- * Identifies the small, time-critical requests that affect elections. <p>They may overtake other requests. Raft tolerates reordering, and a heartbeat refers only to entries that the follower has already acknowledged.
+ * Identifies the small, time-critical requests that affect elections.
+ *
+ * <p>They may overtake other requests. Raft tolerates reordering, and a heartbeat refers only to
+ * entries that the follower has already acknowledged.
  */
 final class RequestPriority {
   private RequestPriority() {}
@@ -19,9 +22,7 @@ final class RequestPriority {
         || (request instanceof AppendEntriesRequest append && isHeartbeat(append));
   }
 
-  /**
- * Distinguishes heartbeats, which have no data, from JRaft's probes, which have empty data.
- */
+  /** Distinguishes heartbeats, which have no data, from JRaft's probes, which have empty data. */
   private static boolean isHeartbeat(AppendEntriesRequest append) {
     return append.getEntriesCount() == 0 && !append.hasData();
   }

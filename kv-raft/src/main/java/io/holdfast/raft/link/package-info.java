@@ -1,6 +1,4 @@
-/**
- * The transport between cluster nodes, which replaces JRaft's default RPC layer.
- */
+/** The transport between cluster nodes, which replaces JRaft's default RPC layer. */
 @Internal
 @NullMarked
 package io.holdfast.raft.link;

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * A small checksummed file, replaced atomically by write, sync, rename and directory sync. The format is magic (8 bytes), version (4), directory ID (8), body length (4), body and CRC32C (4). Not thread-safe.
+ * A small checksummed file, replaced atomically by write, sync, rename and directory sync. The
+ * format is magic (8 bytes), version (4), directory ID (8), body length (4), body and CRC32C (4).
+ * Not thread-safe.
  */
 final class AtomicFile {
   private static final int HEADER_BYTES = 24;
@@ -67,7 +69,9 @@ final class AtomicFile {
     }
     if (bytes.getLong(12) != owner) {
       throw new DamagedFileException(
-          path, 12, "the file belongs to data directory %x, expected %x".formatted(bytes.getLong(12), owner));
+          path,
+          12,
+          "the file belongs to data directory %x, expected %x".formatted(bytes.getLong(12), owner));
     }
     if (bytes.getInt(20) != crcAt - HEADER_BYTES) {
       throw new DamagedFileException(
@@ -83,7 +87,9 @@ final class AtomicFile {
       long size = file.size();
       if (size > MAX_BYTES) {
         throw new DamagedFileException(
-            path, MAX_BYTES, "the file has %d bytes, expected at most %d".formatted(size, MAX_BYTES));
+            path,
+            MAX_BYTES,
+            "the file has %d bytes, expected at most %d".formatted(size, MAX_BYTES));
       }
       var bytes = ByteBuffer.allocate((int) size);
       file.read(bytes, 0);
@@ -126,8 +132,9 @@ final class AtomicFile {
   }
 
   /**
- * Rewrites the file in place and syncs it, which needs no free space. After a failed fsync, a restart could otherwise rely on content that exists only in the page cache.
- */
+   * Rewrites the file in place and syncs it, which needs no free space. After a failed fsync, a
+   * restart could otherwise rely on content that exists only in the page cache.
+   */
   void settle() {
     var bytes = readAll();
     try (var file = disk.open(path)) {

@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A file with separate read and write channels, because an interrupt closes the channel in use. The read channel is then reopened. The write channel is not, since the result of an interrupted sync is unknown; instead, a pending interrupt is deferred during writes. Thread-safe.
+ * A file with separate read and write channels, because an interrupt closes the channel in use. The
+ * read channel is then reopened. The write channel is not, since the result of an interrupted sync
+ * is unknown; instead, a pending interrupt is deferred during writes. Thread-safe.
  */
 final class ChannelFile implements DiskFile {
   private final Path file;
@@ -28,16 +30,12 @@ final class ChannelFile implements DiskFile {
     this.reading = FileChannel.open(file, StandardOpenOption.READ);
   }
 
-  /**
- * An I/O action that must not be interrupted.
- */
+  /** An I/O action that must not be interrupted. */
   interface Action {
     void run() throws IOException;
   }
 
-  /**
- * Clears the interrupt flag while running an action, then restores it.
- */
+  /** Clears the interrupt flag while running an action, then restores it. */
   static void withoutInterrupt(Action action) throws IOException {
     boolean interrupted = Thread.interrupted();
     try {
@@ -117,9 +115,7 @@ final class ChannelFile implements DiskFile {
     }
   }
 
-  /**
- * Also checks free space, because the error message may be localized.
- */
+  /** Also checks free space, because the error message may be localized. */
   private boolean outOfSpace(IOException failure, long wanted) {
     String message =
         failure instanceof FileSystemException f ? f.getReason() : failure.getMessage();

@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Manages the identity, exclusive lock and layout of a node's data directory. Never deletes data. Thread-safe.
+ * Manages the identity, exclusive lock and layout of a node's data directory. Never deletes data.
+ * Thread-safe.
  */
 public final class DataDirectory implements AutoCloseable {
   private static final String LOG = "log";
   private static final String VOTE = "vote";
   private static final String SNAPSHOTS = "snapshots";
   private static final String SERVER = "server";
-  private static final String MOUNT_POINT =
-      "lost+found"; // present at a mount point
+  private static final String MOUNT_POINT = "lost+found"; // present at a mount point
   private static final Set<String> KNOWN =
       Set.of(
           MOUNT_POINT,
@@ -49,37 +49,37 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
- * The owner of a directory.
- * @param clusterId the nonempty cluster ID
- * @param nodeId the nonempty logical node ID
- * @param incarnation starts at 0 and is incremented when the node is replaced
- */
+   * The owner of a directory.
+   *
+   * @param clusterId the nonempty cluster ID
+   * @param nodeId the nonempty logical node ID
+   * @param incarnation starts at 0 and is incremented when the node is replaced
+   */
   public record Identity(String clusterId, String nodeId, long incarnation) {
-    /**
- * Validates the IDs and incarnation.
- */
+    /** Validates the IDs and incarnation. */
     public Identity {
       if (clusterId.isEmpty() || nodeId.isEmpty() || incarnation < 0) {
         throw new IllegalArgumentException(
-            ("invalid identity with cluster id '%s', node id '%s' and incarnation %d: ids " + "must not be empty and the incarnation must not be negative")
+            ("invalid identity with cluster id '%s', node id '%s' and incarnation %d: ids "
+                    + "must not be empty and the incarnation must not be negative")
                 .formatted(clusterId, nodeId, incarnation));
       }
     }
   }
 
   /**
- * Opens or creates a directory and locks it until {@link #close}.
- * @param expected the required identity; an existing directory keeps its incarnation
- * @throws DirectoryRefusedException if it is in use, belongs to another node, has a newer format or unrelated files, or is not writable
- * @throws DamagedFileException if the identity is corrupt, or missing although data exists
- */
+   * Opens or creates a directory and locks it until {@link #close}.
+   *
+   * @param expected the required identity; an existing directory keeps its incarnation
+   * @throws DirectoryRefusedException if it is in use, belongs to another node, has a newer format
+   *     or unrelated files, or is not writable
+   * @throws DamagedFileException if the identity is corrupt, or missing although data exists
+   */
   public static DataDirectory open(Path root, Identity expected) {
     return open(root, expected, Disk.real());
   }
 
-  /**
- * Opens a directory on a custom disk. The lock always uses the real file system.
- */
+  /** Opens a directory on a custom disk. The lock always uses the real file system. */
   public static DataDirectory open(Path root, Identity expected, Disk disk) {
     try {
       disk.createFolder(root);
@@ -101,9 +101,10 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
- * Reads a directory's identity, if it has one, without opening it.
- * @throws DamagedFileException if the identity is corrupt
- */
+   * Reads a directory's identity, if it has one, without opening it.
+   *
+   * @throws DamagedFileException if the identity is corrupt
+   */
   public static Optional<Identity> identityAt(Path root, Disk disk) {
     try {
       return disk.exists(root.resolve(IdentityFile.NAME))
@@ -131,9 +132,7 @@ public final class DataDirectory implements AutoCloseable {
     return new DataDirectory(root, disk, lock, file, file.create(expected));
   }
 
-  /**
- * Lists the directory, rejecting it if it contains unrelated files.
- */
+  /** Lists the directory, rejecting it if it contains unrelated files. */
   private static List<String> refuseForeign(Path root, Disk disk) {
     var names = names(root, disk);
     var foreign = foreign(names);
@@ -145,9 +144,7 @@ public final class DataDirectory implements AutoCloseable {
     return names;
   }
 
-  /**
- * Returns the names that Holdfast did not create.
- */
+  /** Returns the names that Holdfast did not create. */
   static List<String> foreign(List<String> names) {
     return names.stream().filter(name -> !KNOWN.contains(name)).toList();
   }
@@ -169,8 +166,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
- * Returns the optional subdirectory for the NATS server's files, which the store does not need.
- */
+   * Returns the optional subdirectory for the NATS server's files, which the store does not need.
+   */
   public static Path serverFolder(Path root) {
     return root.resolve(SERVER);
   }
@@ -186,23 +183,20 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /**
- * Returns the stored identity.
- */
+  /** Returns the stored identity. */
   public Identity identity() {
     return content.identity();
   }
 
-  /**
- * Returns whether the directory is fully initialized, so that a missing file means data loss.
- */
+  /** Returns whether the directory is fully initialized, so that a missing file means data loss. */
   public boolean member() {
     return content.member();
   }
 
   /**
- * Durably marks the directory as initialized. Call after creating the log and vote file, before voting.
- */
+   * Durably marks the directory as initialized. Call after creating the log and vote file, before
+   * voting.
+   */
   public synchronized void markMember() {
     if (!content.member()) {
       var marked = content.asMember();
@@ -212,15 +206,14 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
- * Returns the encoded bootstrap state, or an empty string. It is stored with the identity, because a node without it could join another cluster on the same addresses.
- */
+   * Returns the encoded bootstrap state, or an empty string. It is stored with the identity,
+   * because a node without it could join another cluster on the same addresses.
+   */
   public String birth() {
     return content.birth();
   }
 
-  /**
- * Persists the bootstrap state. The directory must be open.
- */
+  /** Persists the bootstrap state. The directory must be open. */
   public synchronized void born(String birth) {
     if (closed) {
       throw new IllegalStateException("the data directory " + root + " is closed");
@@ -232,9 +225,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /**
- * Returns the context for opening this directory's files.
- */
+  /** Returns the context for opening this directory's files. */
   public StorageScope scope(Consumer<? super HoldfastException> onFault) {
     var now = content;
     return new StorageScope(
@@ -245,16 +236,12 @@ public final class DataDirectory implements AutoCloseable {
         onFault);
   }
 
-  /**
- * Returns the root, which contains the {@link PeersFile}.
- */
+  /** Returns the root, which contains the {@link PeersFile}. */
   public Path folder() {
     return root;
   }
 
-  /**
- * Returns the random ID assigned when the directory was created.
- */
+  /** Returns the random ID assigned when the directory was created. */
   public long stamp() {
     return content.stamp();
   }
@@ -274,9 +261,7 @@ public final class DataDirectory implements AutoCloseable {
     return snapshotFolder(root);
   }
 
-  /**
- * Returns a check that the stored identity matches the one in memory.
- */
+  /** Returns a check that the stored identity matches the one in memory. */
   FileScrub scrubbing() {
     return FileScrub.atOnce(this::verifyIdentity);
   }

@@ -15,7 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An exclusive lock on a data directory, across and within processes. The operating system releases it after a crash. Thread-safe. <p>Closing any channel to a file releases all of the process's locks on it. The holder is therefore recorded in a second file, so that another opener in the same process is rejected before it opens the lock file.
+ * An exclusive lock on a data directory, across and within processes. The operating system releases
+ * it after a crash. Thread-safe.
+ *
+ * <p>Closing any channel to a file releases all of the process's locks on it. The holder is
+ * therefore recorded in a second file, so that another opener in the same process is rejected
+ * before it opens the lock file.
  */
 final class DirectoryLock implements AutoCloseable {
   static final String NAME = "lock";
@@ -33,9 +38,7 @@ final class DirectoryLock implements AutoCloseable {
     this.lock = lock;
   }
 
-  /**
- * Acquires the lock, or throws an exception that names its holder.
- */
+  /** Acquires the lock, or throws an exception that names its holder. */
   static synchronized DirectoryLock take(Path root) {
     var holder = root.resolve(HOLDER);
     try {
@@ -63,9 +66,10 @@ final class DirectoryLock implements AutoCloseable {
   }
 
   /**
- * Acquires a shared lock for read-only inspection, if a lock file exists.
- * @throws DirectoryRefusedException if the directory is in use
- */
+   * Acquires a shared lock for read-only inspection, if a lock file exists.
+   *
+   * @throws DirectoryRefusedException if the directory is in use
+   */
   static synchronized Closeable share(Path root) throws IOException {
     var file = root.resolve(NAME);
     var holder = root.resolve(HOLDER);
@@ -108,7 +112,8 @@ final class DirectoryLock implements AutoCloseable {
   private static DirectoryRefusedException inUse(
       Path root, String holder, @Nullable Throwable cause) {
     var message =
-        ("the data directory %s is in use by process %s: stop that process, or give this" + " node a directory of its own")
+        ("the data directory %s is in use by process %s: stop that process, or give this"
+                + " node a directory of its own")
             .formatted(root, holder.isEmpty() ? "(unknown)" : holder);
     return cause == null
         ? new DirectoryRefusedException(message)
@@ -116,8 +121,8 @@ final class DirectoryLock implements AutoCloseable {
   }
 
   /**
- * Identifies this process by PID and start time, since PIDs are reused, especially in containers.
- */
+   * Identifies this process by PID and start time, since PIDs are reused, especially in containers.
+   */
   private static String self() {
     var process = ProcessHandle.current();
     return process.pid() + " (started " + process.info().startInstant().orElse(Instant.EPOCH) + ")";

@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /**
  * The result of inspecting a data directory. Corrupt parts appear only in the findings.
+ *
  * @param member whether the directory is fully initialized, so that no file may be missing
  * @param log the log range, or empty if the log is unreadable
  * @param segments the readable segments, oldest first
@@ -25,35 +26,33 @@ public record DirectoryReport(
     List<SnapshotReport> snapshots,
     List<Finding> findings) {
 
-  /**
- * Returns whether this release can open the directory.
- */
+  /** Returns whether this release can open the directory. */
   public boolean healthy() {
     return findings.stream().allMatch(each -> each.severity() == Finding.Severity.HARMLESS);
   }
 
-  /**
- * Returns whether the directory belongs to a cluster node.
- */
+  /** Returns whether the directory belongs to a cluster node. */
   public boolean ofCluster() {
     return Files.exists(root.resolve(PeersFile.NAME));
   }
 
   /**
- * The range of records in the log.
- * @param first the first index, or the next index if empty
- * @param last the last index, or {@code first - 1} if empty
- * @param lastTerm the last record's term, or 0 if empty
- */
+   * The range of records in the log.
+   *
+   * @param first the first index, or the next index if empty
+   * @param last the last index, or {@code first - 1} if empty
+   * @param lastTerm the last record's term, or 0 if empty
+   */
   public record LogRange(long first, long last, long lastTerm) {}
 
   /**
- * Describes a segment file.
- * @param usedBytes the number of bytes written
- * @param firstRecord the first retained index, or 0 if none
- * @param lastRecord the last retained index, or 0 if none
- * @param sealed whether the log continues in the next segment
- */
+   * Describes a segment file.
+   *
+   * @param usedBytes the number of bytes written
+   * @param firstRecord the first retained index, or 0 if none
+   * @param lastRecord the last retained index, or 0 if none
+   * @param sealed whether the log continues in the next segment
+   */
   public record SegmentReport(
       Path file,
       int format,

@@ -6,7 +6,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * Tracks whether there is disk space for the next segment and snapshot (guarantee G15). Only a snapshot lets the log shrink, and it needs at most the size of the last one plus the log. The disk therefore counts as full before that space is used, although priority writes may still use it. <p>Thread-safe. Each update and its free-space check run under one lock, so the result reflects every update. The lock is never held while writing or deleting files.
+ * Tracks whether there is disk space for the next segment and snapshot (guarantee G15). Only a
+ * snapshot lets the log shrink, and it needs at most the size of the last one plus the log. The
+ * disk therefore counts as full before that space is used, although priority writes may still use
+ * it.
+ *
+ * <p>Thread-safe. Each update and its free-space check run under one lock, so the result reflects
+ * every update. The lock is never held while writing or deleting files.
  */
 final class DiskHeadroom {
   private final Path folder;
@@ -30,29 +36,27 @@ final class DiskHeadroom {
     this.inUse = segments.stream().mapToLong(each -> each.header().bytes()).sum();
   }
 
-  /**
- * Returns the result of the last space check.
- */
+  /** Returns the result of the last space check. */
   boolean exists() {
     return !full;
   }
 
   /**
- * Rechecks the free space.
- * @throws DiskFullException if it is insufficient
- */
+   * Rechecks the free space.
+   *
+   * @throws DiskFullException if it is insufficient
+   */
   void require() {
     var found = update(() -> {});
     if (found.isInsufficient()) {
       throw new DiskFullException(
-          ("only %d bytes are free at %s, but the next log segment and snapshot need %d: " + "free space, or delete keys")
+          ("only %d bytes are free at %s, but the next log segment and snapshot need %d: "
+                  + "free space, or delete keys")
               .formatted(found.usable(), folder, found.needed()));
     }
   }
 
-  /**
- * Returns whether the next segment is preallocated.
- */
+  /** Returns whether the next segment is preallocated. */
   boolean hasSpare() {
     lock.lock();
     try {
@@ -62,16 +66,12 @@ final class DiskHeadroom {
     }
   }
 
-  /**
- * Records that the next segment has been preallocated.
- */
+  /** Records that the next segment has been preallocated. */
   void spareMade() {
     update(() -> spare = true);
   }
 
-  /**
- * Records that the log has started a preallocated or oversized segment.
- */
+  /** Records that the log has started a preallocated or oversized segment. */
   void taken(boolean wasSpare, int bytes) {
     update(
         () -> {
@@ -81,8 +81,9 @@ final class DiskHeadroom {
   }
 
   /**
- * Records a deleted segment. Rechecks only if full, since a partly allocated file could cause a false alarm.
- */
+   * Records a deleted segment. Rechecks only if full, since a partly allocated file could cause a
+   * false alarm.
+   */
   void freed(int bytes) {
     lock.lock();
     try {
@@ -94,9 +95,7 @@ final class DiskHeadroom {
     }
   }
 
-  /**
- * Returns the total bytes freed so far, for {@link #refused}.
- */
+  /** Returns the total bytes freed so far, for {@link #refused}. */
   long freed() {
     lock.lock();
     try {
@@ -107,8 +106,9 @@ final class DiskHeadroom {
   }
 
   /**
- * Records an out-of-space error. This overrides the reported free space, unless more was freed after {@code freedBefore} was read.
- */
+   * Records an out-of-space error. This overrides the reported free space, unless more was freed
+   * after {@code freedBefore} was read.
+   */
   void refused(long freedBefore) {
     lock.lock();
     try {
@@ -135,9 +135,7 @@ final class DiskHeadroom {
     return new Space(disk.usableBytes(folder), (spare ? 0 : segmentBytes) + snapshot);
   }
 
-  /**
- * The available and required space in bytes.
- */
+  /** The available and required space in bytes. */
   private record Space(long usable, long needed) {
     boolean isInsufficient() {
       return usable < needed;

@@ -6,12 +6,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * A ballast file that reserves space for essential writes on a full disk (guarantee G15). Not thread-safe.
+ * A ballast file that reserves space for essential writes on a full disk (guarantee G15). Not
+ * thread-safe.
  */
 final class DiskReserve {
-  /**
- * One typical file system block.
- */
+  /** One typical file system block. */
   private static final int BYTES = 4096;
 
   private final Path path;
@@ -25,9 +24,7 @@ final class DiskReserve {
     this.latch = latch;
   }
 
-  /**
- * Reserves the space if it is available and not already reserved.
- */
+  /** Reserves the space if it is available and not already reserved. */
   void reserve() {
     if (kept) {
       return;
@@ -50,9 +47,7 @@ final class DiskReserve {
     }
   }
 
-  /**
- * Checks for a complete file, since a crash may have truncated it.
- */
+  /** Checks for a complete file, since a crash may have truncated it. */
   private boolean isThere() throws IOException {
     if (!disk.exists(path)) {
       return false;
@@ -62,9 +57,7 @@ final class DiskReserve {
     }
   }
 
-  /**
- * Releases the reserved space.
- */
+  /** Releases the reserved space. */
   void release() {
     try {
       disk.delete(path);

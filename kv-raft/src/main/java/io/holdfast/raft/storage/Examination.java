@@ -11,7 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies an entire data directory without modifying it. Unlike startup, it reports all problems rather than the first (guarantees G11 to G13). Not thread-safe.
+ * Verifies an entire data directory without modifying it. Unlike startup, it reports all problems
+ * rather than the first (guarantees G11 to G13). Not thread-safe.
  */
 public final class Examination {
   private final Path root;
@@ -24,9 +25,10 @@ public final class Examination {
   }
 
   /**
- * Inspects a stopped node's directory, preventing servers from opening it meanwhile.
- * @throws DirectoryRefusedException if it is in use or unreadable
- */
+   * Inspects a stopped node's directory, preventing servers from opening it meanwhile.
+   *
+   * @throws DirectoryRefusedException if it is in use or unreadable
+   */
   public static DirectoryReport of(Path root) {
     try {
       var lock = DirectoryLock.share(root);
@@ -43,15 +45,14 @@ public final class Examination {
     }
   }
 
-  /**
- * Reports unrelated files, as a single finding if there is nothing else.
- */
+  /** Reports unrelated files, as a single finding if there is nothing else. */
   private void refuse(List<String> foreign, int all) {
     if (foreign.size() > 1 && foreign.size() == all) {
       findings.add(
           Finding.refused(
               root,
-              ("contains no Holdfast data, only %d other files and folders, such as %s: " + "specify the")
+              ("contains no Holdfast data, only %d other files and folders, such as %s: "
+                          + "specify the")
                       .formatted(foreign.size(), foreign.get(0))
                   + " directory of a node, or an empty one"));
       return;
@@ -127,8 +128,7 @@ public final class Examination {
     for (int i = 0; i < names.size(); i++) {
       var path = folder.resolve(names.get(i));
       if (i < names.size() - 1) {
-        findings.add(
-            Finding.harmless(path, 0, "obsolete snapshot; the next start deletes it"));
+        findings.add(Finding.harmless(path, 0, "obsolete snapshot; the next start deletes it"));
       } else {
         verified(() -> snapshots.add(snapshot(path, scope)), path);
       }
@@ -151,9 +151,7 @@ public final class Examination {
     }
   }
 
-  /**
- * Cross-checks the valid vote, log and snapshot files.
- */
+  /** Cross-checks the valid vote, log and snapshot files. */
   private void compare(@Nullable Vote vote, @Nullable LogRange log) {
     long covered = snapshots.stream().mapToLong(SnapshotReport::lastRecord).max().orElse(0);
     boolean verified =
@@ -191,17 +189,14 @@ public final class Examination {
   }
 
   private static Finding leftOver(Path file) {
-    return Finding.harmless(
-        file, 0, "temporary file left by a crash; it is ignored");
+    return Finding.harmless(file, 0, "temporary file left by a crash; it is ignored");
   }
 
   private interface Check<T> {
     T run();
   }
 
-  /**
- * Runs a check, or records its failure as a finding and returns null.
- */
+  /** Runs a check, or records its failure as a finding and returns null. */
   private <T> @Nullable T verified(Check<T> check, Path file) {
     try {
       return check.run();

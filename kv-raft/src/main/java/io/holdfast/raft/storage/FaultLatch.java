@@ -1,14 +1,15 @@
 package io.holdfast.raft.storage;
 
-import java.io.IOException;
 import io.holdfast.kv.HoldfastException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a component's first fatal fault and rejects all later operations (guarantee G16). Thread-safe.
+ * Records a component's first fatal fault and rejects all later operations (guarantee G16).
+ * Thread-safe.
  */
 final class FaultLatch {
   private final AtomicReference<@Nullable HoldfastException> fault = new AtomicReference<>();
@@ -23,7 +24,10 @@ final class FaultLatch {
     var first = fault.get();
     if (first instanceof DamagedFileException damaged) {
       throw new DamagedFileException(
-          damaged.file(), damaged.offset(), "an earlier operation found this file damaged", damaged);
+          damaged.file(),
+          damaged.offset(),
+          "an earlier operation found this file damaged",
+          damaged);
     }
     if (first != null) {
       throw new StorageFaultException(
@@ -36,8 +40,9 @@ final class FaultLatch {
   }
 
   /**
- * Records a fatal write failure. The first failing call notifies the listener before returning; concurrent failures need not wait for that.
- */
+   * Records a fatal write failure. The first failing call notifies the listener before returning;
+   * concurrent failures need not wait for that.
+   */
   StorageFaultException failed(String what, Path file, Throwable cause) {
     var exception =
         new StorageFaultException(
@@ -46,15 +51,14 @@ final class FaultLatch {
                 + file
                 + ": "
                 + cause
-                + "; no further writes are accepted; " + remedy(cause),
+                + "; no further writes are accepted; "
+                + remedy(cause),
             cause);
     trip(exception);
     return exception;
   }
 
-  /**
- * Records corruption as a fatal fault.
- */
+  /** Records corruption as a fatal fault. */
   DamagedFileException damaged(DamagedFileException exception) {
     trip(exception);
     return exception;
@@ -66,5 +70,10 @@ final class FaultLatch {
     }
   }
 
-private static String remedy(@Nullable Throwable cause) { if (cause instanceof OutOfMemoryError) { return "the JVM ran out of memory: raise -Xmx or -XX:MaxDirectMemorySize, then restart"; } return cause instanceof IOException ? "fix the disk, then restart" : "restart the node"; }
+  private static String remedy(@Nullable Throwable cause) {
+    if (cause instanceof OutOfMemoryError) {
+      return "the JVM ran out of memory: raise -Xmx or -XX:MaxDirectMemorySize, then restart";
+    }
+    return cause instanceof IOException ? "fix the disk, then restart" : "restart the node";
+  }
 }

@@ -46,9 +46,7 @@ final class FileDisk implements Disk {
     }
   }
 
-  /**
- * Also syncs the parent directory, if it is readable.
- */
+  /** Also syncs the parent directory, if it is readable. */
   @Override
   public void createFolder(Path folder) throws IOException {
     var parent = folder.toAbsolutePath().getParent();
@@ -90,9 +88,7 @@ final class FileDisk implements Disk {
     return file.getTotalSpace() == 0 ? Long.MAX_VALUE : file.getUsableSpace();
   }
 
-  /**
- * Opens a file for writing, creating it with owner-only permissions if missing.
- */
+  /** Opens a file for writing, creating it with owner-only permissions if missing. */
   static FileChannel openOrCreate(Path file) throws IOException {
     return FileChannel.open(
         file,

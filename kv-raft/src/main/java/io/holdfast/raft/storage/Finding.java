@@ -4,26 +4,19 @@ import java.nio.file.Path;
 
 /**
  * A problem found by an {@link Examination}.
+ *
  * @param file the affected file or directory
  * @param offset the byte offset, or 0 for the whole file
  * @param what a description of the problem
  */
 public record Finding(Severity severity, Path file, long offset, String what) {
-  /**
- * The severity of a finding.
- */
+  /** The severity of a finding. */
   public enum Severity {
-    /**
- * No acknowledged data is affected, and the next start repairs it.
- */
+    /** No acknowledged data is affected, and the next start repairs it. */
     HARMLESS,
-    /**
- * The data is intact, but this release cannot open it.
- */
+    /** The data is intact, but this release cannot open it. */
     REFUSED,
-    /**
- * Data is corrupt or missing, so the server will not start.
- */
+    /** Data is corrupt or missing, so the server will not start. */
     DAMAGE
   }
 

@@ -5,22 +5,16 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * A base class for disk decorators, as thread-safe as its delegate.
- */
+/** A base class for disk decorators, as thread-safe as its delegate. */
 public abstract class ForwardingDisk implements Disk {
   private final Disk disk;
 
-  /**
- * Creates a disk that delegates to {@code disk}.
- */
+  /** Creates a disk that delegates to {@code disk}. */
   protected ForwardingDisk(Disk disk) {
     this.disk = disk;
   }
 
-  /**
- * Decorates a created or opened file. The default returns it unchanged.
- */
+  /** Decorates a created or opened file. The default returns it unchanged. */
   protected DiskFile around(Path path, DiskFile file) {
     return file;
   }
@@ -70,15 +64,11 @@ public abstract class ForwardingDisk implements Disk {
     return disk.usableBytes(folder);
   }
 
-  /**
- * A base class for file decorators.
- */
+  /** A base class for file decorators. */
   public abstract static class ForwardingFile implements DiskFile {
     private final DiskFile file;
 
-    /**
- * Creates a file that delegates to {@code file}.
- */
+    /** Creates a file that delegates to {@code file}. */
     protected ForwardingFile(DiskFile file) {
       this.file = file;
     }

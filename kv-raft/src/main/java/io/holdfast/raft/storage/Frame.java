@@ -6,14 +6,15 @@ import java.util.zip.CRC32C;
 
 /**
  * A decoded log frame.
+ *
  * @param sectors the number of sectors it occupies
  * @param records the number of records
  * @param body the records or the control argument
  */
 record Frame(FrameKind kind, int sectors, int records, ByteBuffer body) {
   /**
- * Returns the sector count from the frame header at {@code at}, or 0 if the header is invalid.
- */
+   * Returns the sector count from the frame header at {@code at}, or 0 if the header is invalid.
+   */
   static int sectors(ByteBuffer buffer, int at) {
     return kind(buffer, at) == null ? 0 : Math.max(0, buffer.getInt(at + 4));
   }
@@ -49,9 +50,7 @@ record Frame(FrameKind kind, int sectors, int records, ByteBuffer body) {
     return ByteBuffer.wrap(plain);
   }
 
-  /**
- * Reads and verifies one record, advancing the buffer past it.
- */
+  /** Reads and verifies one record, advancing the buffer past it. */
   static LogRecord record(ByteBuffer plain, Path file, long offset) {
     int start = plain.position();
     if (plain.remaining() < FrameEncoder.RECORD_HEADER_BYTES) {

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes a frame's header and body across whole sectors. Buffers are reused, so a result is valid only until the next call. Confined to the log writer.
+ * Encodes a frame's header and body across whole sectors. Buffers are reused, so a result is valid
+ * only until the next call. Confined to the log writer.
  */
 final class FrameEncoder {
   static final int HEADER_BYTES = 16;
@@ -19,9 +20,7 @@ final class FrameEncoder {
   private ByteBuffer plain = ByteBuffer.allocate(64 << 10);
   private ByteBuffer sectors = ByteBuffer.allocateDirect(64 << 10);
 
-  /**
- * Returns the number of sectors needed for a batch.
- */
+  /** Returns the number of sectors needed for a batch. */
   static int sectorsOf(List<LogRecord> batch) {
     long bytes = HEADER_BYTES;
     for (var each : batch) {
@@ -36,9 +35,7 @@ final class FrameEncoder {
     return (int) sectors;
   }
 
-  /**
- * Returns the encoded size of a record.
- */
+  /** Returns the encoded size of a record. */
   static int recordBytes(LogRecord each) {
     return RECORD_HEADER_BYTES + each.data().length;
   }
@@ -93,9 +90,7 @@ final class FrameEncoder {
     return sectors.position(0).limit(count * Sector.BYTES);
   }
 
-  /**
- * Grows the buffer as needed, and shrinks it after an unusually large batch.
- */
+  /** Grows the buffer as needed, and shrinks it after an unusually large batch. */
   private static ByteBuffer atLeast(ByteBuffer buffer, int bytes) {
     boolean oversized = buffer.capacity() > KEPT_BYTES && bytes <= KEPT_BYTES;
     if (buffer.capacity() >= bytes && !oversized) {
@@ -105,9 +100,7 @@ final class FrameEncoder {
     return buffer.isDirect() ? ByteBuffer.allocateDirect(capacity) : ByteBuffer.allocate(capacity);
   }
 
-  /**
- * A frame's location and number, and the last frame known to be durable.
- */
+  /** A frame's location and number, and the last frame known to be durable. */
   record Placement(long owner, long sequence, int firstSector, int frame, int proven) {
     long place(int sector) {
       return Sector.place(owner, sequence, firstSector + sector);

@@ -1,15 +1,9 @@
 package io.holdfast.raft.storage;
 
-/**
- * The durability of an acknowledged write (guarantee G8). This is advanced API.
- */
+/** The durability of an acknowledged write (guarantee G8). This is advanced API. */
 public enum Fsync {
-  /**
- * Writes are synced to disk and survive a power failure.
- */
+  /** Writes are synced to disk and survive a power failure. */
   SYNC,
-  /**
- * Writes survive a process crash, but a power failure may lose the last 100 ms.
- */
+  /** Writes survive a process crash, but a power failure may lose the last 100 ms. */
   RELAXED
 }

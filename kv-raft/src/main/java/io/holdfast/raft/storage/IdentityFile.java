@@ -8,9 +8,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 
-/**
- * Reads and writes the identity file of a data directory.
- */
+/** Reads and writes the identity file of a data directory. */
 final class IdentityFile {
   static final String NAME = "identity";
   static final String TEMPORARY = NAME + SegmentAllocator.TEMPORARY;
@@ -28,11 +26,13 @@ final class IdentityFile {
   }
 
   /**
- * The file's content.
- * @param stamp the random directory ID, stored in every file to detect files from another directory
- * @param member whether the directory is fully initialized
- * @param birth the bootstrap state; see {@link DataDirectory#birth()}
- */
+   * The file's content.
+   *
+   * @param stamp the random directory ID, stored in every file to detect files from another
+   *     directory
+   * @param member whether the directory is fully initialized
+   * @param birth the bootstrap state; see {@link DataDirectory#birth()}
+   */
   record Content(Identity identity, long stamp, boolean member, String birth) {
     Content asMember() {
       return new Content(identity, stamp, true, birth);
@@ -42,9 +42,7 @@ final class IdentityFile {
       return new Content(identity, stamp, member, of);
     }
 
-    /**
- * Returns a hash of the cluster ID, equal on all nodes.
- */
+    /** Returns a hash of the cluster ID, equal on all nodes. */
     long clusterStamp() {
       try {
         var digest = MessageDigest.getInstance("SHA-256");
@@ -82,16 +80,12 @@ final class IdentityFile {
     return inspect().identity;
   }
 
-  /**
- * Reads the file without modifying it.
- */
+  /** Reads the file without modifying it. */
   Content inspect() {
     return decode(file.read());
   }
 
-  /**
- * Checks the file against {@code expected} and returns its approximate size.
- */
+  /** Checks the file against {@code expected} and returns its approximate size. */
   int verify(Content expected) {
     var body = file.read();
     int bytes = body.remaining();
@@ -120,9 +114,7 @@ final class IdentityFile {
     return content;
   }
 
-  /**
- * Rewrites and syncs the file, which also checks that the directory is writable.
- */
+  /** Rewrites and syncs the file, which also checks that the directory is writable. */
   private void settle() {
     try {
       file.settle();
@@ -136,7 +128,8 @@ final class IdentityFile {
 
   private Content decode(ByteBuffer body) {
     if (body.remaining() < 25) {
-      throw new DamagedFileException(path, 24, "the identity is too short (" + body.remaining() + " bytes)");
+      throw new DamagedFileException(
+          path, 24, "the identity is too short (" + body.remaining() + " bytes)");
     }
     long stamp = body.getLong();
     boolean member = body.get() != 0;
@@ -148,7 +141,8 @@ final class IdentityFile {
   private String string(ByteBuffer body) {
     int length = body.remaining() < Integer.BYTES ? -1 : body.getInt();
     if (length < 1 || length > body.remaining()) {
-      throw new DamagedFileException(path, 24 + body.position(), "invalid name length of " + length + " bytes");
+      throw new DamagedFileException(
+          path, 24 + body.position(), "invalid name length of " + length + " bytes");
     }
     var bytes = new byte[length];
     body.get(bytes);

@@ -5,7 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory index of record locations, about 23 bytes per record. Thread-safe; the monitor is never held during I/O.
+ * The in-memory index of record locations, about 23 bytes per record. Thread-safe; the monitor is
+ * never held during I/O.
  */
 final class LogIndex {
   private static final int CHUNK_BITS = 6;
@@ -18,8 +19,9 @@ final class LogIndex {
   private long next;
 
   /**
- * Creates an index for a log that starts at {@code first}, with no locations known before {@code next}.
- */
+   * Creates an index for a log that starts at {@code first}, with no locations known before {@code
+   * next}.
+   */
   LogIndex(long first, long next) {
     this.first = first;
     this.next = next;
@@ -27,9 +29,7 @@ final class LogIndex {
     this.firstChunk = next >> CHUNK_BITS;
   }
 
-  /**
- * A record's location. The position and length count only payload bytes.
- */
+  /** A record's location. The position and length count only payload bytes. */
   record Location(Segment segment, int position, int length, long term, int kind) {}
 
   synchronized long first() {
@@ -41,8 +41,9 @@ final class LogIndex {
   }
 
   /**
- * Returns the first index with a known location, at most {@link #first} after successful recovery.
- */
+   * Returns the first index with a known location, at most {@link #first} after successful
+   * recovery.
+   */
   synchronized long base() {
     return base;
   }
@@ -64,9 +65,7 @@ final class LogIndex {
     return holds(index) ? chunk(index).terms[(int) (index & (CHUNK - 1))] : 0;
   }
 
-  /**
- * Returns the first index of {@code kind} at or after {@code from}, or {@link #next} if none.
- */
+  /** Returns the first index of {@code kind} at or after {@code from}, or {@link #next} if none. */
   synchronized long nextOfKind(int kind, long from) {
     for (long index = Math.max(from, first); index < next; index++) {
       if (holds(index) && chunk(index).kinds[(int) (index & (CHUNK - 1))] == (byte) kind) {

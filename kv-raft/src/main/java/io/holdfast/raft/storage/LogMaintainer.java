@@ -1,14 +1,16 @@
 package io.holdfast.raft.storage;
 
-import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.internal.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A background thread that preallocates segments, marks the last batch durable when idle and syncs relaxed appends. It ticks while there is work and otherwise parks until the next write. Non-volatile fields are confined to it.
+ * A background thread that preallocates segments, marks the last batch durable when idle and syncs
+ * relaxed appends. It ticks while there is work and otherwise parks until the next write.
+ * Non-volatile fields are confined to it.
  */
 final class LogMaintainer implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(LogMaintainer.class);
@@ -35,16 +37,12 @@ final class LogMaintainer implements Runnable {
     thread.start();
   }
 
-  /**
- * Wakes the parked thread after a write.
- */
+  /** Wakes the parked thread after a write. */
   void wake() {
     LockSupport.unpark(thread);
   }
 
-  /**
- * Stops the thread and waits for it. Only disk I/O can delay this.
- */
+  /** Stops the thread and waits for it. Only disk I/O can delay this. */
   void stop() {
     stopped = true;
     LockSupport.unpark(thread);
@@ -100,7 +98,8 @@ final class LogMaintainer implements Runnable {
       if (roomAhead) {
         roomAhead = false;
         LOG.warn(
-            "The disk is nearly full; accepting only deletes, releases and renewals until " + "space is freed: {}",
+            "The disk is nearly full; accepting only deletes, releases and renewals until "
+                + "space is freed: {}",
             e.getMessage());
       }
       ticksUntilAttempt = TICKS_BETWEEN_ATTEMPTS;

@@ -1,16 +1,20 @@
 package io.holdfast.raft.storage;
 
-import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
  * The settings of a {@link SegmentedLog}.
- * @param segmentBytes the segment size, a multiple of 512 from 8 KiB to 1 GiB; a larger batch gets its own segment
+ *
+ * @param segmentBytes the segment size, a multiple of 512 from 8 KiB to 1 GiB; a larger batch gets
+ *     its own segment
  * @param fsync the durability of appends
- * @param markAfterIdle the idle time before the last batch is marked durable; zero disables marks and preallocation, for tests
- * @param snapshotBytes supplies the latest snapshot's size on any thread; this much space plus the log's size is kept free for the next snapshot (guarantee G15)
+ * @param markAfterIdle the idle time before the last batch is marked durable; zero disables marks
+ *     and preallocation, for tests
+ * @param snapshotBytes supplies the latest snapshot's size on any thread; this much space plus the
+ *     log's size is kept free for the next snapshot (guarantee G15)
  * @param scope the directory ID, disk and fault listener
  */
 public record LogOptions(
@@ -35,37 +39,27 @@ public record LogOptions(
     }
   }
 
-  /**
- * Returns the defaults: 16 MiB segments, a sync per batch, marks after 10 ms and no snapshot.
- */
+  /** Returns the defaults: 16 MiB segments, a sync per batch, marks after 10 ms and no snapshot. */
   public static LogOptions in(StorageScope scope) {
     return new LogOptions(SEGMENT_BYTES, Fsync.SYNC, Duration.ofMillis(10), () -> 0, scope);
   }
 
-  /**
- * Returns a copy with the given segment size.
- */
+  /** Returns a copy with the given segment size. */
   public LogOptions segmentBytes(int bytes) {
     return new LogOptions(bytes, fsync, markAfterIdle, snapshotBytes, scope);
   }
 
-  /**
- * Returns a copy with the given durability.
- */
+  /** Returns a copy with the given durability. */
   public LogOptions fsync(Fsync other) {
     return new LogOptions(segmentBytes, other, markAfterIdle, snapshotBytes, scope);
   }
 
-  /**
- * Returns a copy with the given idle time before a durability mark.
- */
+  /** Returns a copy with the given idle time before a durability mark. */
   public LogOptions markAfterIdle(Duration idle) {
     return new LogOptions(segmentBytes, fsync, idle, snapshotBytes, scope);
   }
 
-  /**
- * Returns a copy that reserves space for a snapshot of the given size.
- */
+  /** Returns a copy that reserves space for a snapshot of the given size. */
   public LogOptions snapshotBytes(LongSupplier bytes) {
     return new LogOptions(segmentBytes, fsync, markAfterIdle, bytes, scope);
   }

@@ -2,6 +2,7 @@ package io.holdfast.raft.storage;
 
 /**
  * A Raft log record. The array is not copied, must not be modified, and is compared by identity.
+ *
  * @param index the log index, starting at 1
  * @param term the Raft term, at least 0
  * @param kind a caller-defined type from 0 to 255
@@ -10,9 +11,7 @@ package io.holdfast.raft.storage;
 @SuppressWarnings(
     "ArrayRecordComponent") // copying would cost one allocation per record on the hottest path
 public record LogRecord(long index, long term, int kind, byte[] data) {
-  /**
- * Validates the index, term and kind.
- */
+  /** Validates the index, term and kind. */
   public LogRecord {
     if (index < 1 || term < 0 || kind < 0 || kind > 255) {
       throw new IllegalArgumentException(

@@ -10,7 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers a log at startup. It verifies everything read-only, then removes a torn tail, rewrites data that may exist only in the page cache, and finishes an interrupted segment roll. Not thread-safe.
+ * Recovers a log at startup. It verifies everything read-only, then removes a torn tail, rewrites
+ * data that may exist only in the page cache, and finishes an interrupted segment roll. Not
+ * thread-safe.
  */
 final class LogRecovery implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -29,9 +31,7 @@ final class LogRecovery implements AutoCloseable {
 
   record Scanned(Segment segment, SegmentScan.End end) {}
 
-  /**
- * The segments in order, empty for a new log, and their index.
- */
+  /** The segments in order, empty for a new log, and their index. */
   record Recovered(List<Segment> segments, LogIndex index) {}
 
   Recovered run(FaultLatch latch) {
@@ -54,14 +54,13 @@ final class LogRecovery implements AutoCloseable {
     return List.copyOf(segments);
   }
 
-  /**
- * Verifies all segments without modifying them.
- */
+  /** Verifies all segments without modifying them. */
   LogIndex verify() throws IOException {
     var names = disk.list(folder).stream().filter(SegmentHeader::isSegment).toList();
     if (names.isEmpty()) {
       if (scope.presence() == Presence.REQUIRED) {
-        throw new DamagedFileException(folder, 0, "all log segments are missing from an initialized directory");
+        throw new DamagedFileException(
+            folder, 0, "all log segments are missing from an initialized directory");
       }
       return new LogIndex(1, 1);
     }
@@ -116,8 +115,8 @@ final class LogRecovery implements AutoCloseable {
   }
 
   /**
- * Checks that all but the last segment are complete and sealed, allowing for an interrupted roll.
- */
+   * Checks that all but the last segment are complete and sealed, allowing for an interrupted roll.
+   */
   private void checkSeals() {
     for (int i = 0; i < segments.size(); i++) {
       var each = segments.get(i);
@@ -136,7 +135,9 @@ final class LogRecovery implements AutoCloseable {
       }
       if (!newest && !each.end.sealed() && !rolling(i)) {
         throw new DamagedFileException(
-            path, offset, "the segment is not sealed, although the next segment has been written to");
+            path,
+            offset,
+            "the segment is not sealed, although the next segment has been written to");
       }
     }
   }
@@ -145,9 +146,7 @@ final class LogRecovery implements AutoCloseable {
     return i == segments.size() - 2 && segments.get(i + 1).end.lastWritten() == 0;
   }
 
-  /**
- * Repairs the log idempotently, so a crash during repair is safe.
- */
+  /** Repairs the log idempotently, so a crash during repair is safe. */
   private void repair(LogIndex index) throws IOException {
     for (var name : disk.list(folder)) {
       if (name.endsWith(SegmentAllocator.TEMPORARY)) {
@@ -178,7 +177,8 @@ final class LogRecovery implements AutoCloseable {
     int first = scanned.end.nextSector();
     int count = scanned.end.lastWritten() - first + 1;
     LOG.warn(
-        "Discarded a torn frame that was never acknowledged: {} at offset {}, {} bytes;" + " the log ends with record {}",
+        "Discarded a torn frame that was never acknowledged: {} at offset {}, {} bytes;"
+            + " the log ends with record {}",
         path,
         Segment.position(first),
         count * Sector.BYTES,
@@ -190,8 +190,9 @@ final class LogRecovery implements AutoCloseable {
   }
 
   /**
- * Rewrites the seal or any frames not proven durable. After a failed fsync, the page cache can hold data that is not on disk, and another fsync would falsely succeed.
- */
+   * Rewrites the seal or any frames not proven durable. After a failed fsync, the page cache can
+   * hold data that is not on disk, and another fsync would falsely succeed.
+   */
   private void rewrite(Scanned scanned) throws IOException {
     var end = scanned.end;
     int first = end.sealed() ? end.nextSector() - 1 : end.provenSector();
@@ -203,9 +204,7 @@ final class LogRecovery implements AutoCloseable {
     }
   }
 
-  /**
- * Closes the files. Do not call after a successful {@link #run}, which transfers ownership.
- */
+  /** Closes the files. Do not call after a successful {@link #run}, which transfers ownership. */
   @Override
   public void close() {
     for (var each : opened) {

@@ -18,9 +18,7 @@ final class LogReplay implements SegmentScan.Visitor {
     return index;
   }
 
-  /**
- * Starts the next segment, which must continue where the previous one ended.
- */
+  /** Starts the next segment, which must continue where the previous one ended. */
   void begin(Segment next) {
     var header = next.header();
     if (header.firstIndex() != index.first() || header.nextIndex() != index.next()) {

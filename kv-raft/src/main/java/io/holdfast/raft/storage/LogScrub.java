@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
-/**
- * Coordinates scrubbing with log writes. The write lock is held for at most one sector read.
- */
+/** Coordinates scrubbing with log writes. The write lock is held for at most one sector read. */
 final class LogScrub {
   private final ReentrantLock writing;
   private final SegmentChain chain;
@@ -20,9 +18,7 @@ final class LogScrub {
     this.latch = latch;
   }
 
-  /**
- * Returns a scrub for each current segment.
- */
+  /** Returns a scrub for each current segment. */
   List<FileScrub> files() {
     writing.lock();
     try {
@@ -38,16 +34,12 @@ final class LogScrub {
     latch.check();
   }
 
-  /**
- * Returns whether the segment is still part of the open log.
- */
+  /** Returns whether the segment is still part of the open log. */
   boolean holds(Segment segment) {
     return underLock(segment, each -> true);
   }
 
-  /**
- * Evaluates a predicate under the write lock, or returns false if the segment was removed.
- */
+  /** Evaluates a predicate under the write lock, or returns false if the segment was removed. */
   boolean underLock(Segment segment, Predicate<Segment> question) {
     writing.lock();
     try {
@@ -57,9 +49,7 @@ final class LogScrub {
     }
   }
 
-  /**
- * Returns the first sector that can still change.
- */
+  /** Returns the first sector that can still change. */
   int writtenUntil(Segment segment) {
     writing.lock();
     try {

@@ -11,7 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies a log as startup does. On corruption, it checks each segment separately to report all problems. Not thread-safe.
+ * Verifies a log as startup does. On corruption, it checks each segment separately to report all
+ * problems. Not thread-safe.
  */
 final class LogVerifier {
   private static final int MAX_PLACES = 20;
@@ -31,9 +32,7 @@ final class LogVerifier {
     return segments;
   }
 
-  /**
- * Returns the log's range, or null if it is missing or corrupt.
- */
+  /** Returns the log's range, or null if it is missing or corrupt. */
   @Nullable LogRange run() throws IOException {
     if (!scope.disk().exists(folder)) {
       if (scope.presence() == Presence.REQUIRED) {
@@ -87,7 +86,8 @@ final class LogVerifier {
             Finding.harmless(
                 segment.path(),
                 offset,
-                "a crash interrupted the switch to the next segment; the next start completes " + "it"));
+                "a crash interrupted the switch to the next segment; the next start completes "
+                    + "it"));
       }
     }
   }
@@ -139,9 +139,7 @@ final class LogVerifier {
             : "%d segments are missing from here on".formatted(last - first + 1));
   }
 
-  /**
- * Reports all bad sectors or, if there are none, checks the frame structure.
- */
+  /** Reports all bad sectors or, if there are none, checks the frame structure. */
   private void sectors(Path path, Disk.DiskFile file, SegmentHeader header) throws IOException {
     int before = findings.size();
     int bad = 0;
@@ -165,7 +163,9 @@ final class LogVerifier {
     if (places > MAX_PLACES) {
       findings.add(
           Finding.damage(
-              path, 0, "and %d more damaged ranges in this segment".formatted(places - MAX_PLACES)));
+              path,
+              0,
+              "and %d more damaged ranges in this segment".formatted(places - MAX_PLACES)));
     }
     if (findings.size() == before) {
       new SegmentScan(path, file, header).run((frame, at) -> {});

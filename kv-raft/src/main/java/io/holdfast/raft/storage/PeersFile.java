@@ -8,7 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Caches the member list so that a restarted node can find its peers before replaying the log. If the file is missing or corrupt, the startup configuration is used. Thread-safe.
+ * Caches the member list so that a restarted node can find its peers before replaying the log. If
+ * the file is missing or corrupt, the startup configuration is used. Thread-safe.
  */
 public final class PeersFile {
   static final String NAME = "peers";
@@ -18,24 +19,19 @@ public final class PeersFile {
   private static final long MAGIC = 0x686F6C64_70656572L; // "holdpeer"
   private static final int VERSION = 1;
 
-  /**
- * An encoded member list and its version, which starts at 1.
- */
+  /** An encoded member list and its version, which starts at 1. */
   public record Peers(long version, String text) {}
 
   private final AtomicFile file;
 
-  /**
- * Creates an accessor. The file is created by the first {@link #write}.
- */
+  /** Creates an accessor. The file is created by the first {@link #write}. */
   public PeersFile(Path folder, StorageScope scope) {
     this.file =
-        new AtomicFile(folder.resolve(NAME), MAGIC, VERSION, scope, new FaultLatch(scope.onFault()));
+        new AtomicFile(
+            folder.resolve(NAME), MAGIC, VERSION, scope, new FaultLatch(scope.onFault()));
   }
 
-  /**
- * Returns the stored list, or empty if it is missing or corrupt.
- */
+  /** Returns the stored list, or empty if it is missing or corrupt. */
   public synchronized Optional<Peers> read() {
     if (!file.exists()) {
       return Optional.empty();
@@ -46,17 +42,19 @@ public final class PeersFile {
       return Optional.of(new Peers(version, StandardCharsets.UTF_8.decode(body).toString()));
     } catch (DamagedFileException | java.nio.BufferUnderflowException e) {
       logger.warn(
-          "Ignoring the damaged member list cache: {}; the list will be recovered from " + "the log",
+          "Ignoring the damaged member list cache: {}; the list will be recovered from "
+              + "the log",
           e.getMessage());
       return Optional.empty();
     }
   }
 
   /**
- * Replaces the stored list.
- * @throws DiskFullException if there is no space; the old list is kept
- * @throws StorageFaultException if the disk fails
- */
+   * Replaces the stored list.
+   *
+   * @throws DiskFullException if there is no space; the old list is kept
+   * @throws StorageFaultException if the disk fails
+   */
   public synchronized void write(Peers peers) {
     byte[] text = peers.text().getBytes(StandardCharsets.UTF_8);
     file.write(

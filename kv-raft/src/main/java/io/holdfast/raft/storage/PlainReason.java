@@ -8,15 +8,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/**
- * Describes I/O errors without exception class names.
- */
+/** Describes I/O errors without exception class names. */
 public final class PlainReason {
   private PlainReason() {}
 
-  /**
- * Returns the reason for a failure, without the file name.
- */
+  /** Returns the reason for a failure, without the file name. */
   public static String of(IOException failure) {
     if (failure instanceof AccessDeniedException) {
       return "permission denied";

@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/**
- * A view of the real file system that throws on any modification.
- */
+/** A view of the real file system that throws on any modification. */
 final class ReadOnlyDisk implements Disk {
   @Override
   public DiskFile open(Path file) throws IOException {
@@ -59,7 +57,8 @@ final class ReadOnlyDisk implements Disk {
   }
 
   private static UnsupportedOperationException refused(String what, Path file) {
-    return new UnsupportedOperationException(what + " " + file + " is not allowed during read-only inspection");
+    return new UnsupportedOperationException(
+        what + " " + file + " is not allowed during read-only inspection");
   }
 
   private record ReadOnlyFile(Path path, FileChannel channel) implements DiskFile {

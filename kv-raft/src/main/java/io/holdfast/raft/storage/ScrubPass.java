@@ -6,7 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Incrementally verifies a running node's identity, vote, latest snapshot and log segments (guarantee G12). Writers are blocked only for reads of a few hundred bytes. Not thread-safe. <p>Reads use the page cache, so cached pages are verified in memory rather than on the device.
+ * Incrementally verifies a running node's identity, vote, latest snapshot and log segments
+ * (guarantee G12). Writers are blocked only for reads of a few hundred bytes. Not thread-safe.
+ *
+ * <p>Reads use the page cache, so cached pages are verified in memory rather than on the device.
  */
 public final class ScrubPass implements AutoCloseable {
   private final Deque<FileScrub> pending = new ArrayDeque<>();
@@ -14,9 +17,7 @@ public final class ScrubPass implements AutoCloseable {
   private int files;
   private long bytes;
 
-  /**
- * Creates a pass over the node's current files.
- */
+  /** Creates a pass over the node's current files. */
   public ScrubPass(
       DataDirectory directory, VoteFile vote, SnapshotFolder snapshots, SegmentedLog log) {
     this(directory.scrubbing(), vote.scrubbing(), snapshots.scrubbing(), log.scrubbing());
@@ -30,9 +31,10 @@ public final class ScrubPass implements AutoCloseable {
   }
 
   /**
- * Verifies up to about 256 KiB and returns the byte count, or 0 when finished.
- * @throws DamagedFileException on corruption, which is fatal to the file's owner
- */
+   * Verifies up to about 256 KiB and returns the byte count, or 0 when finished.
+   *
+   * @throws DamagedFileException on corruption, which is fatal to the file's owner
+   */
   public int next() {
     while (true) {
       var file = current;
@@ -54,23 +56,17 @@ public final class ScrubPass implements AutoCloseable {
     }
   }
 
-  /**
- * Returns the number of files visited.
- */
+  /** Returns the number of files visited. */
   public int files() {
     return files;
   }
 
-  /**
- * Returns the number of bytes verified.
- */
+  /** Returns the number of bytes verified. */
   public long bytes() {
     return bytes;
   }
 
-  /**
- * Closes any open file. Idempotent.
- */
+  /** Closes any open file. Idempotent. */
   @Override
   public void close() {
     pending.clear();

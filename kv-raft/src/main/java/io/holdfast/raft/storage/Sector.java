@@ -4,7 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The unit of atomic disk writes and checksums: 500 payload bytes, the frame number, the number of the last durable frame, and a CRC32C salted with the sector's location. Only unwritten sectors are all zeros, since frames are numbered from 1.
+ * The unit of atomic disk writes and checksums: 500 payload bytes, the frame number, the number of
+ * the last durable frame, and a CRC32C salted with the sector's location. Only unwritten sectors
+ * are all zeros, since frames are numbered from 1.
  */
 final class Sector {
   static final int BYTES = 512;
@@ -22,9 +24,7 @@ final class Sector {
     buffer.putInt(at + CRC_AT, crc(buffer, at, place));
   }
 
-  /**
- * Returns whether the checksum matches the content and location.
- */
+  /** Returns whether the checksum matches the content and location. */
   static boolean valid(ByteBuffer buffer, int at, long place) {
     return buffer.getInt(at + CRC_AT) == crc(buffer, at, place);
   }
@@ -48,9 +48,7 @@ final class Sector {
     return buffer.getInt(at + PROVEN_AT);
   }
 
-  /**
- * Returns the checksum salt for a location, which detects misplaced sectors.
- */
+  /** Returns the checksum salt for a location, which detects misplaced sectors. */
   static long place(long owner, long sequence, int number) {
     return (owner * 31 + sequence) * 0x9E3779B97F4A7C15L + number;
   }

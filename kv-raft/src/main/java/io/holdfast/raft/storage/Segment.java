@@ -8,12 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A log segment file. Writes require the log's write lock. {@link #read} may run concurrently because written records never change.
+ * A log segment file. Writes require the log's write lock. {@link #read} may run concurrently
+ * because written records never change.
  */
 final class Segment {
-  /**
- * Sectors reserved so that truncations can still be recorded on a full disk.
- */
+  /** Sectors reserved so that truncations can still be recorded on a full disk. */
   static final int RESERVED_SECTORS = 4;
 
   private final Path path;
@@ -24,7 +23,6 @@ final class Segment {
   private int proven;
   private boolean marked;
 
-  
   Segment(Path path, DiskFile file, SegmentHeader header) {
     this.path = path;
     this.file = file;
@@ -32,9 +30,7 @@ final class Segment {
     this.nextSector = 1;
   }
 
-  /**
- * Positions the segment after the recovered frames.
- */
+  /** Positions the segment after the recovered frames. */
   void resume(SegmentScan.End end) {
     nextSector = end.nextSector();
     frames = end.frames();
@@ -53,23 +49,17 @@ final class Segment {
     return header;
   }
 
-  /**
- * Returns the sector for the next frame. Earlier sectors are immutable.
- */
+  /** Returns the sector for the next frame. Earlier sectors are immutable. */
   int nextSector() {
     return nextSector;
   }
 
-  /**
- * Returns whether a batch fits without using the reserve.
- */
+  /** Returns whether a batch fits without using the reserve. */
   boolean hasRoomFor(int sectors) {
     return remaining() >= sectors + RESERVED_SECTORS;
   }
 
-  /**
- * Returns whether a truncation and a seal still fit.
- */
+  /** Returns whether a truncation and a seal still fit. */
   boolean hasRoomForControl() {
     return remaining() >= 2;
   }
@@ -82,9 +72,7 @@ final class Segment {
     return header.bytes() / Sector.BYTES - nextSector;
   }
 
-  /**
- * Appends a batch without syncing and returns the payload position of its first record.
- */
+  /** Appends a batch without syncing and returns the payload position of its first record. */
   int writeRecords(FrameEncoder encoder, List<LogRecord> batch, int sectors) throws IOException {
     int at = nextSector;
     writeFrame(encoder.records(batch, sectors, placement()), sectors);
@@ -96,8 +84,9 @@ final class Segment {
   }
 
   /**
- * Records that all earlier frames are durable. The mark is not synced, since losing it loses no data. The next frame overwrites it with the same information.
- */
+   * Records that all earlier frames are durable. The mark is not synced, since losing it loses no
+   * data. The next frame overwrites it with the same information.
+   */
   void writeMark(FrameEncoder encoder) throws IOException {
     if (remaining() > 0) {
       file.write(encoder.control(FrameKind.MARK, frames, placement()), position(nextSector));

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Preallocates zero-filled segments, so that appends need no metadata sync and a full disk is detected early. Thread-safe. Deletion takes no lock, so truncation never waits for preallocation. All changes are reported to {@link DiskHeadroom}.
+ * Preallocates zero-filled segments, so that appends need no metadata sync and a full disk is
+ * detected early. Thread-safe. Deletion takes no lock, so truncation never waits for preallocation.
+ * All changes are reported to {@link DiskHeadroom}.
  */
 final class SegmentAllocator {
   static final String TEMPORARY = ".tmp";
@@ -33,17 +35,16 @@ final class SegmentAllocator {
     this.latch = latch;
   }
 
-  /**
- * Returns whether there is space for the next segment and snapshot.
- */
+  /** Returns whether there is space for the next segment and snapshot. */
   boolean hasRoomAhead() {
     return room.exists();
   }
 
   /**
- * Preallocates a segment if there is none.
- * @throws DiskFullException if too little space would remain for a snapshot
- */
+   * Preallocates a segment if there is none.
+   *
+   * @throws DiskFullException if too little space would remain for a snapshot
+   */
   void prepare() {
     lock.lock();
     try {
@@ -62,9 +63,10 @@ final class SegmentAllocator {
   }
 
   /**
- * Durably creates a segment, enlarged if necessary to hold {@code sectors}.
- * @throws DiskFullException if there is no space; nothing is changed
- */
+   * Durably creates a segment, enlarged if necessary to hold {@code sectors}.
+   *
+   * @throws DiskFullException if there is no space; nothing is changed
+   */
   Segment next(SegmentHeader wanted, int sectors) {
     lock.lock();
     try {
@@ -131,7 +133,8 @@ final class SegmentAllocator {
       room.refused(freedBefore);
       giveUp(path, e);
       throw new DiskFullException(
-          ("no space for a log segment of %d bytes at %s: nothing was written; free space " + "to resume writes")
+          ("no space for a log segment of %d bytes at %s: nothing was written; free space "
+                  + "to resume writes")
               .formatted(bytes, folder),
           e);
     } catch (IOException e) {

@@ -8,7 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ordered segments of a log. The newest receives writes, and old ones are deleted once compacted. Guarded by the log's write lock.
+ * The ordered segments of a log. The newest receives writes, and old ones are deleted once
+ * compacted. Guarded by the log's write lock.
  */
 final class SegmentChain {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentChain.class);
@@ -19,16 +20,15 @@ final class SegmentChain {
   private final Deque<Segment> segments;
   private final FrameEncoder encoder = new FrameEncoder();
 
-  SegmentChain(LogOptions options, LogIndex index, SegmentAllocator allocator, List<Segment> segments) {
+  SegmentChain(
+      LogOptions options, LogIndex index, SegmentAllocator allocator, List<Segment> segments) {
     this.options = options;
     this.index = index;
     this.allocator = allocator;
     this.segments = new ArrayDeque<>(segments);
   }
 
-  /**
- * Creates the first segment of a new log and finishes deletions interrupted by a crash.
- */
+  /** Creates the first segment of a new log and finishes deletions interrupted by a crash. */
   void begin() {
     if (segments.isEmpty()) {
       segments.add(allocator.next(header(1), 1));
@@ -40,9 +40,7 @@ final class SegmentChain {
     return segments.getLast();
   }
 
-  /**
- * Returns the current segment, rolling first if the batch does not fit.
- */
+  /** Returns the current segment, rolling first if the batch does not fit. */
   Segment roomFor(int sectors) throws IOException {
     if (!current().hasRoomFor(sectors)) {
       roll(sectors);
@@ -50,16 +48,12 @@ final class SegmentChain {
     return current();
   }
 
-  /**
- * Appends a batch without syncing and returns the payload position of its first record.
- */
+  /** Appends a batch without syncing and returns the payload position of its first record. */
   int write(List<LogRecord> batch, int sectors) throws IOException {
     return current().writeRecords(encoder, batch, sectors);
   }
 
-  /**
- * Appends a truncation and always syncs it, because file deletions depend on it.
- */
+  /** Appends a truncation and always syncs it, because file deletions depend on it. */
   void control(FrameKind kind, long argument) throws IOException {
     if (!current().hasRoomForControl()) {
       roll(1);
@@ -78,8 +72,9 @@ final class SegmentChain {
   }
 
   /**
- * Starts a new segment. The new header, its file name and the old segment's seal become durable in that order, before any new record, so recovery works after a crash at any step.
- */
+   * Starts a new segment. The new header, its file name and the old segment's seal become durable
+   * in that order, before any new record, so recovery works after a crash at any step.
+   */
   private void roll(int sectors) throws IOException {
     var full = current();
     full.syncIfNeeded();
@@ -94,9 +89,7 @@ final class SegmentChain {
         options.scope().owner(), sequence, options.segmentBytes(), index.first(), index.next());
   }
 
-  /**
- * Deletes fully compacted segments, oldest first, syncing after each.
- */
+  /** Deletes fully compacted segments, oldest first, syncing after each. */
   void dropUnused() {
     var first = index.locate(index.first());
     long kept = (first == null ? current() : first.segment()).header().sequence();
@@ -106,9 +99,7 @@ final class SegmentChain {
     }
   }
 
-  /**
- * Returns the segments, oldest first, or an empty list if closed.
- */
+  /** Returns the segments, oldest first, or an empty list if closed. */
   List<Segment> segments() {
     return List.copyOf(segments);
   }

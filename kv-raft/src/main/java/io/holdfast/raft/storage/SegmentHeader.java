@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The first sector of a segment. It records the directory ID, sequence number and log range, so the segment can be read without its predecessors.
+ * The first sector of a segment. It records the directory ID, sequence number and log range, so the
+ * segment can be read without its predecessors.
+ *
  * @param bytes the file size
  * @param firstIndex the log's first index at creation
  * @param nextIndex the log's next index at creation
@@ -26,9 +28,7 @@ record SegmentHeader(long owner, long sequence, int bytes, long firstIndex, long
     return name.endsWith(SUFFIX);
   }
 
-  /**
- * Reads and validates the header and the file size.
- */
+  /** Reads and validates the header and the file size. */
   static SegmentHeader read(Path path, DiskFile file, long owner) throws IOException {
     long size = file.size();
     if (size < 2 * Sector.BYTES) {
@@ -54,9 +54,7 @@ record SegmentHeader(long owner, long sequence, int bytes, long firstIndex, long
     return sector.clear();
   }
 
-  /**
- * Decodes a header and checks it against the file name and directory ID.
- */
+  /** Decodes a header and checks it against the file name and directory ID. */
   static SegmentHeader decode(ByteBuffer sector, Path file, long owner) {
     if (!Sector.valid(sector, 0, HEADER_PLACE)) {
       throw new DamagedFileException(file, 0, "the checksum of the segment header does not match");
@@ -84,7 +82,9 @@ record SegmentHeader(long owner, long sequence, int bytes, long firstIndex, long
             sector.getLong());
     if (header.owner != owner) {
       throw new DamagedFileException(
-          file, 12, "the segment belongs to data directory %x, expected %x".formatted(header.owner, owner));
+          file,
+          12,
+          "the segment belongs to data directory %x, expected %x".formatted(header.owner, owner));
     }
     if (!file.endsWith(fileName(header.sequence))) {
       throw new DamagedFileException(

@@ -6,7 +6,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Verifies a segment read-only and finds the end of its frames. Not thread-safe. <p>A sector that is neither valid nor all zeros is always corruption. An incomplete frame is a torn write, which may be discarded with everything after it, only if no sector records it as durable; otherwise it is corruption too (guarantees G11, G12).
+ * Verifies a segment read-only and finds the end of its frames. Not thread-safe.
+ *
+ * <p>A sector that is neither valid nor all zeros is always corruption. An incomplete frame is a
+ * torn write, which may be discarded with everything after it, only if no sector records it as
+ * durable; otherwise it is corruption too (guarantees G11, G12).
  */
 final class SegmentScan {
   private static final int BLOCK_SECTORS = 512;
@@ -27,15 +31,16 @@ final class SegmentScan {
   }
 
   /**
- * The result of a scan.
- * @param nextSector the sector after the last complete frame
- * @param frames the number of complete frames
- * @param proven the number known to be durable
- * @param provenSector the sector after the durable frames
- * @param lastWritten the last nonempty sector
- * @param torn whether a torn frame follows
- * @param sealed whether the last frame is a seal
- */
+   * The result of a scan.
+   *
+   * @param nextSector the sector after the last complete frame
+   * @param frames the number of complete frames
+   * @param proven the number known to be durable
+   * @param provenSector the sector after the durable frames
+   * @param lastWritten the last nonempty sector
+   * @param torn whether a torn frame follows
+   * @param sealed whether the last frame is a seal
+   */
   record End(
       int nextSector,
       int frames,
@@ -45,9 +50,7 @@ final class SegmentScan {
       boolean torn,
       boolean sealed) {}
 
-  /**
- * Receives complete frames in order.
- */
+  /** Receives complete frames in order. */
   interface Visitor {
     void frame(Frame frame, int sector);
   }
@@ -84,9 +87,7 @@ final class SegmentScan {
     return end(sector, frames, sealed, mark);
   }
 
-  /**
- * Verifies each sector's checksum.
- */
+  /** Verifies each sector's checksum. */
   private void verifySectors() throws IOException {
     var block = ByteBuffer.allocateDirect(Math.min(BLOCK_SECTORS, frameOf.length) * Sector.BYTES);
     for (int first = 1; first < frameOf.length; first += BLOCK_SECTORS) {
@@ -133,7 +134,9 @@ final class SegmentScan {
     for (int i = sector; i <= lastWritten; i++) {
       if (sealed || (frameOf[i] != 0 && frameOf[i] <= frames)) {
         throw damaged(
-            i, "unexpected sector of frame %d after the end of frame %d".formatted(frameOf[i], frames));
+            i,
+            "unexpected sector of frame %d after the end of frame %d"
+                .formatted(frameOf[i], frames));
       }
     }
     boolean torn = lastWritten >= sector + (mark ? 1 : 0);
@@ -144,9 +147,7 @@ final class SegmentScan {
     return new DamagedFileException(path, Segment.position(sector), found);
   }
 
-  /**
- * A read-ahead buffer, since most frames are small.
- */
+  /** A read-ahead buffer, since most frames are small. */
   private final class Window {
     private ByteBuffer bytes =
         ByteBuffer.allocate(Math.min(BLOCK_SECTORS, frameOf.length) * Sector.BYTES).limit(0);

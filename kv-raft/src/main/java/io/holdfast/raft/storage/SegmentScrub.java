@@ -9,7 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies an entire segment while the log may write or delete it. Not thread-safe. <p>Reads take no lock and may see a partial write, so a bad sector is reread under the write lock before it is reported.
+ * Verifies an entire segment while the log may write or delete it. Not thread-safe.
+ *
+ * <p>Reads take no lock and may see a partial write, so a bad sector is reread under the write lock
+ * before it is reported.
  */
 final class SegmentScrub implements FileScrub {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentScrub.class);
@@ -47,9 +50,7 @@ final class SegmentScrub implements FileScrub {
     }
   }
 
-  /**
- * Reports corruption unless the segment has since been deleted.
- */
+  /** Reports corruption unless the segment has since been deleted. */
   private int damaged(DamagedFileException found) {
     if (log.holds(segment)) {
       throw log.damaged(found);
@@ -110,9 +111,7 @@ final class SegmentScrub implements FileScrub {
         || Sector.valid(bytes, offset, Sector.place(header.owner(), header.sequence(), number));
   }
 
-  /**
- * Rechecks a sector under the write lock.
- */
+  /** Rechecks a sector under the write lock. */
   private void confirm(int number) {
     if (log.underLock(segment, each -> stillBad(number, each.nextSector()))) {
       throw new DamagedFileException(

@@ -12,7 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The on-disk Raft log: consecutive records in preallocated segments, with one sync per batch (guarantees G8 to G12, G16; ADR 004). <p>Writes are serialized, and reads may run concurrently. A record is visible once its append returns. A read that overlaps a truncation sees the log either before or after it. <p>Reads tolerate interrupts and preserve the flag. Interrupting a write is a fatal fault, because its result is unknown. <p>After a {@link StorageFaultException} or {@link DamagedFileException}, all later calls fail. {@link StorageScope#onFault} is notified before the first failing call returns.
+ * The on-disk Raft log: consecutive records in preallocated segments, with one sync per batch
+ * (guarantees G8 to G12, G16; ADR 004).
+ *
+ * <p>Writes are serialized, and reads may run concurrently. A record is visible once its append
+ * returns. A read that overlaps a truncation sees the log either before or after it.
+ *
+ * <p>Reads tolerate interrupts and preserve the flag. Interrupting a write is a fatal fault,
+ * because its result is unknown.
+ *
+ * <p>After a {@link StorageFaultException} or {@link DamagedFileException}, all later calls fail.
+ * {@link StorageScope#onFault} is notified before the first failing call returns.
  */
 public final class SegmentedLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
@@ -45,11 +55,13 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
- * Opens a log, or creates one if the scope allows. Verifies every sector, and discards and logs a torn last batch.
- * @throws DamagedFileException on any other corruption; nothing is modified
- * @throws StorageFaultException if the disk fails
- * @throws DiskFullException if there is no space for the first segment
- */
+   * Opens a log, or creates one if the scope allows. Verifies every sector, and discards and logs a
+   * torn last batch.
+   *
+   * @throws DamagedFileException on any other corruption; nothing is modified
+   * @throws StorageFaultException if the disk fails
+   * @throws DiskFullException if there is no space for the first segment
+   */
   public static SegmentedLog open(Path folder, LogOptions options) {
     var latch = new FaultLatch(options.scope().onFault());
     var log =
@@ -67,32 +79,27 @@ public final class SegmentedLog implements AutoCloseable {
     return log;
   }
 
-  /**
- * Returns the first index, or the next index if empty. Always at least 1.
- */
+  /** Returns the first index, or the next index if empty. Always at least 1. */
   public long firstIndex() {
     return index.first();
   }
 
-  /**
- * Returns the last index, or {@code firstIndex() - 1} if empty.
- */
+  /** Returns the last index, or {@code firstIndex() - 1} if empty. */
   public long lastIndex() {
     return index.next() - 1;
   }
 
-  /**
- * Returns a record's term from memory, or 0 if the index is not in the log.
- */
+  /** Returns a record's term from memory, or 0 if the index is not in the log. */
   public long termAt(long index) {
     latch.check();
     return this.index.termAt(index);
   }
 
   /**
- * Returns a verified record, or null if the index is not in the log.
- * @throws DamagedFileException if it is corrupt or unreadable
- */
+   * Returns a verified record, or null if the index is not in the log.
+   *
+   * @throws DamagedFileException if it is corrupt or unreadable
+   */
   public @Nullable LogRecord read(long index) {
     latch.check();
     var location = this.index.locate(index);
@@ -114,11 +121,12 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
- * Appends records atomically, and syncs them unless the mode is {@link Fsync#RELAXED}.
- * @throws IllegalArgumentException if the indexes are not consecutive
- * @throws DiskFullException if there is no space; nothing is written and the call can be retried
- * @throws StorageFaultException if the disk fails, which is fatal and leaves the outcome unknown
- */
+   * Appends records atomically, and syncs them unless the mode is {@link Fsync#RELAXED}.
+   *
+   * @throws IllegalArgumentException if the indexes are not consecutive
+   * @throws DiskFullException if there is no space; nothing is written and the call can be retried
+   * @throws StorageFaultException if the disk fails, which is fatal and leaves the outcome unknown
+   */
   public void append(List<LogRecord> batch) {
     if (batch.isEmpty()) {
       return;
@@ -166,8 +174,9 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
- * Durably drops the records after {@code lastKept}, which must be at least {@code firstIndex() - 1}.
- */
+   * Durably drops the records after {@code lastKept}, which must be at least {@code firstIndex() -
+   * 1}.
+   */
   public void truncateAfter(long lastKept) {
     change(
         () -> {
@@ -183,9 +192,7 @@ public final class SegmentedLog implements AutoCloseable {
         });
   }
 
-  /**
- * Durably drops all records and continues at {@code nextIndex}.
- */
+  /** Durably drops all records and continues at {@code nextIndex}. */
   public void reset(long nextIndex) {
     if (nextIndex < 1) {
       throw new IllegalArgumentException(
@@ -200,9 +207,7 @@ public final class SegmentedLog implements AutoCloseable {
     chain.dropUnused();
   }
 
-  /**
- * Visits all records of one kind in order. Used to load configurations at startup.
- */
+  /** Visits all records of one kind in order. Used to load configurations at startup. */
   public void forEach(int kind, Consumer<LogRecord> visitor) {
     for (long at = index.nextOfKind(kind, 1);
         at < index.next();
@@ -215,9 +220,11 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
- * Verifies all segments concurrently with other operations (guarantee G12). {@link ScrubPass} is the incremental alternative.
- * @throws DamagedFileException on corruption, which is fatal
- */
+   * Verifies all segments concurrently with other operations (guarantee G12). {@link ScrubPass} is
+   * the incremental alternative.
+   *
+   * @throws DamagedFileException on corruption, which is fatal
+   */
   public void scrub() {
     latch.check();
     for (var file : scrubbing()) {
@@ -229,16 +236,15 @@ public final class SegmentedLog implements AutoCloseable {
     }
   }
 
-  /**
- * Returns an incremental scrub for each segment.
- */
+  /** Returns an incremental scrub for each segment. */
   List<FileScrub> scrubbing() {
     return new LogScrub(writing, chain, options.scope().disk(), latch).files();
   }
 
   /**
- * Returns whether there is space for the next segment and snapshot. If not, callers should reject growth before {@link #append} fails (guarantee G15).
- */
+   * Returns whether there is space for the next segment and snapshot. If not, callers should reject
+   * growth before {@link #append} fails (guarantee G15).
+   */
   public boolean hasRoomAhead() {
     return allocator.hasRoomAhead();
   }
@@ -267,31 +273,23 @@ public final class SegmentedLog implements AutoCloseable {
     }
   }
 
-  /**
- * Preallocates the next segment if needed.
- */
+  /** Preallocates the next segment if needed. */
   void prepareSegment() {
     latch.check();
     allocator.prepare();
   }
 
-  /**
- * Marks the last frame durable, so that corruption cannot be mistaken for a torn write.
- */
+  /** Marks the last frame durable, so that corruption cannot be mistaken for a torn write. */
   void mark() {
     maintain(chain::settle);
   }
 
-  /**
- * Treats an unexpected failure as fatal, since it may have interrupted a write.
- */
+  /** Treats an unexpected failure as fatal, since it may have interrupted a write. */
   HoldfastException broken(Throwable unforeseen) {
     return latch.failed("log maintenance", folder, unforeseen);
   }
 
-  /**
- * Syncs any unsynced appends.
- */
+  /** Syncs any unsynced appends. */
   void syncIfRelaxed() {
     maintain(() -> chain.current().syncIfNeeded());
   }
@@ -306,9 +304,7 @@ public final class SegmentedLog implements AutoCloseable {
         });
   }
 
-  /**
- * Runs a change under the write lock. Any failure during a write is fatal.
- */
+  /** Runs a change under the write lock. Any failure during a write is fatal. */
   private void maintain(Change change) {
     writing.lock();
     try {

@@ -14,7 +14,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot being written to a temporary file. With {@link Meta}, it adds the header, chunk framing and trailer; without, it copies a complete file verbatim. Not thread-safe.
+ * A snapshot being written to a temporary file. With {@link Meta}, it adds the header, chunk
+ * framing and trailer; without, it copies a complete file verbatim. Not thread-safe.
  */
 final class SnapshotDraft extends OutputStream implements Draft {
   private final SnapshotFolder folder;
@@ -86,9 +87,7 @@ final class SnapshotDraft extends OutputStream implements Draft {
     return folder.publish(path);
   }
 
-  /**
- * Writes the buffered chunk.
- */
+  /** Writes the buffered chunk. */
   private void emit() {
     int length = chunk.position() - Integer.BYTES;
     if (length > 0 && framed) {
@@ -114,7 +113,9 @@ final class SnapshotDraft extends OutputStream implements Draft {
     } catch (NoSpaceException e) {
       close();
       throw new DiskFullException(
-          "no space for a snapshot at " + path + ": the previous one is kept; free space, then try again",
+          "no space for a snapshot at "
+              + path
+              + ": the previous one is kept; free space, then try again",
           e);
     } catch (IOException e) {
       throw folder.failed("writing a snapshot", path, e);
@@ -130,9 +131,7 @@ final class SnapshotDraft extends OutputStream implements Draft {
     }
   }
 
-  /**
- * Does nothing; {@link #commit} writes the buffered data.
- */
+  /** Does nothing; {@link #commit} writes the buffered data. */
   @Override
   public void flush() {}
 

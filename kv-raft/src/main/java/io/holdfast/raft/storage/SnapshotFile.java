@@ -8,9 +8,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/**
- * A durable snapshot file that is open for reading. Thread-safe.
- */
+/** A durable snapshot file that is open for reading. Thread-safe. */
 final class SnapshotFile implements Snapshot {
   private final Path path;
   private final DiskFile file;
@@ -39,9 +37,7 @@ final class SnapshotFile implements Snapshot {
     }
   }
 
-  /**
- * Opens and verifies a snapshot, and checks its file name against its metadata.
- */
+  /** Opens and verifies a snapshot, and checks its file name against its metadata. */
   static SnapshotFile openNamed(Path path, StorageScope scope) {
     try {
       var opened = open(path, scope.disk(), scope.cluster());
@@ -101,9 +97,7 @@ final class SnapshotFile implements Snapshot {
     }
   }
 
-  /**
- * Closes the file, so that further reads report it as replaced.
- */
+  /** Closes the file, so that further reads report it as replaced. */
   void retire() throws IOException {
     retired = true;
     file.close();

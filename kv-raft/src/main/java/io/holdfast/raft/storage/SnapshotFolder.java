@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores snapshots as checksummed files. Each is written to a temporary file, synced and durably renamed before older ones are deleted (guarantee G18). Thread-safe; allows one draft at a time.
+ * Stores snapshots as checksummed files. Each is written to a temporary file, synced and durably
+ * renamed before older ones are deleted (guarantee G18). Thread-safe; allows one draft at a time.
  */
 public final class SnapshotFolder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFolder.class);
@@ -41,11 +42,12 @@ public final class SnapshotFolder implements AutoCloseable {
   }
 
   /**
- * Snapshot metadata.
- * @param lastIncludedIndex the last log index included
- * @param lastIncludedTerm the term of that entry
- * @param opaque caller-defined data, such as the Raft configuration; not copied
- */
+   * Snapshot metadata.
+   *
+   * @param lastIncludedIndex the last log index included
+   * @param lastIncludedTerm the term of that entry
+   * @param opaque caller-defined data, such as the Raft configuration; not copied
+   */
   @SuppressWarnings("ArrayRecordComponent") // carried from codec to codec, never compared
   public record Meta(long lastIncludedIndex, long lastIncludedTerm, byte[] opaque) {
     /** Checks the ranges. */
@@ -60,9 +62,7 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /**
- * Opens or creates the directory, deletes unfinished drafts and verifies the latest snapshot.
- */
+  /** Opens or creates the directory, deletes unfinished drafts and verifies the latest snapshot. */
   public static SnapshotFolder open(Path folder, StorageScope scope) {
     var opened = new SnapshotFolder(folder, scope);
     try {
@@ -73,9 +73,7 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /**
- * Loads the latest snapshot. There is no fallback to an older one, which would lose data.
- */
+  /** Loads the latest snapshot. There is no fallback to an older one, which would lose data. */
   private void recover() throws IOException {
     disk.createFolder(folder);
     var names = disk.list(folder);
@@ -83,8 +81,7 @@ public final class SnapshotFolder implements AutoCloseable {
     if (newest != null) {
       hold(SnapshotFile.openNamed(folder.resolve(newest), scope));
     }
-    disk.syncFolder(
-        folder); // persist any rename before deleting older files
+    disk.syncFolder(folder); // persist any rename before deleting older files
     for (var name : names) {
       boolean outdated = SnapshotFormat.isSnapshot(name) && !name.equals(newest);
       if (outdated || name.endsWith(SegmentAllocator.TEMPORARY)) {
@@ -93,9 +90,7 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /**
- * Returns the latest durable snapshot, if any.
- */
+  /** Returns the latest durable snapshot, if any. */
   public Optional<Snapshot> latest() {
     lock.lock();
     try {
@@ -106,17 +101,16 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /**
- * Returns the latest snapshot's file size, or 0 if none. Never throws.
- */
+  /** Returns the latest snapshot's file size, or 0 if none. Never throws. */
   public long latestBytes() {
     return latestBytes;
   }
 
   /**
- * Checks that a snapshot covers all compacted log entries (guarantee G13).
- * @throws DamagedFileException if none reaches {@code logFirstIndex - 1}
- */
+   * Checks that a snapshot covers all compacted log entries (guarantee G13).
+   *
+   * @throws DamagedFileException if none reaches {@code logFirstIndex - 1}
+   */
   public void requireCovers(long logFirstIndex) {
     requireCovers(
         folder, latest().map(each -> each.meta().lastIncludedIndex()).orElse(0L), logFirstIndex);
@@ -137,9 +131,7 @@ public final class SnapshotFolder implements AutoCloseable {
     return draft(meta);
   }
 
-  /**
- * Begins a verbatim copy of a peer's snapshot, as read by {@link Snapshot#read}.
- */
+  /** Begins a verbatim copy of a peer's snapshot, as read by {@link Snapshot#read}. */
   public Draft beginCopy() {
     return draft(null);
   }
@@ -149,8 +141,7 @@ public final class SnapshotFolder implements AutoCloseable {
     try {
       check();
       if (drafting) {
-        throw new IllegalStateException(
-            "another snapshot is already being written at " + folder);
+        throw new IllegalStateException("another snapshot is already being written at " + folder);
       }
       var path = folder.resolve(DRAFT);
       disk.delete(path);
@@ -218,9 +209,7 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /**
- * Returns an incremental scrub of the latest snapshot, if any.
- */
+  /** Returns an incremental scrub of the latest snapshot, if any. */
   List<FileScrub> scrubbing() {
     lock.lock();
     try {
@@ -231,9 +220,7 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /**
- * Reports fatal corruption unless the snapshot was replaced or the folder closed.
- */
+  /** Reports fatal corruption unless the snapshot was replaced or the folder closed. */
   void damagedIfLatest(SnapshotFile snapshot, DamagedFileException found) {
     boolean counts;
     lock.lock();
@@ -247,9 +234,7 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /**
- * Deletes a draft, except after close, when another process may own the directory.
- */
+  /** Deletes a draft, except after close, when another process may own the directory. */
   void discard(Path draft, DiskFile file) {
     lock.lock();
     try {
@@ -276,9 +261,7 @@ public final class SnapshotFolder implements AutoCloseable {
     }
   }
 
-  /**
- * Closes the folder and fails any unfinished draft. Idempotent.
- */
+  /** Closes the folder and fails any unfinished draft. Idempotent. */
   @Override
   public void close() {
     lock.lock();
@@ -297,49 +280,43 @@ public final class SnapshotFolder implements AutoCloseable {
 
   /** A durable snapshot. Immutable; usable by any thread. */
   public interface Snapshot {
-    /**
- * Returns the metadata.
- */
+    /** Returns the metadata. */
     Meta meta();
 
-    /**
- * Returns the file path.
- */
+    /** Returns the file path. */
     Path file();
 
-    /**
- * Returns the file size in bytes.
- */
+    /** Returns the file size in bytes. */
     long fileBytes();
 
-    /**
- * Verifies the whole file, then returns a stream that also verifies each chunk.
- */
+    /** Verifies the whole file, then returns a stream that also verifies each chunk. */
     InputStream content();
 
     /**
- * Reads raw bytes until the buffer is full or the file ends. Returns false if the snapshot has been replaced.
- */
+     * Reads raw bytes until the buffer is full or the file ends. Returns false if the snapshot has
+     * been replaced.
+     */
     boolean read(ByteBuffer into, long position);
   }
 
   /** A snapshot being written. Confined to one thread at a time. */
   public interface Draft extends AutoCloseable {
     /**
- * Returns the output stream, which need not be closed. Writes may throw {@link DiskFullException} or {@link StorageFaultException}.
- */
+     * Returns the output stream, which need not be closed. Writes may throw {@link
+     * DiskFullException} or {@link StorageFaultException}.
+     */
     OutputStream sink();
 
     /**
- * Verifies and durably installs the snapshot, then deletes older ones. If either exception is thrown, the draft is discarded and the old snapshot remains.
- * @throws DamagedFileException if verification fails
- * @throws DiskFullException if there is no space
- */
+     * Verifies and durably installs the snapshot, then deletes older ones. If either exception is
+     * thrown, the draft is discarded and the old snapshot remains.
+     *
+     * @throws DamagedFileException if verification fails
+     * @throws DiskFullException if there is no space
+     */
     Snapshot commit();
 
-    /**
- * Discards the draft unless it was committed.
- */
+    /** Discards the draft unless it was committed. */
     @Override
     void close();
   }

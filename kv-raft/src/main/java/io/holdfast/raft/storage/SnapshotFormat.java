@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The snapshot file format: a header with a CRC32C; chunks of up to 64 KiB, each with a length and CRC32C; then an empty chunk, the content length and a CRC32C of the whole file.
+ * The snapshot file format: a header with a CRC32C; chunks of up to 64 KiB, each with a length and
+ * CRC32C; then an empty chunk, the content length and a CRC32C of the whole file.
  */
 final class SnapshotFormat {
   static final int CHUNK_BYTES = 64 << 10;
@@ -39,9 +40,7 @@ final class SnapshotFormat {
     return bytes.putInt(crc(bytes.duplicate().flip())).flip();
   }
 
-  /**
- * Reads the length of the opaque data from the fixed header.
- */
+  /** Reads the length of the opaque data from the fixed header. */
   static int opaqueBytes(ByteBuffer fixed, Path file) {
     long magic = fixed.getLong(0);
     int length = fixed.getInt(36);

@@ -6,9 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Verifies the latest snapshot, ignoring errors if it is replaced meanwhile. Not thread-safe.
- */
+/** Verifies the latest snapshot, ignoring errors if it is replaced meanwhile. Not thread-safe. */
 final class SnapshotScrub implements FileScrub {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotScrub.class);
 

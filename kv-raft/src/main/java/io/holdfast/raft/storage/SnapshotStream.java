@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * Streams a snapshot's content, verifying each chunk before use and the whole file at the end. Not thread-safe.
+ * Streams a snapshot's content, verifying each chunk before use and the whole file at the end. Not
+ * thread-safe.
  */
 final class SnapshotStream extends InputStream {
   private final Path path;
@@ -34,9 +35,7 @@ final class SnapshotStream extends InputStream {
     return meta;
   }
 
-  /**
- * Verifies the rest of the file and returns its size.
- */
+  /** Verifies the rest of the file and returns its size. */
   long verify() {
     while (fill()) {
       chunk.position(chunk.limit());
@@ -45,8 +44,9 @@ final class SnapshotStream extends InputStream {
   }
 
   /**
- * Verifies about {@code bytes} more, rounded up to a chunk. Returns the count, initially including the header, or 0 at the end.
- */
+   * Verifies about {@code bytes} more, rounded up to a chunk. Returns the count, initially
+   * including the header, or 0 at the end.
+   */
   int verify(int bytes) {
     long from = verified;
     while (position - from < bytes && fill()) {
@@ -74,9 +74,7 @@ final class SnapshotStream extends InputStream {
     return count;
   }
 
-  /**
- * Loads the next chunk if necessary and returns whether data remains.
- */
+  /** Loads the next chunk if necessary and returns whether data remains. */
   private boolean fill() {
     if (chunk.hasRemaining()) {
       return true;
@@ -87,7 +85,8 @@ final class SnapshotStream extends InputStream {
     long at = position;
     int length = peek(Integer.BYTES).getInt(0);
     if (length < 0 || length > SnapshotFormat.CHUNK_BYTES) {
-      throw new DamagedFileException(path, at, "invalid chunk length of %d bytes".formatted(length));
+      throw new DamagedFileException(
+          path, at, "invalid chunk length of %d bytes".formatted(length));
     }
     if (length == 0) {
       end();

@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Persists the Raft term and vote in an atomically replaced file. Thread-safe. <p>A missing or corrupt file is an error, with no fallback, because a node that loses its vote could vote twice (guarantee G13).
+ * Persists the Raft term and vote in an atomically replaced file. Thread-safe.
+ *
+ * <p>A missing or corrupt file is an error, with no fallback, because a node that loses its vote
+ * could vote twice (guarantee G13).
  */
 public final class VoteFile implements AutoCloseable {
   private static final String NAME = "vote";
@@ -36,10 +39,11 @@ public final class VoteFile implements AutoCloseable {
   }
 
   /**
- * The Raft term and vote.
- * @param term the term, at least 0
- * @param votedFor the candidate's ID, or empty if no vote was cast
- */
+   * The Raft term and vote.
+   *
+   * @param term the term, at least 0
+   * @param votedFor the candidate's ID, or empty if no vote was cast
+   */
   public record Vote(long term, String votedFor) {
     /** Before the first term. */
     public static final Vote NONE = new Vote(0, "");
@@ -53,10 +57,11 @@ public final class VoteFile implements AutoCloseable {
   }
 
   /**
- * Opens the vote file, creating it with {@link Vote#NONE} if the scope allows.
- * @throws DamagedFileException if it is corrupt, or missing but required
- * @throws StorageFaultException if the disk fails
- */
+   * Opens the vote file, creating it with {@link Vote#NONE} if the scope allows.
+   *
+   * @throws DamagedFileException if it is corrupt, or missing but required
+   * @throws StorageFaultException if the disk fails
+   */
   public static VoteFile open(Path folder, StorageScope scope) {
     var latch = new FaultLatch(scope.onFault());
     var path = folder.resolve(NAME);
@@ -81,8 +86,9 @@ public final class VoteFile implements AutoCloseable {
   }
 
   /**
- * Reads the vote without modifying anything. Returns {@link Vote#NONE} if the file is legitimately absent.
- */
+   * Reads the vote without modifying anything. Returns {@link Vote#NONE} if the file is
+   * legitimately absent.
+   */
   static Vote inspect(Path folder, StorageScope scope) {
     var path = folder.resolve(NAME);
     var file = new AtomicFile(path, MAGIC, VERSION, scope, new FaultLatch(scope.onFault()));
@@ -96,14 +102,16 @@ public final class VoteFile implements AutoCloseable {
   }
 
   private static DamagedFileException missing(Path path) {
-    return new DamagedFileException(path, 0, "the vote file is missing from an initialized directory");
+    return new DamagedFileException(
+        path, 0, "the vote file is missing from an initialized directory");
   }
 
   /**
- * Detects a stale vote file. A term is always persisted here before its entries (guarantee G13).
- * @param storedTerm the highest term in the log or snapshot
- * @throws DamagedFileException if this file's term is lower
- */
+   * Detects a stale vote file. A term is always persisted here before its entries (guarantee G13).
+   *
+   * @param storedTerm the highest term in the log or snapshot
+   * @throws DamagedFileException if this file's term is lower
+   */
   public void requireReaches(long storedTerm) {
     requireReaches(folder, current, storedTerm);
   }
@@ -113,24 +121,25 @@ public final class VoteFile implements AutoCloseable {
       throw new DamagedFileException(
           folder.resolve(NAME),
           24,
-          ("the vote file has term %d, but stored records have term %d: an older copy of " + "the file was restored")
+          ("the vote file has term %d, but stored records have term %d: an older copy of "
+                  + "the file was restored")
               .formatted(vote.term(), storedTerm));
     }
   }
 
-  /**
- * Returns the last written vote from memory.
- */
+  /** Returns the last written vote from memory. */
   public Vote read() {
     latch.check();
     return current;
   }
 
   /**
- * Durably replaces the vote. Uses reserved space on a full disk, because a node that cannot vote must stop.
- * @throws DiskFullException if the reserve was taken too; the old vote is kept
- * @throws StorageFaultException if the disk fails, which is fatal
- */
+   * Durably replaces the vote. Uses reserved space on a full disk, because a node that cannot vote
+   * must stop.
+   *
+   * @throws DiskFullException if the reserve was taken too; the old vote is kept
+   * @throws StorageFaultException if the disk fails, which is fatal
+   */
   public void write(Vote vote) {
     lock.lock();
     try {
@@ -151,9 +160,7 @@ public final class VoteFile implements AutoCloseable {
     }
   }
 
-  /**
- * Returns a check that the stored vote matches the one in memory.
- */
+  /** Returns a check that the stored vote matches the one in memory. */
   FileScrub scrubbing() {
     return FileScrub.atOnce(
         () -> {
@@ -179,9 +186,7 @@ public final class VoteFile implements AutoCloseable {
     return bytes;
   }
 
-  /**
- * Disables further writes and scrubs.
- */
+  /** Disables further writes and scrubs. */
   @Override
   public void close() {
     lock.lock();

@@ -9,22 +9,22 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks pending disk modifications so that a hung one can be reported (guarantee G17). Reads are not tracked, since no acknowledgement depends on them. <p>Time advances only through {@link #pass}, which lets the caller exclude process pauses. Thread-safe.
+ * Tracks pending disk modifications so that a hung one can be reported (guarantee G17). Reads are
+ * not tracked, since no acknowledgement depends on them.
+ *
+ * <p>Time advances only through {@link #pass}, which lets the caller exclude process pauses.
+ * Thread-safe.
  */
 public final class WatchedDisk extends ForwardingDisk {
   private final Set<Call> calls = ConcurrentHashMap.newKeySet();
   private volatile long now;
 
-  /**
- * Creates a disk that monitors {@code disk}.
- */
+  /** Creates a disk that monitors {@code disk}. */
   public WatchedDisk(Disk disk) {
     super(disk);
   }
 
-  /**
- * A pending operation, compared by identity.
- */
+  /** A pending operation, compared by identity. */
   public static final class Call {
     private final String what;
     private final Path file;
@@ -36,39 +36,29 @@ public final class WatchedDisk extends ForwardingDisk {
       this.since = since;
     }
 
-    /**
- * Returns the operation name, such as {@code sync}.
- */
+    /** Returns the operation name, such as {@code sync}. */
     public String what() {
       return what;
     }
 
-    /**
- * Returns the affected file or directory.
- */
+    /** Returns the affected file or directory. */
     public Path file() {
       return file;
     }
   }
 
-  /**
- * Advances the clock. Calls must not overlap.
- */
+  /** Advances the clock. Calls must not overlap. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes it
   public void pass(Duration time) {
     now += time.toNanos();
   }
 
-  /**
- * Returns the pending operations.
- */
+  /** Returns the pending operations. */
   public List<Call> underWay() {
     return List.copyOf(calls);
   }
 
-  /**
- * Returns an operation's duration, as measured by {@link #pass}.
- */
+  /** Returns an operation's duration, as measured by {@link #pass}. */
   public Duration age(Call call) {
     return Duration.ofNanos(now - call.since);
   }

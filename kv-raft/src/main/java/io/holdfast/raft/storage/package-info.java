@@ -1,5 +1,10 @@
 /**
- * Persistent Raft state, independent of JRaft: the segmented log, vote, snapshots and data directory. ADR 004 describes the format and recovery. <p>Errors are {@link io.holdfast.raft.storage.DamagedFileException} for corruption, {@link io.holdfast.raft.storage.StorageFaultException} for fatal write failures and {@link io.holdfast.raft.storage.DiskFullException} for retryable lack of space.
+ * Persistent Raft state, independent of JRaft: the segmented log, vote, snapshots and data
+ * directory. ADR 004 describes the format and recovery.
+ *
+ * <p>Errors are {@link io.holdfast.raft.storage.DamagedFileException} for corruption, {@link
+ * io.holdfast.raft.storage.StorageFaultException} for fatal write failures and {@link
+ * io.holdfast.raft.storage.DiskFullException} for retryable lack of space.
  */
 @Internal
 @NullMarked

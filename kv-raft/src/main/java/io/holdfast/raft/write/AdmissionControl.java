@@ -4,7 +4,8 @@ import io.holdfast.kv.OverloadedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number and size of pending commands (guarantee G35). Priority commands have extra capacity, so that overload does not expire leases. Guarded by the {@link Batcher}.
+ * Limits the number and size of pending commands (guarantee G35). Priority commands have extra
+ * capacity, so that overload does not expire leases. Guarded by the {@link Batcher}.
  */
 final class AdmissionControl {
   private final BatchLimits limits;
@@ -16,8 +17,9 @@ final class AdmissionControl {
   }
 
   /**
- * Admits a command and returns null, or returns the rejection. An oversized command is admitted if nothing else is pending.
- */
+   * Admits a command and returns null, or returns the rejection. An oversized command is admitted
+   * if nothing else is pending.
+   */
   @Nullable OverloadedException enter(Submission submission) {
     int maxCommands =
         limits.commandsInFlight() + (submission.priority() ? limits.reservedCommands() : 0);
@@ -25,7 +27,8 @@ final class AdmissionControl {
     boolean tooLarge = commands > 0 && bytes + submission.bytes() > maxBytes;
     if (commands >= maxCommands || tooLarge) {
       return new OverloadedException(
-          ("too many pending writes: %d commands with %d bytes (limits: %d and %d); " + "nothing was written, try again")
+          ("too many pending writes: %d commands with %d bytes (limits: %d and %d); "
+                  + "nothing was written, try again")
               .formatted(commands, bytes, maxCommands, maxBytes),
           maxCommands);
     }

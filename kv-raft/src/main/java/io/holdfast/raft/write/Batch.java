@@ -11,7 +11,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Commands that share one log entry. Only the thread that claims the batch from the {@link Batcher} may complete them. Immutable.
+ * Commands that share one log entry. Only the thread that claims the batch from the {@link Batcher}
+ * may complete them. Immutable.
  */
 final class Batch {
   private final long term;
@@ -24,9 +25,7 @@ final class Batch {
     this.bytes = bytes;
   }
 
-  /**
- * Returns the term in which the batch was sealed and must be appended.
- */
+  /** Returns the term in which the batch was sealed and must be appended. */
   long term() {
     return term;
   }
@@ -51,16 +50,12 @@ final class Batch {
     return bytes;
   }
 
-  /**
- * Returns whether the oldest command has passed its deadline.
- */
+  /** Returns whether the oldest command has passed its deadline. */
   boolean isOverdue(WaitLimit waitLimit) {
     return waitLimit.isExpired(submissions.get(0).deadline());
   }
 
-  /**
- * Returns a batch of the matching submissions.
- */
+  /** Returns a batch of the matching submissions. */
   Batch only(Predicate<Submission> which) {
     List<Submission> picked = submissions.stream().filter(which).toList();
     return new Batch(term, picked, picked.stream().mapToLong(Submission::bytes).sum());
@@ -72,27 +67,23 @@ final class Batch {
     }
   }
 
-  /**
- * Fails all commands as definitely not applied (guarantee G6).
- */
+  /** Fails all commands as definitely not applied (guarantee G6). */
   void failUnwritten(HoldfastException cause) {
     fail(() -> new UnavailableException("nothing was written: " + cause.getMessage(), cause));
   }
 
-  /**
- * Fails all commands as indeterminate (guarantee G6).
- */
+  /** Fails all commands as indeterminate (guarantee G6). */
   void failUnknown(HoldfastException cause) {
     fail(
         () ->
             new IndeterminateException(
-                "it is not known whether the write took effect: " + cause.getMessage() + "; read the key before retrying",
+                "it is not known whether the write took effect: "
+                    + cause.getMessage()
+                    + "; read the key before retrying",
                 cause));
   }
 
-  /**
- * Creates an exception per caller, because blocking calls attach their stack traces.
- */
+  /** Creates an exception per caller, because blocking calls attach their stack traces. */
   void fail(Supplier<? extends HoldfastException> cause) {
     submissions.forEach(submission -> submission.answer().completeExceptionally(cause.get()));
   }

@@ -4,8 +4,10 @@ import io.holdfast.kv.InvalidArgumentException;
 
 /**
  * Limits on batching and pending writes. This is advanced API.
+ *
  * @param batchCommands the maximum number of commands per log entry
- * @param batchBytes the size at which a batch is sealed, at most {@value #MAX_BATCH_BYTES}; its last command may exceed it
+ * @param batchBytes the size at which a batch is sealed, at most {@value #MAX_BATCH_BYTES}; its
+ *     last command may exceed it
  * @param batchesUnderWay the maximum number of uncommitted batches
  * @param commandsInFlight the maximum number of pending commands
  * @param bytesInFlight the maximum total size of pending commands
@@ -27,21 +29,16 @@ public record BatchLimits(
   public static final BatchLimits DEFAULT =
       new BatchLimits(2048, 1 << 20, 1, 16_384, 64 << 20, 1024, 4 << 20);
 
-  /**
- * Well below the size of JRaft's queue, which blocks when full.
- */
+  /** Well below the size of JRaft's queue, which blocks when full. */
   private static final int MAX_BATCHES_UNDER_WAY = 64;
 
-  /**
- * Leaves space for the largest possible command within one log write.
- */
+  /** Leaves space for the largest possible command within one log write. */
   static final int MAX_BATCH_BYTES = 64 << 20;
 
   /** Checks the ranges. */
   public BatchLimits {
     if (batchCommands < 1 || batchBytes < 1 || commandsInFlight < 1 || bytesInFlight < 1) {
-      throw new InvalidArgumentException(
-          "batch and in-flight limits must be at least 1");
+      throw new InvalidArgumentException("batch and in-flight limits must be at least 1");
     }
     if (batchBytes > MAX_BATCH_BYTES) {
       throw new InvalidArgumentException(

@@ -17,15 +17,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements group commit: commands collect in an open batch while the previous one is being committed. On an idle log, the submitting thread seals its command immediately. <p>Commands wait for a leader until their {@link WaitLimit}. Batches that were definitely not written return to the front of the queue. Each command completes exactly once, and commands from one thread keep their order. <p>Thread-safe. Batches are dispatched outside {@link #lock}, by one thread at a time, and futures complete outside it too.
+ * Implements group commit: commands collect in an open batch while the previous one is being
+ * committed. On an idle log, the submitting thread seals its command immediately.
+ *
+ * <p>Commands wait for a leader until their {@link WaitLimit}. Batches that were definitely not
+ * written return to the front of the queue. Each command completes exactly once, and commands from
+ * one thread keep their order.
+ *
+ * <p>Thread-safe. Batches are dispatched outside {@link #lock}, by one thread at a time, and
+ * futures complete outside it too.
  */
 final class Batcher {
   /** Takes sealed batches, one at a time and in order. */
   @FunctionalInterface
   interface Dispatcher {
-    /**
- * Dispatches a batch without blocking. If this throws, the outcome is treated as unknown.
- */
+    /** Dispatches a batch without blocking. If this throws, the outcome is treated as unknown. */
     void accept(Batch batch);
   }
 
@@ -43,10 +49,9 @@ final class Batcher {
   private final SealedBatches sealed;
   private boolean sealing;
 
-  /**
- * Creates a batcher. {@code hasSpace} is called under the lock to check for disk space.
- */
-  Batcher(BatchLimits limits, WaitLimit waitLimit, BooleanSupplier hasSpace, Dispatcher dispatcher) {
+  /** Creates a batcher. {@code hasSpace} is called under the lock to check for disk space. */
+  Batcher(
+      BatchLimits limits, WaitLimit waitLimit, BooleanSupplier hasSpace, Dispatcher dispatcher) {
     this.limits = limits;
     this.waitLimit = waitLimit;
     this.dispatcher = dispatcher;
@@ -55,16 +60,12 @@ final class Batcher {
     this.sealed = new SealedBatches(limits.batchesUnderWay());
   }
 
-  /**
- * Queues a command, or returns a failed future if it is rejected.
- */
+  /** Queues a command, or returns a failed future if it is rejected. */
   CompletableFuture<Outcome> submit(Command command) {
     return submit(Submission.of(command, waitLimit));
   }
 
-  /**
- * Queues a command whose encoded size is known.
- */
+  /** Queues a command whose encoded size is known. */
   CompletableFuture<Outcome> submit(Command command, long bytes) {
     return submit(Submission.of(command, bytes, waitLimit));
   }
@@ -90,8 +91,9 @@ final class Batcher {
   }
 
   /**
- * Appends a periodic command to the end of the next batch. It is dropped if it cannot be accepted or one is already queued.
- */
+   * Appends a periodic command to the end of the next batch. It is dropped if it cannot be accepted
+   * or one is already queued.
+   */
   void submitLast(Command command) {
     var submission = Submission.of(command, waitLimit);
     Batch next = null;
@@ -113,18 +115,14 @@ final class Batcher {
     return rejection != null ? rejection : admission.enter(submission);
   }
 
-  /**
- * Dispatches batches until the queue is empty or the in-flight limit is reached.
- */
+  /** Dispatches batches until the queue is empty or the in-flight limit is reached. */
   private void seal(@Nullable Batch first) {
     for (Batch batch = first; batch != null; batch = nextOrEnd()) {
       dispatch(batch);
     }
   }
 
-  /**
- * Dispatches a batch. An exception fails only this batch.
- */
+  /** Dispatches a batch. An exception fails only this batch. */
   private void dispatch(Batch batch) {
     try {
       dispatcher.accept(batch);
@@ -134,7 +132,9 @@ final class Batcher {
           batch,
           () ->
               new IndeterminateException(
-                  "it is not known whether the write took effect: dispatching it failed (" + e + "); read the key before retrying",
+                  "it is not known whether the write took effect: dispatching it failed ("
+                      + e
+                      + "); read the key before retrying",
                   e));
     }
   }
@@ -149,9 +149,7 @@ final class Batcher {
     }
   }
 
-  /**
- * Returns the next batch for this thread to dispatch, or null.
- */
+  /** Returns the next batch for this thread to dispatch, or null. */
   private @Nullable Batch beginSealing() {
     if (sealing || open.isEmpty() || sealed.isFull() || gate.term() == 0) {
       return null;
@@ -162,25 +160,19 @@ final class Batcher {
     return batch;
   }
 
-  /**
- * Marks a batch as committed, so that the next one can be dispatched.
- */
+  /** Marks a batch as committed, so that the next one can be dispatched. */
   void committed(Batch batch) {
     change(() -> sealed.settle(batch));
   }
 
-  /**
- * Completes the commands of an applied batch.
- */
+  /** Completes the commands of an applied batch. */
   void applied(Batch batch, List<Outcome> outcomes) {
     if (claim(batch)) {
       batch.complete(outcomes);
     }
   }
 
-  /**
- * Fails a batch. {@code cause} creates one exception per caller.
- */
+  /** Fails a batch. {@code cause} creates one exception per caller. */
   void failed(Batch batch, Supplier<? extends HoldfastException> cause) {
     if (claim(batch)) {
       batch.fail(cause);
@@ -189,9 +181,11 @@ final class Batcher {
   }
 
   /**
- * Fails the ordinary commands of a batch that the leader rejected.
- * @return the priority commands to resend, or null if the batch was not mixed and has failed entirely
- */
+   * Fails the ordinary commands of a batch that the leader rejected.
+   *
+   * @return the priority commands to resend, or null if the batch was not mixed and has failed
+   *     entirely
+   */
   @Nullable Batch refuseGrowth(Batch batch, Supplier<? extends HoldfastException> cause) {
     Batch priority = batch.only(Submission::priority);
     Batch growing = batch.only(each -> !each.priority());
@@ -203,9 +197,7 @@ final class Batcher {
     return priority;
   }
 
-  /**
- * Splits a batch, or returns false if it has already completed.
- */
+  /** Splits a batch, or returns false if it has already completed. */
   private boolean split(Batch batch, Batch stays, Batch leaves) {
     lock.lock();
     try {
@@ -219,9 +211,7 @@ final class Batcher {
     }
   }
 
-  /**
- * Returns a definitely unwritten batch to the front of the queue and fails overdue commands.
- */
+  /** Returns a definitely unwritten batch to the front of the queue and fails overdue commands. */
   void retry(Batch batch) {
     Batch next;
     Batch overdue;
@@ -249,9 +239,7 @@ final class Batcher {
     seal(next);
   }
 
-  /**
- * Fails overdue commands. Call on every tick.
- */
+  /** Fails overdue commands. Call on every tick. */
   void expireOverdue() {
     Batch overdue;
     lock.lock();
@@ -276,9 +264,7 @@ final class Batcher {
                 "nothing was written: timed out waiting for a leader; try again"));
   }
 
-  /**
- * Returns true for the first caller only, which must complete the batch.
- */
+  /** Returns true for the first caller only, which must complete the batch. */
   private boolean claim(Batch batch) {
     lock.lock();
     try {
@@ -299,9 +285,7 @@ final class Batcher {
     }
   }
 
-  /**
- * Returns the number of pending commands.
- */
+  /** Returns the number of pending commands. */
   int waiting() {
     lock.lock();
     try {
@@ -311,9 +295,7 @@ final class Batcher {
     }
   }
 
-  /**
- * Returns the reason an ordinary write would be rejected now, or null.
- */
+  /** Returns the reason an ordinary write would be rejected now, or null. */
   @Nullable HoldfastException refusal() {
     lock.lock();
     try {
@@ -325,8 +307,9 @@ final class Batcher {
   }
 
   /**
- * Returns the reason a write of the given priority would be rejected, ignoring leadership, or null.
- */
+   * Returns the reason a write of the given priority would be rejected, ignoring leadership, or
+   * null.
+   */
   @Nullable HoldfastException refusal(boolean priority) {
     lock.lock();
     try {
@@ -336,23 +319,19 @@ final class Batcher {
     }
   }
 
-  /**
- * Starts dispatching batches in {@code newTerm}.
- */
+  /** Starts dispatching batches in {@code newTerm}. */
   void lead(long newTerm) {
     change(() -> gate.lead(newTerm));
   }
 
-  /**
- * Holds commands until the next {@link #lead}.
- */
+  /** Holds commands until the next {@link #lead}. */
   void follow() {
     change(gate::follow);
   }
 
   /**
- * Fails pending commands and rejects new ones until {@link #resume}, because the disk is full.
- */
+   * Fails pending commands and rejects new ones until {@link #resume}, because the disk is full.
+   */
   void pause(UnavailableException cause) {
     claimAll(() -> gate.pause(cause), cause).run();
   }
@@ -363,15 +342,17 @@ final class Batcher {
   }
 
   /**
- * Permanently stops accepting and acknowledging commands, keeping the first cause. Returns a task that fails the pending ones.
- */
+   * Permanently stops accepting and acknowledging commands, keeping the first cause. Returns a task
+   * that fails the pending ones.
+   */
   Runnable stop(UnavailableException cause) {
     return claimAll(() -> gate.end(cause), cause);
   }
 
   /**
- * Stops accepting commands and waits up to {@code atMost} for pending ones. Keeps the first cause.
- */
+   * Stops accepting commands and waits up to {@code atMost} for pending ones. Keeps the first
+   * cause.
+   */
   void drain(UnavailableException cause, Duration atMost) throws InterruptedException {
     lock.lock();
     try {
@@ -385,9 +366,7 @@ final class Batcher {
     }
   }
 
-  /**
- * Applies a change under the lock, then dispatches any batch that it unblocked.
- */
+  /** Applies a change under the lock, then dispatches any batch that it unblocked. */
   private void change(Runnable change) {
     Batch next;
     lock.lock();
@@ -401,8 +380,8 @@ final class Batcher {
   }
 
   /**
- * Returns a task that fails queued commands as unavailable and dispatched ones as indeterminate.
- */
+   * Returns a task that fails queued commands as unavailable and dispatched ones as indeterminate.
+   */
   private Runnable claimAll(Runnable change, UnavailableException cause) {
     Batch waiting;
     List<Batch> handedOver;

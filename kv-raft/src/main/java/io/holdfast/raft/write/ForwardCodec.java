@@ -10,9 +10,7 @@ import io.holdfast.kv.command.Origin;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/**
- * Encodes forwarded writes and the leader's replies.
- */
+/** Encodes forwarded writes and the leader's replies. */
 final class ForwardCodec {
   private static final int VERSION = 1;
   private static final int TYPICAL_COMMAND_BYTES = 128;
@@ -20,35 +18,29 @@ final class ForwardCodec {
   private ForwardCodec() {}
 
   /**
- * A forwarded batch.
- * @param term the only term in which it may be appended
- * @param origin lets the follower recognize the applied entry
- */
+   * A forwarded batch.
+   *
+   * @param term the only term in which it may be appended
+   * @param origin lets the follower recognize the applied entry
+   */
   record Request(long term, Origin origin, List<Command> commands) {}
 
-  /**
- * The leader's reply to a forwarded batch.
- */
+  /** The leader's reply to a forwarded batch. */
   sealed interface Reply {
     /**
- * The batch was committed.
- * @param committed a commit index that includes it, or 0 if unknown
- */
+     * The batch was committed.
+     *
+     * @param committed a commit index that includes it, or 0 if unknown
+     */
     record Committed(long committed) implements Reply {}
 
-    /**
- * The batch was rejected and will never be written.
- */
+    /** The batch was rejected and will never be written. */
     record Refused(String reason) implements Reply {}
 
-    /**
- * The batch was not written because the receiver is not leader in that term.
- */
+    /** The batch was not written because the receiver is not leader in that term. */
     record NotLeader() implements Reply {}
 
-    /**
- * The outcome is unknown. The follower determines it from the entries it applies.
- */
+    /** The outcome is unknown. The follower determines it from the entries it applies. */
     record Unknown() implements Reply {}
   }
 
@@ -63,9 +55,10 @@ final class ForwardCodec {
   }
 
   /**
- * Decodes a request.
- * @throws DamagedException if it is malformed or has a newer version
- */
+   * Decodes a request.
+   *
+   * @throws DamagedException if it is malformed or has a newer version
+   */
   static Request request(byte[] bytes) {
     var in = new BinaryReader("forwarded batch", ByteBuffer.wrap(bytes));
     try {
@@ -98,9 +91,10 @@ final class ForwardCodec {
   }
 
   /**
- * Decodes a reply.
- * @throws DamagedException if it is malformed or has a newer version
- */
+   * Decodes a reply.
+   *
+   * @throws DamagedException if it is malformed or has a newer version
+   */
   static Reply reply(byte[] bytes) {
     var in = new BinaryReader("answer to a forwarded batch", ByteBuffer.wrap(bytes));
     version(in);

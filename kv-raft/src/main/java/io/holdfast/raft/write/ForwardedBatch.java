@@ -12,23 +12,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower's proposal on the leader. Its first result is sent to the original request and all retries. Thread-safe; replies are sent outside the monitor.
+ * A follower's proposal on the leader. Its first result is sent to the original request and all
+ * retries. Thread-safe; replies are sent outside the monitor.
  */
 final class ForwardedBatch implements Proposal {
   private final LongSupplier committed;
   private final List<Consumer<byte[]>> listeners = new ArrayList<>(1);
   private @Nullable Reply reply;
 
-  /**
- * Creates a proposal. {@code committed} supplies the current commit index.
- */
+  /** Creates a proposal. {@code committed} supplies the current commit index. */
   ForwardedBatch(LongSupplier committed) {
     this.committed = committed;
   }
 
-  /**
- * Sends the reply to {@code listener} as soon as it is known.
- */
+  /** Sends the reply to {@code listener} as soon as it is known. */
   void addListener(Consumer<byte[]> listener) {
     Reply known;
     synchronized (this) {
@@ -42,9 +39,7 @@ final class ForwardedBatch implements Proposal {
     }
   }
 
-  /**
- * Returns whether the batch was rejected because this node was not leader.
- */
+  /** Returns whether the batch was rejected because this node was not leader. */
   synchronized boolean wasNotLeader() {
     return reply instanceof Reply.NotLeader;
   }

@@ -18,27 +18,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles forwarded batches on the leader. Within a term, each batch is appended at most once and never after a later batch from the same node, so followers can safely resend (guarantee G6). A batch rejected during a leadership transfer may be proposed again. <p>Batches are accepted or rejected whole. On a full disk, only batches of priority commands are accepted; {@link Forwarder} resends those separately. <p>Thread-safe. Proposing under the monitor preserves the order.
+ * Handles forwarded batches on the leader. Within a term, each batch is appended at most once and
+ * never after a later batch from the same node, so followers can safely resend (guarantee G6). A
+ * batch rejected during a leadership transfer may be proposed again.
+ *
+ * <p>Batches are accepted or rejected whole. On a full disk, only batches of priority commands are
+ * accepted; {@link Forwarder} resends those separately.
+ *
+ * <p>Thread-safe. Proposing under the monitor preserves the order.
  */
 final class ForwardedWriteHandler {
   private static final Logger logger = LoggerFactory.getLogger(ForwardedWriteHandler.class);
 
-  /**
- * The maximum number of follower process instances tracked for deduplication.
- */
+  /** The maximum number of follower process instances tracked for deduplication. */
   private static final int MAX_RUNS = 1024;
 
-  /**
- * Returns the reason commands are currently rejected, or null.
- */
+  /** Returns the reason commands are currently rejected, or null. */
   @FunctionalInterface
   interface Refusals {
     @Nullable HoldfastException of(boolean priority);
   }
 
-  /**
- * Proposes a batch without blocking.
- */
+  /** Proposes a batch without blocking. */
   @FunctionalInterface
   interface Proposing {
     void propose(Request request, ForwardedBatch batch);
@@ -59,9 +60,7 @@ final class ForwardedWriteHandler {
       };
   private long term;
 
-  /**
- * Creates a handler. {@code committed} supplies the leader's commit index.
- */
+  /** Creates a handler. {@code committed} supplies the leader's commit index. */
   ForwardedWriteHandler(
       LongPredicate leadsIn, Refusals refusals, Proposing proposing, LongSupplier committed) {
     this.committed = committed;
@@ -70,9 +69,7 @@ final class ForwardedWriteHandler {
     this.proposing = proposing;
   }
 
-  /**
- * Handles a forwarded batch. The response may be delivered on any thread.
- */
+  /** Handles a forwarded batch. The response may be delivered on any thread. */
   void handle(Request request, Consumer<byte[]> answer) {
     ForwardedBatch batch = take(request);
     if (batch == null) {
@@ -82,9 +79,7 @@ final class ForwardedWriteHandler {
     }
   }
 
-  /**
- * Decodes and handles a request, rejecting unknown formats from newer releases.
- */
+  /** Decodes and handles a request, rejecting unknown formats from newer releases. */
   void handle(byte[] request, Consumer<byte[]> answer) {
     Request read;
     try {
@@ -99,8 +94,8 @@ final class ForwardedWriteHandler {
   }
 
   /**
- * Returns the new or existing proposal, or null if this node is not leader in the request's term.
- */
+   * Returns the new or existing proposal, or null if this node is not leader in the request's term.
+   */
   private synchronized @Nullable ForwardedBatch take(Request request) {
     if (!leadsIn.test(request.term())) {
       return null;
@@ -116,7 +111,8 @@ final class ForwardedWriteHandler {
     }
     var batch = new ForwardedBatch(committed);
     if (newest != null && newest.number() > number) {
-      // Appending now would reorder the follower's writes, and any earlier outcome is no longer known.
+      // Appending now would reorder the follower's writes, and any earlier outcome is no longer
+      // known.
       batch.failed(
           () -> new IndeterminateException("a later batch from the same node arrived first"));
       return batch;
@@ -135,9 +131,7 @@ final class ForwardedWriteHandler {
     return batch;
   }
 
-  /**
- * Returns the rejection or null, inspecting the commands only if ordinary writes are blocked.
- */
+  /** Returns the rejection or null, inspecting the commands only if ordinary writes are blocked. */
   private @Nullable HoldfastException refusal(List<Command> commands) {
     HoldfastException growth = refusals.of(false);
     return growth != null && commands.stream().allMatch(Submission::isPriority)

@@ -19,58 +19,49 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards a follower's batches to the leader and completes them when they are applied locally, so callers can read their own writes. <p>The leader appends a batch at most once, and only in its term, so a lost request is resent with the same number. Once an entry of a later term is applied, any unapplied batch can never commit (Raft log matching) and is sent to the new leader. If neither happens in time, the outcome is indeterminate (guarantee G6). The next batch is sent only when it cannot overtake this one. <p>Thread-safe. Sending and completion happen outside the monitor. Only the apply thread calls {@link #applied} and {@link #restored}.
+ * Forwards a follower's batches to the leader and completes them when they are applied locally, so
+ * callers can read their own writes.
+ *
+ * <p>The leader appends a batch at most once, and only in its term, so a lost request is resent
+ * with the same number. Once an entry of a later term is applied, any unapplied batch can never
+ * commit (Raft log matching) and is sent to the new leader. If neither happens in time, the outcome
+ * is indeterminate (guarantee G6). The next batch is sent only when it cannot overtake this one.
+ *
+ * <p>Thread-safe. Sending and completion happen outside the monitor. Only the apply thread calls
+ * {@link #applied} and {@link #restored}.
  */
 final class Forwarder {
-  /**
- * Sends requests to the leader; see {@link io.holdfast.raft.engine.ConsensusGroup#ask}.
- */
+  /** Sends requests to the leader; see {@link io.holdfast.raft.engine.ConsensusGroup#ask}. */
   @FunctionalInterface
   interface Transport {
-    /**
- * Must not block.
- */
+    /** Must not block. */
     void transmit(Member leader, byte[] request, PeerAnswer answer);
   }
 
-  /**
- * Advances the local commit index without waiting for the next heartbeat.
- */
+  /** Advances the local commit index without waiting for the next heartbeat. */
   @FunctionalInterface
   interface CatchUp {
-    /**
- * Reports the leader's commit index, or 0 if unknown. Must not block.
- */
+    /** Reports the leader's commit index, or 0 if unknown. Must not block. */
     void learn(Member leader, long term, long committed);
   }
 
   private record Leader(Member member, long term) {}
 
-  /**
- * A batch in flight. Guarded by the forwarder.
- */
+  /** A batch in flight. Guarded by the forwarder. */
   private static final class PendingBatch {
     final Batch batch;
     final long number;
 
-    /**
- * The deadline after which the outcome is reported as indeterminate.
- */
+    /** The deadline after which the outcome is reported as indeterminate. */
     final long deadline;
 
-    /**
- * Whether a reply is outstanding.
- */
+    /** Whether a reply is outstanding. */
     boolean awaitingReply = true;
 
-    /**
- * Whether an unanswered request may have reached the leader.
- */
+    /** Whether an unanswered request may have reached the leader. */
     boolean maybeDelivered;
 
-    /**
- * Whether only applied entries can now determine the outcome.
- */
+    /** Whether only applied entries can now determine the outcome. */
     boolean settled;
 
     PendingBatch(Batch batch, long number, long deadline) {
@@ -84,9 +75,7 @@ final class Forwarder {
     }
   }
 
-  /**
- * The delay between attempts.
- */
+  /** The delay between attempts. */
   static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   private final Batcher batcher;
@@ -101,10 +90,11 @@ final class Forwarder {
   private long sent;
 
   /**
- * Creates a forwarder.
- * @param waitLimit bounds the wait for a lost batch, so that it cannot block later ones forever
- * @param run a random ID for this start of the node
- */
+   * Creates a forwarder.
+   *
+   * @param waitLimit bounds the wait for a lost batch, so that it cannot block later ones forever
+   * @param run a random ID for this start of the node
+   */
   Forwarder(
       Batcher batcher,
       Transport transport,
@@ -120,23 +110,17 @@ final class Forwarder {
     this.run = run;
   }
 
-  /**
- * Sets the leader for batches of {@code term}.
- */
+  /** Sets the leader for batches of {@code term}. */
   synchronized void follow(Member member, long term) {
     leader = new Leader(member, term);
   }
 
-  /**
- * Stops forwarding until a leader is known.
- */
+  /** Stops forwarding until a leader is known. */
   synchronized void clearLeader() {
     leader = null;
   }
 
-  /**
- * Sends a batch, or requeues it after a delay if its term has ended.
- */
+  /** Sends a batch, or requeues it after a delay if its term has ended. */
   void send(Batch batch) {
     Leader to;
     PendingBatch first = null;
@@ -162,9 +146,7 @@ final class Forwarder {
     transport.transmit(to.member(), ForwardCodec.encode(request), new Answer(to, what));
   }
 
-  /**
- * Resends a batch, or requeues it if it is unwritten and its term or deadline has passed.
- */
+  /** Resends a batch, or requeues it if it is unwritten and its term or deadline has passed. */
   private void resend(PendingBatch what) {
     Leader to;
     synchronized (this) {
@@ -191,9 +173,7 @@ final class Forwarder {
     }
   }
 
-  /**
- * Resolves pending batches after any entry is applied.
- */
+  /** Resolves pending batches after any entry is applied. */
   void applied(long term, @Nullable Origin origin, List<Outcome> outcomes) {
     List<PendingBatch> overtaken = List.of();
     PendingBatch mine = null;
@@ -214,25 +194,19 @@ final class Forwarder {
     }
   }
 
-  /**
- * Requeues batches of earlier terms after this node has become leader.
- */
+  /** Requeues batches of earlier terms after this node has become leader. */
   void leading(long term) {
     applied(term, null, List.of());
   }
 
-  /**
- * Requeues in reverse order, since each batch goes to the front.
- */
+  /** Requeues in reverse order, since each batch goes to the front. */
   private void retry(List<PendingBatch> unwritten) {
     for (int i = unwritten.size() - 1; i >= 0; i--) {
       batcher.retry(unwritten.get(i).batch);
     }
   }
 
-  /**
- * Fails pending batches as indeterminate, because the installed snapshot may include them.
- */
+  /** Fails pending batches as indeterminate, because the installed snapshot may include them. */
   void restored() {
     List<PendingBatch> all;
     synchronized (this) {
@@ -242,14 +216,18 @@ final class Forwarder {
   }
 
   /**
- * Fails overdue batches as indeterminate, leaving unwritten ones to the batcher. Call periodically.
- */
+   * Fails overdue batches as indeterminate, leaving unwritten ones to the batcher. Call
+   * periodically.
+   */
   void expireOverdue() {
     List<PendingBatch> unknown;
     synchronized (this) {
       unknown = take(each -> !each.isUnwritten() && waitLimit.isExpired(each.deadline));
     }
-    failIndeterminate(unknown, "the forwarded write was not applied on this node within " + DurationText.display(waitLimit.timeout()));
+    failIndeterminate(
+        unknown,
+        "the forwarded write was not applied on this node within "
+            + DurationText.display(waitLimit.timeout()));
   }
 
   private List<PendingBatch> take(Predicate<PendingBatch> which) {
@@ -265,17 +243,21 @@ final class Forwarder {
                 each.batch,
                 () ->
                     new IndeterminateException(
-                        "it is not known whether the write took effect: " + reason + "; read the key before retrying")));
+                        "it is not known whether the write took effect: "
+                            + reason
+                            + "; read the key before retrying")));
   }
 
   /**
- * Handles a rejected batch. Its priority commands are resent as a new batch, because a leader with a full disk still accepts them.
- */
+   * Handles a rejected batch. Its priority commands are resent as a new batch, because a leader
+   * with a full disk still accepts them.
+   */
   private void refused(PendingBatch what, String reason) {
     if (take(what)) {
       Batch priority =
           batcher.refuseGrowth(
-              what.batch, () -> new UnavailableException("the leader rejected the write: " + reason));
+              what.batch,
+              () -> new UnavailableException("the leader rejected the write: " + reason));
       if (priority != null) {
         send(priority);
       }
@@ -290,9 +272,7 @@ final class Forwarder {
     return pending.get(what.number) == what;
   }
 
-  /**
- * Handles the leader's reply. A successful batch completes only when it is applied.
- */
+  /** Handles the leader's reply. A successful batch completes only when it is applied. */
   private final class Answer implements PeerAnswer {
     private final Leader from;
     private final PendingBatch what;
@@ -348,9 +328,7 @@ final class Forwarder {
       }
     }
 
-    /**
- * Releases the next batch, now that this one's log position is final.
- */
+    /** Releases the next batch, now that this one's log position is final. */
     private void taken(long committed) {
       batcher.committed(what.batch);
       if (isPending(what)) {

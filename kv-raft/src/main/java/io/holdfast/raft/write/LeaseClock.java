@@ -7,39 +7,32 @@ import io.holdfast.kv.time.Clock;
 import java.time.Duration;
 
 /**
- * A thread-safe {@link LogClock}. Followers resume it from each applied entry, so that write deadlines use the same time base on every node.
+ * A thread-safe {@link LogClock}. Followers resume it from each applied entry, so that write
+ * deadlines use the same time base on every node.
  */
 public final class LeaseClock {
   private final LogClock clock;
   private volatile LeaseTime last = LeaseTime.ZERO;
 
-  /**
- * Creates a clock that advances by at most {@code longestStep} between stamps.
- */
+  /** Creates a clock that advances by at most {@code longestStep} between stamps. */
   public LeaseClock(Clock source, Duration longestStep) {
     this.clock = new LogClock(source, longestStep);
   }
 
-  /**
- * Resumes from the timestamps of the latest entry.
- */
+  /** Resumes from the timestamps of the latest entry. */
   public synchronized void resume(WallTime wall, LeaseTime lease) {
     clock.resume(wall, lease);
     last = lease;
   }
 
-  /**
- * Returns the timestamps for a batch sealed now.
- */
+  /** Returns the timestamps for a batch sealed now. */
   public synchronized LogClock.Stamp stamp() {
     var stamp = clock.stamp();
     last = stamp.lease();
     return stamp;
   }
 
-  /**
- * Returns the lease time of the last stamp, which never decreases on a leader.
- */
+  /** Returns the lease time of the last stamp, which never decreases on a leader. */
   public LeaseTime lastLease() {
     return last;
   }

@@ -6,33 +6,25 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The FIFO queue of commands waiting to be batched. Guarded by the {@link Batcher}.
- */
+/** The FIFO queue of commands waiting to be batched. Guarded by the {@link Batcher}. */
 final class OpenBatch {
   private final Deque<Submission> waiting = new ArrayDeque<>();
 
-  /**
- * A command to place at the end of the next batch.
- */
+  /** A command to place at the end of the next batch. */
   private @Nullable Submission last;
 
   void add(Submission submission) {
     waiting.add(submission);
   }
 
-  /**
- * Returns submissions to the front of the queue, preserving their order.
- */
+  /** Returns submissions to the front of the queue, preserving their order. */
   void addFirst(List<Submission> submissions) {
     for (int i = submissions.size() - 1; i >= 0; i--) {
       waiting.addFirst(submissions.get(i));
     }
   }
 
-  /**
- * Removes and returns overdue submissions, oldest first.
- */
+  /** Removes and returns overdue submissions, oldest first. */
   Batch takeOverdue(WaitLimit waitLimit) {
     var taken = new ArrayList<Submission>();
     long bytes = 0;
@@ -57,9 +49,7 @@ final class OpenBatch {
     return waiting.isEmpty() && last == null;
   }
 
-  /**
- * Removes a batch within the count and size limits, plus the trailing command if any.
- */
+  /** Removes a batch within the count and size limits, plus the trailing command if any. */
   Batch take(long term, int atMost, long enoughBytes) {
     var taken = new ArrayList<Submission>(Math.min(waiting.size(), atMost) + 1);
     long bytes = 0;

@@ -8,18 +8,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * A batch proposed by this node, with its decoded log entry. Immutable.
- */
+/** A batch proposed by this node, with its decoded log entry. Immutable. */
 public final class OwnBatch implements Proposal {
   private final Batcher batcher;
   private final Batch batch;
   private final CommandBatch content;
   private final Consumer<Batch> again;
 
-  /**
- * Creates a proposal. {@code again} retries it if this node turns out not to be leader.
- */
+  /** Creates a proposal. {@code again} retries it if this node turns out not to be leader. */
   OwnBatch(Batcher batcher, Batch batch, CommandBatch content, Consumer<Batch> again) {
     this.batcher = batcher;
     this.batch = batch;
@@ -27,16 +23,12 @@ public final class OwnBatch implements Proposal {
     this.again = again;
   }
 
-  /**
- * Returns the content of the log entry.
- */
+  /** Returns the content of the log entry. */
   public CommandBatch content() {
     return content;
   }
 
-  /**
- * Completes the commands in order, whether or not they were logged.
- */
+  /** Completes the commands in order, whether or not they were logged. */
   public void applied(List<Outcome> outcomes) {
     batcher.applied(batch, outcomes);
   }

@@ -10,9 +10,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Timestamps, encodes and proposes batches on the leader. Thread-safe.
- */
+/** Timestamps, encodes and proposes batches on the leader. Thread-safe. */
 final class Proposer {
   private static final Logger logger = LoggerFactory.getLogger(Proposer.class);
 
@@ -28,25 +26,19 @@ final class Proposer {
     this.group = group;
   }
 
-  /**
- * Proposes a local batch.
- */
+  /** Proposes a local batch. */
   void propose(Batch batch) {
     var stamp = clock.stamp();
     var content = new CommandBatch(stamp.wall(), stamp.lease(), batch.commands());
     propose(batch.term(), content, new OwnBatch(batcher, batch, content, this::again));
   }
 
-  /**
- * Retries after a delay, to let this node learn that it has lost leadership.
- */
+  /** Retries after a delay, to let this node learn that it has lost leadership. */
   private void again(Batch batch) {
     scheduler.schedule(Forwarder.RETRY_DELAY, () -> batcher.retry(batch));
   }
 
-  /**
- * Proposes a batch forwarded by a follower.
- */
+  /** Proposes a batch forwarded by a follower. */
   void propose(ForwardCodec.Request asked, ForwardedBatch batch) {
     var stamp = clock.stamp();
     var content = new CommandBatch(stamp.wall(), stamp.lease(), asked.commands(), asked.origin());
@@ -62,7 +54,9 @@ final class Proposer {
       int commands = content.commands().size();
       logger.error("Could not encode a batch of {} commands; it was not written", commands, e);
       proposal.failed(
-          () -> new UnavailableException("nothing was written: the log entry could not be encoded", e));
+          () ->
+              new UnavailableException(
+                  "nothing was written: the log entry could not be encoded", e));
       return;
     }
     group.get().propose(term, entry, proposal);

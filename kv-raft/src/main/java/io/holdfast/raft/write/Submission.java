@@ -8,36 +8,40 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A pending command and its future.
+ *
  * @param bytes the exact encoded size
  * @param priority whether it has priority: one of the {@link VitalCommands}, within the size limit
  * @param deadline the deadline after which it is rejected if still unwritten, across all retries
  */
 record Submission(
-    Command command, long bytes, boolean priority, long deadline, CompletableFuture<Outcome> answer) {
-  /**
- * The maximum size of a priority command, well above that of a renewal or release.
- */
+    Command command,
+    long bytes,
+    boolean priority,
+    long deadline,
+    CompletableFuture<Outcome> answer) {
+  /** The maximum size of a priority command, well above that of a renewal or release. */
   static final int MAX_VITAL_BYTES = 64 << 10;
 
   /**
- * Measures a command and starts its deadline.
- * @throws io.holdfast.kv.InvalidArgumentException if it cannot be encoded
- */
+   * Measures a command and starts its deadline.
+   *
+   * @throws io.holdfast.kv.InvalidArgumentException if it cannot be encoded
+   */
   static Submission of(Command command, WaitLimit waitLimit) {
     return of(command, CommandSize.of(command), waitLimit);
   }
 
-  /**
- * Creates a submission for a command whose size is known.
- */
+  /** Creates a submission for a command whose size is known. */
   static Submission of(Command command, long bytes, WaitLimit waitLimit) {
     return new Submission(
-        command, bytes, isPriority(command, bytes), waitLimit.deadline(), new CompletableFuture<>());
+        command,
+        bytes,
+        isPriority(command, bytes),
+        waitLimit.deadline(),
+        new CompletableFuture<>());
   }
 
-  /**
- * Returns whether a local or forwarded command has priority.
- */
+  /** Returns whether a local or forwarded command has priority. */
   static boolean isPriority(Command command) {
     return isPriority(command, CommandSize.of(command));
   }

@@ -3,20 +3,14 @@ package io.holdfast.raft.write;
 import io.holdfast.kv.time.Clock;
 import java.time.Duration;
 
-/**
- * The timeout for waiting for a leader, and separately for the outcome of a forwarded write.
- */
+/** The timeout for waiting for a leader, and separately for the outcome of a forwarded write. */
 record WaitLimit(Clock clock, Duration timeout) {
-  /**
- * Returns the deadline of a wait that starts now, in clock nanoseconds.
- */
+  /** Returns the deadline of a wait that starts now, in clock nanoseconds. */
   long deadline() {
     return clock.nanos() + timeout.toNanos();
   }
 
-  /**
- * Returns whether the deadline has passed.
- */
+  /** Returns whether the deadline has passed. */
   boolean isExpired(long deadline) {
     return clock.nanos() - deadline >= 0;
   }

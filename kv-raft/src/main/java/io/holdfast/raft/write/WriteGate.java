@@ -6,35 +6,24 @@ import io.holdfast.kv.UnavailableException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Tracks whether commands are currently accepted. Guarded by the {@link Batcher}.
- */
+/** Tracks whether commands are currently accepted. Guarded by the {@link Batcher}. */
 final class WriteGate {
   private final BooleanSupplier hasSpace;
 
-  /**
- * The current leader's term, or 0 if there is no leader.
- */
+  /** The current leader's term, or 0 if there is no leader. */
   private long term;
 
-  /**
- * The reason for a temporary rejection, or null.
- */
+  /** The reason for a temporary rejection, or null. */
   private @Nullable UnavailableException pause;
 
-  /**
- * The reason for a permanent rejection, or null.
- */
+  /** The reason for a permanent rejection, or null. */
   private @Nullable UnavailableException end;
 
-  
   WriteGate(BooleanSupplier hasSpace) {
     this.hasSpace = hasSpace;
   }
 
-  /**
- * Returns the reason to reject a command, ignoring load and leadership, or null.
- */
+  /** Returns the reason to reject a command, ignoring load and leadership, or null. */
   @Nullable HoldfastException refusal(boolean priority) {
     if (end != null) {
       return new StoreClosedException("nothing was written: " + end.getMessage(), end);
@@ -44,14 +33,13 @@ final class WriteGate {
     }
     if (!priority && !hasSpace.getAsBoolean()) {
       return new UnavailableException(
-          "nothing was written: the disk has no space for the log to grow; free some " + "space. Deletes, releases and renewals still work");
+          "nothing was written: the disk has no space for the log to grow; free some "
+              + "space. Deletes, releases and renewals still work");
     }
     return null;
   }
 
-  /**
- * Returns an exception if there is no leader, otherwise null.
- */
+  /** Returns an exception if there is no leader, otherwise null. */
   @Nullable HoldfastException leaderless() {
     return term == 0
         ? new UnavailableException(
@@ -59,9 +47,7 @@ final class WriteGate {
         : null;
   }
 
-  /**
- * Returns the reason a batch cannot be retried, or null.
- */
+  /** Returns the reason a batch cannot be retried, or null. */
   @Nullable UnavailableException blockedReason() {
     return end != null ? end : pause;
   }
@@ -86,9 +72,7 @@ final class WriteGate {
     pause = null;
   }
 
-  /**
- * Stops accepting commands, keeping the first cause.
- */
+  /** Stops accepting commands, keeping the first cause. */
   void end(UnavailableException cause) {
     if (end == null) {
       end = cause;

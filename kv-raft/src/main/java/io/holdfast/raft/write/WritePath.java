@@ -16,42 +16,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches commands and either proposes them or forwards them to the leader. Each command is completed once, by the node that accepted it. Thread-safe.
+ * Batches commands and either proposes them or forwards them to the leader. Each command is
+ * completed once, by the node that accepted it. Thread-safe.
  */
 public final class WritePath {
-  /**
- * The node operations needed by the write path. Thread-safe and non-blocking.
- */
+  /** The node operations needed by the write path. Thread-safe and non-blocking. */
   public interface Node {
-    /**
- * Returns the consensus group. Called only after it has opened.
- */
+    /** Returns the consensus group. Called only after it has opened. */
     ConsensusGroup group();
 
-    /**
- * Returns whether this node is leader in {@code term}.
- */
+    /** Returns whether this node is leader in {@code term}. */
     boolean leadsIn(long term);
 
-    /**
- * Returns whether the log has disk space for ordinary writes.
- */
+    /** Returns whether the log has disk space for ordinary writes. */
     boolean hasRoom();
 
-    /**
- * Reports the size of a dispatched batch.
- */
+    /** Reports the size of a dispatched batch. */
     void batched(int commands, long bytes);
 
-    /**
- * Reports the leader's commit index, or 0 if unknown, ahead of the next heartbeat.
- */
+    /** Reports the leader's commit index, or 0 if unknown, ahead of the next heartbeat. */
     void catchUp(Member leader, long term, long committed);
   }
 
-  /**
- * Well above a healthy leader's latency. A late success is still detected on apply.
- */
+  /** Well above a healthy leader's latency. A late success is still detected on apply. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
   private final Node node;
@@ -60,9 +47,7 @@ public final class WritePath {
   private final Forwarder forwarder;
   private final ForwardedWriteHandler handler;
 
-  /**
- * Creates a write path in which commands wait up to {@code hold} for a leader.
- */
+  /** Creates a write path in which commands wait up to {@code hold} for a leader. */
   public WritePath(
       BatchLimits limits, Duration hold, Scheduler scheduler, LeaseClock clock, Node node) {
     var waitLimit = new WaitLimit(scheduler.clock(), hold);
@@ -82,23 +67,20 @@ public final class WritePath {
             node::leadsIn, batcher::refusal, proposer::propose, () -> node.group().committed());
   }
 
-  /**
- * Queues a command, or returns a failed future if it is rejected.
- */
+  /** Queues a command, or returns a failed future if it is rejected. */
   public CompletableFuture<Outcome> submit(Command command) {
     return batcher.submit(command);
   }
 
-  /**
- * Queues a command whose encoded size is known.
- */
+  /** Queues a command whose encoded size is known. */
   public CompletableFuture<Outcome> submit(Command command, long bytes) {
     return batcher.submit(command, bytes);
   }
 
   /**
- * Appends a periodic command to the end of the next batch. It is dropped if it cannot be accepted or one is already queued.
- */
+   * Appends a periodic command to the end of the next batch. It is dropped if it cannot be accepted
+   * or one is already queued.
+   */
   public void submitLast(Command command) {
     batcher.submitLast(command);
   }
@@ -112,77 +94,59 @@ public final class WritePath {
     }
   }
 
-  /**
- * Handles a forwarded write. The response may be delivered on any thread.
- */
+  /** Handles a forwarded write. The response may be delivered on any thread. */
   public void asked(byte[] request, Consumer<byte[]> answer) {
     handler.handle(request, answer);
   }
 
-  /**
- * Called when this node is leader and has applied all entries of earlier terms.
- */
+  /** Called when this node is leader and has applied all entries of earlier terms. */
   public void leading(long term) {
     // Requeue unwritten forwarded batches first, to preserve their order.
     forwarder.leading(term);
     batcher.lead(term);
   }
 
-  /**
- * Starts forwarding writes to {@code leader}.
- */
+  /** Starts forwarding writes to {@code leader}. */
   public void following(Member leader, long term) {
     forwarder.follow(leader, term);
     batcher.lead(term);
   }
 
-  /**
- * Holds writes until a leader is known.
- */
+  /** Holds writes until a leader is known. */
   public void leaderless() {
     forwarder.clearLeader();
     batcher.follow();
   }
 
-  /**
- * Called on the apply thread after each entry.
- */
+  /** Called on the apply thread after each entry. */
   public void applied(long term, @Nullable Origin origin, List<Outcome> outcomes) {
     forwarder.applied(term, origin, outcomes);
   }
 
-  /**
- * Called on the apply thread after a snapshot is installed.
- */
+  /** Called on the apply thread after a snapshot is installed. */
   public void restored() {
     forwarder.restored();
   }
 
-  /**
- * Fails overdue commands. Call on every tick.
- */
+  /** Fails overdue commands. Call on every tick. */
   public void giveUpOld() {
     batcher.expireOverdue();
     forwarder.expireOverdue();
   }
 
-  /**
- * Returns the reason an ordinary write would be rejected now, or null.
- */
+  /** Returns the reason an ordinary write would be rejected now, or null. */
   public @Nullable HoldfastException refusal() {
     return batcher.refusal();
   }
 
-  /**
- * Returns the number of pending commands.
- */
+  /** Returns the number of pending commands. */
   public int waiting() {
     return batcher.waiting();
   }
 
   /**
- * Fails pending commands and rejects new ones until {@link #resume}, because the disk is full.
- */
+   * Fails pending commands and rejects new ones until {@link #resume}, because the disk is full.
+   */
   public void pause(UnavailableException cause) {
     batcher.pause(cause);
   }
@@ -193,15 +157,17 @@ public final class WritePath {
   }
 
   /**
- * Permanently stops accepting and acknowledging commands, keeping the first cause. Returns a task that fails the pending ones.
- */
+   * Permanently stops accepting and acknowledging commands, keeping the first cause. Returns a task
+   * that fails the pending ones.
+   */
   public Runnable stop(UnavailableException cause) {
     return batcher.stop(cause);
   }
 
   /**
- * Stops accepting commands and waits up to {@code atMost} for pending ones. Keeps the first cause.
- */
+   * Stops accepting commands and waits up to {@code atMost} for pending ones. Keeps the first
+   * cause.
+   */
   public void drain(UnavailableException cause, Duration atMost) throws InterruptedException {
     batcher.drain(cause, atMost);
   }

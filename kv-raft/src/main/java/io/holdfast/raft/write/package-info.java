@@ -1,5 +1,7 @@
 /**
- * The write path, entered through {@code WritePath}. {@code Batcher} admits and batches commands. On the leader, {@code Proposer} appends them; on a follower, {@code Forwarder} sends them to the leader's {@code ForwardedWriteHandler}. Commands complete when the originating node applies them.
+ * The write path, entered through {@code WritePath}. {@code Batcher} admits and batches commands.
+ * On the leader, {@code Proposer} appends them; on a follower, {@code Forwarder} sends them to the
+ * leader's {@code ForwardedWriteHandler}. Commands complete when the originating node applies them.
  */
 @Internal
 @NullMarked

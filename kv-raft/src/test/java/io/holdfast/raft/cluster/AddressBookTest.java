@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.raft.engine.Member;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -42,5 +43,20 @@ class AddressBookTest {
     book.voting(Set.of(new Member(1, 0)));
 
     assertNotNull(book.refusal(leaving.endpoint()));
+  }
+
+  @Test
+  void shouldNameCurrentReplacedAndRemovedNodes() {
+    Roster initial =
+        Roster.NONE
+            .with("east", InetSocketAddress.createUnresolved("localhost", 7001))
+            .with("west", InetSocketAddress.createUnresolved("localhost", 7002));
+    var names = new AddressBook(Map.of(), initial);
+    names.learn(new Roster(1, 3, initial.renewed("east").without("west").nodes()));
+
+    assertEquals("east", names.nameOf(new Member(1, 1).endpoint()));
+    assertEquals("east (incarnation 0)", names.nameOf(new Member(1, 0).endpoint()));
+    assertEquals("west", names.nameOf(new Member(2, 0).endpoint()));
+    assertEquals("unknown:0", names.nameOf(new Endpoint("unknown", 0)));
   }
 }

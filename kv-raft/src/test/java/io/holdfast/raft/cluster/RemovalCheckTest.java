@@ -68,7 +68,7 @@ class RemovalCheckTest {
             status(5, 2, List.of()),
             new NodeStatus("node-3:0", 3, 0, "", Role.LEAVING, false, 0, "", ""));
 
-    refused(UnavailableException.class, "node-3:0 still has the vote", leaving, 2);
+    refused(UnavailableException.class, "node-3:0 is still being removed", leaving, 2);
     refused(InvalidArgumentException.class, "one of the last 2", status(5, 2, List.of()), 2);
   }
 
@@ -88,9 +88,10 @@ class RemovalCheckTest {
 
   @Test
   void shouldWaitWhereItCannotTellYet() {
-    refused(UnavailableException.class, "others are changing", status(4, 3, List.of()), 3);
+    refused(UnavailableException.class, "modified concurrently", status(4, 3, List.of()), 3);
     var nobody = List.of(node(1, Role.UNKNOWN, true), node(2, Role.UNKNOWN, true));
-    refused(UnavailableException.class, "nobody leads", new ClusterStatus("", 5, 1, nobody), 2);
+    refused(
+        UnavailableException.class, "there is no leader", new ClusterStatus("", 5, 1, nobody), 2);
     refused(UnavailableException.class, "no majority", status(5, 4, List.of(3, 4)), 4);
   }
 }

@@ -200,7 +200,7 @@ class SnapshotCopyTest {
             });
 
     assertFalse(copy.isOk());
-    assertTrue(copy.toString().contains("is not here, or no more"), copy::toString);
+    assertTrue(copy.toString().contains("is not available"), copy::toString);
     assertNotEquals(RaftError.EIO.getNumber(), copy.getCode(), "for which the engine stops");
     keepsItsOwn();
   }

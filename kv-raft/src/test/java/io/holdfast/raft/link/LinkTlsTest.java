@@ -165,8 +165,8 @@ class LinkTlsTest {
     NettyLink one = link(ONE, tls(ours, "one"));
     NettyLink impostor = link(TWO, tls(ours, "one"));
 
-    assertApart(impostor, ONE, "is refused: node-2:0 is node 'n2', and its certificate is for n1");
-    assertApart(one, TWO, "node-2:0 is not believed");
+    assertApart(impostor, ONE, ": node-2:0 is node 'n2', but its certificate is for n1");
+    assertApart(one, TWO, "could not authenticate node-2:0");
   }
 
   /** The subject is no name for machines (RFC 9525). */
@@ -176,7 +176,7 @@ class LinkTlsTest {
     NettyLink two = link(TWO, tls(ours, "subject-only"));
 
     assertApart(two, ONE, "its certificate is for no DNS name");
-    assertApart(one, TWO, "node-2:0 is not believed");
+    assertApart(one, TWO, "could not authenticate node-2:0");
   }
 
   @Test
@@ -184,7 +184,7 @@ class LinkTlsTest {
     NettyLink one = link(ONE, tls(ours, "one"));
     NettyLink two = link(TWO, tls(theirs, "two"));
 
-    assertApart(two, ONE, "The connection of a stranger");
+    assertApart(two, ONE, "Closing the connection from an unidentified peer");
     assertApart(one, TWO, "No connection from node-1:0 to node-2:0");
   }
 
@@ -193,8 +193,8 @@ class LinkTlsTest {
     NettyLink one = link(ONE, tls(ours, "one"));
     NettyLink two = link(TWO, null);
 
-    assertApart(two, ONE, "does not encrypt");
-    assertApart(one, TWO, "as where only the other end encrypts");
+    assertApart(two, ONE, "this node uses TLS but the peer does not");
+    assertApart(one, TWO, "because only the peer uses TLS");
   }
 
   /** This node's list may be an older one. */
@@ -203,10 +203,10 @@ class LinkTlsTest {
     var three = new Endpoint("node-3", 0);
     link(ONE, tls(ours, "one"));
     NettyLink impostor = link(three, tls(ours, "two"));
-    assertApart(impostor, ONE, "node-3:0 is not in this node's list, and its certificate is for");
-    NettyLink nameless = link(three, tls(ours, "subject-only"));
     assertApart(
-        nameless, ONE, "is not in this node's list, and its certificate is for no DNS name");
+        impostor, ONE, "node-3:0: it is not in the member list, and its certificate is for");
+    NettyLink nameless = link(three, tls(ours, "subject-only"));
+    assertApart(nameless, ONE, "is not in the member list, and its certificate is for no DNS name");
 
     NettyLink added = link(three, tls(ours, "three"));
 
@@ -224,7 +224,7 @@ class LinkTlsTest {
         file(ours, "one-cert"), file(folder, "node-cert"), StandardCopyOption.REPLACE_EXISTING);
     two.disconnect(ONE);
 
-    Eventually.until(LONG, "not looked at", () -> log.lines("stay as they were") > 0);
+    Eventually.until(LONG, "not looked at", () -> log.lines("keeping the previous keys") > 0);
     awaitConnected(two, ONE);
   }
 

@@ -331,7 +331,7 @@ class NettyLinkTest {
       String back = "Connected from node-5:0 to node-2:0";
       Eventually.until(LONG, "told that it is back", () -> log.lines(back) > 1);
       assertEquals(2, log.lines(back), log.all());
-      String gone = "No connection from node-5:0 to node-2:0 any more";
+      String gone = "Lost the connection from node-5:0 to node-2:0";
       assertEquals(1, log.lines(gone), log.all());
     }
   }
@@ -359,7 +359,8 @@ class NettyLinkTest {
 
   @Test
   void shouldRefuseANodeOfItsOwnNumber() throws IOException {
-    assertRefused(new LinkFrame.Hello(FrameFormat.VERSION, "cluster", ONE, ONE), "its own number");
+    assertRefused(
+        new LinkFrame.Hello(FrameFormat.VERSION, "cluster", ONE, ONE), "its own identity");
   }
 
   @Test

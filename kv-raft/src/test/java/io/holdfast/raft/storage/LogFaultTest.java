@@ -6,8 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.HoldfastException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -172,5 +177,37 @@ class LogFaultTest {
     assertThrows(DiskFullException.class, () -> LogFixture.open(disk));
     disk.capacity(Long.MAX_VALUE);
     assertEquals(0, LogFixture.open(disk).lastIndex());
+  }
+
+  @Test
+  void shouldNotBlameTheDiskWhenMemoryRunsOut() {
+    var exhausted = new AtomicBoolean();
+    Disk failing =
+        new ForwardingDisk(disk) {
+          @Override
+          protected DiskFile around(Path path, DiskFile file) {
+            return new ForwardingFile(file) {
+              @Override
+              public void write(ByteBuffer from, long position) throws IOException {
+                if (exhausted.get()) {
+                  throw new OutOfMemoryError("Direct buffer memory");
+                }
+                super.write(from, position);
+              }
+            };
+          }
+        };
+    try (var log =
+        SegmentedLog.open(
+            LogFixture.FOLDER, LogFixture.options(LogFixture.scope(disk).over(failing)))) {
+      exhausted.set(true);
+      var first =
+          assertThrows(StorageFaultException.class, () -> log.append(LogFixture.batch(1, 1, 10)));
+      var later = assertThrows(StorageFaultException.class, () -> log.read(1));
+      for (String message : List.of(first.getMessage(), later.getMessage())) {
+        assertTrue(message.contains("ran out of memory"), message);
+        assertFalse(message.contains("disk"), message);
+      }
+    }
   }
 }

@@ -14,11 +14,11 @@ class PlainReasonTest {
   void shouldSayInWordsWhatTheFileSystemSaid() {
     assertEquals("permission denied", PlainReason.of(new AccessDeniedException("/x")));
     assertEquals("no such file or directory", PlainReason.of(new NoSuchFileException("/x")));
-    assertEquals("a file is there already", PlainReason.of(new FileAlreadyExistsException("/x")));
+    assertEquals("file already exists", PlainReason.of(new FileAlreadyExistsException("/x")));
     assertEquals(
         "Read-only file system",
         PlainReason.of(new FileSystemException("/x", null, "Read-only file system")));
     assertEquals("Stale file handle", PlainReason.of(new IOException("Stale file handle")));
-    assertEquals("input or output failed", PlainReason.of(new IOException()));
+    assertEquals("I/O error", PlainReason.of(new IOException()));
   }
 }

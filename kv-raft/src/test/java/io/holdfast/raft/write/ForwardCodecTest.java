@@ -25,7 +25,9 @@ class ForwardCodecTest {
     assertEquals(REQUEST, ForwardCodec.request(ForwardCodec.encode(REQUEST)));
     for (Reply reply :
         List.of(
-            new Reply.Committed(7), new Reply.Refused("die Platte ist voll"), new Reply.Unknown())) {
+            new Reply.Committed(7),
+            new Reply.Refused("die Platte ist voll"),
+            new Reply.Unknown())) {
       assertEquals(reply, ForwardCodec.reply(ForwardCodec.encode(reply)));
     }
   }

@@ -68,7 +68,8 @@ class ForwardedWriteHandlerTest {
     ask(3, 1, 1);
 
     assertEquals(List.of(1L), proposed);
-    assertEquals(List.of(new Reply.Committed(7), new Reply.Committed(7), new Reply.Committed(7)), replies);
+    assertEquals(
+        List.of(new Reply.Committed(7), new Reply.Committed(7), new Reply.Committed(7)), replies);
   }
 
   /** A request that a broken connection delivers late. */

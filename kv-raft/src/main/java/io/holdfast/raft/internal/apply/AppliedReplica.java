@@ -1,8 +1,5 @@
 package io.holdfast.raft.internal.apply;
 
-import io.holdfast.raft.StorageListener;
-import io.holdfast.raft.SnapshotReport;
-import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.CommandBatch;
@@ -13,6 +10,9 @@ import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.log.AppliedState;
 import io.holdfast.kv.log.ClockPolicy;
 import io.holdfast.kv.log.MemberList;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.raft.SnapshotReport;
+import io.holdfast.raft.StorageListener;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.Proposal;
 import io.holdfast.raft.engine.Replica;
@@ -36,14 +36,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies committed entries to the state machine and completes this node's batches. State is accessed only under the {@link ApplyLock}; other shared fields are volatile.
+ * Applies committed entries to the state machine and completes this node's batches. State is
+ * accessed only under the {@link ApplyLock}; other shared fields are volatile.
  */
- public final class AppliedReplica implements Replica {
-  /**
- * Handles peer requests; see {@link Replica#asked}.
- */
-  @FunctionalInterface public 
-  interface PeerHandler {
+public final class AppliedReplica implements Replica {
+  /** Handles peer requests; see {@link Replica#asked}. */
+  @FunctionalInterface
+  public interface PeerHandler {
     void asked(byte[] request, Consumer<byte[]> answer);
   }
 
@@ -68,26 +67,23 @@ import org.slf4j.LoggerFactory;
 
   private volatile LeaseTime nextDeadline = LeaseTime.NEVER;
 
-  /**
- * The lease time at which an expiry entry is due even if there are no writes.
- */
+  /** The lease time at which an expiry entry is due even if there are no writes. */
   private volatile LeaseTime nextTick = LeaseTime.NEVER;
 
   private volatile long appliedIndex;
 
-  /**
- * Confined to the apply thread.
- */
+  /** Confined to the apply thread. */
   private MemberList members = MemberList.NONE;
 
   /**
- * Creates a replica.
- * @param hasPeers whether this is a cluster node, which forwards writes and compares state hashes
- * @param onMembers receives member list changes on the apply thread
- * @param onVoters receives the voter set on any thread
- * @param onLeader runs whenever a leader becomes known
- */
-   public AppliedReplica(
+   * Creates a replica.
+   *
+   * @param hasPeers whether this is a cluster node, which forwards writes and compares state hashes
+   * @param onMembers receives member list changes on the apply thread
+   * @param onVoters receives the voter set on any thread
+   * @param onLeader runs whenever a leader becomes known
+   */
+  public AppliedReplica(
       LeaderState leaderState,
       AppliedState state,
       LeaseClock clock,
@@ -117,22 +113,19 @@ import org.slf4j.LoggerFactory;
   }
 
   /**
- * Completes when this node first becomes leader and has applied all earlier entries. Fails if it stops first.
- */
-   public CompletableFuture<Void> serving() {
+   * Completes when this node first becomes leader and has applied all earlier entries. Fails if it
+   * stops first.
+   */
+  public CompletableFuture<Void> serving() {
     return serving;
   }
 
-  /**
- * Returns the current term if this node is leader and an expiry entry is due, otherwise 0.
- */
-   public long termOfTickDue(LeaseTime now) {
+  /** Returns the current term if this node is leader and an expiry entry is due, otherwise 0. */
+  public long termOfTickDue(LeaseTime now) {
     return nextTick.compareTo(now) <= 0 ? leaderState.leaderTerm() : 0;
   }
 
-  /**
- * Recomputes deadlines. Call under the apply lock after each state change.
- */
+  /** Recomputes deadlines. Call under the apply lock after each state change. */
   private void updateDeadlines() {
     LeaseTime deadline = state.nextDeadline();
     LeaseTime noted = state.leaseTime().plusNanos(ClockPolicy.NOTED_EVERY.toNanos());
@@ -141,12 +134,11 @@ import org.slf4j.LoggerFactory;
     nextTick = soon ? deadline : noted;
   }
 
-  
-   public long appliedIndex() {
+  public long appliedIndex() {
     return appliedIndex;
   }
 
-   public <T> CompletableFuture<T> query(Supplier<T> query) {
+  public <T> CompletableFuture<T> query(Supplier<T> query) {
     return applyLock.query(query);
   }
 
@@ -191,9 +183,7 @@ import org.slf4j.LoggerFactory;
     }
   }
 
-  /**
- * Continues a large expiry behind the queued commands, so that it does not delay them.
- */
+  /** Continues a large expiry behind the queued commands, so that it does not delay them. */
   private void continueExpiry(CommandBatch content, List<Outcome> outcomes, LeaseTime before) {
     int last = outcomes.size() - 1;
     long term = leaderState.leaderTerm();
@@ -210,7 +200,8 @@ import org.slf4j.LoggerFactory;
   public boolean refused(Proposal own) {
     OwnBatch mine = (OwnBatch) own;
     CommandBatch content = mine.content();
-    List<Outcome> outcomes = applyLock.apply(() -> state.refusals(content.lease(), content.commands()));
+    List<Outcome> outcomes =
+        applyLock.apply(() -> state.refusals(content.lease(), content.commands()));
     if (outcomes == null) {
       return false;
     }
@@ -230,7 +221,8 @@ import org.slf4j.LoggerFactory;
     onLeader.run();
     serving.complete(null);
     if (hasPeers) {
-      // An entry of the new term lets followers conclude which forwarded writes were never committed.
+      // An entry of the new term lets followers conclude which forwarded writes were never
+      // committed.
       writes.submitLast(Command.Expire.in(term));
     }
   }
@@ -246,7 +238,8 @@ import org.slf4j.LoggerFactory;
     leaderState.setLeader(leader, term);
     writes.following(leader, term);
     onLeader.run();
-    logger.info("Following leader {} in term {}", leaderState.nameOf(leader), term); }
+    logger.info("Following leader {} in term {}", leaderState.nameOf(leader), term);
+  }
 
   @Override
   public void notFollowing() {
@@ -320,7 +313,8 @@ import org.slf4j.LoggerFactory;
     writes.pause(cause);
     if (full.compareAndSet(false, true)) {
       logger.warn(
-          "The disk is full; rejecting writes until space is freed, but still serving " + "reads: {}",
+          "The disk is full; rejecting writes until space is freed, but still serving "
+              + "reads: {}",
           cause.getMessage());
       listener.diskFull(true);
     }

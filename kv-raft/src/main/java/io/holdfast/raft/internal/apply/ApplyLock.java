@@ -9,15 +9,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes access to the state machine. The apply thread holds the lock for each entry. A query runs between entries: on the caller's thread if the lock is free, otherwise on the thread that holds it. Queries need no log entry or thread wakeup. <p>Thread-safe. The queue is rechecked after every unlock, so no query is missed.
+ * Serializes access to the state machine. The apply thread holds the lock for each entry. A query
+ * runs between entries: on the caller's thread if the lock is free, otherwise on the thread that
+ * holds it. Queries need no log entry or thread wakeup.
+ *
+ * <p>Thread-safe. The queue is rechecked after every unlock, so no query is missed.
  */
 final class ApplyLock {
   private final ReentrantLock lock = new ReentrantLock();
   private final Queue<Query<?>> queries = new ConcurrentLinkedQueue<>();
 
-  /**
- * Runs a step on the apply thread, waiting briefly for any running query.
- */
+  /** Runs a step on the apply thread, waiting briefly for any running query. */
   <T extends @Nullable Object> T apply(Supplier<T> step) {
     var seen = new ArrayDeque<Query<?>>();
     lock.lock();
@@ -32,9 +34,7 @@ final class ApplyLock {
     }
   }
 
-  /**
- * Runs a query between two steps.
- */
+  /** Runs a query between two steps. */
   <T> CompletableFuture<T> query(Supplier<T> query) {
     var asked = new Query<>(query);
     queries.add(asked);
@@ -62,9 +62,7 @@ final class ApplyLock {
     }
   }
 
-  /**
- * A query whose future is completed after the lock is released.
- */
+  /** A query whose future is completed after the lock is released. */
   private static final class Query<T> {
     private final Supplier<T> query;
     private final CompletableFuture<T> answer = new CompletableFuture<>();

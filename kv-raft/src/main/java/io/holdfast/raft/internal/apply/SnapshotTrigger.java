@@ -5,14 +5,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Triggers snapshots, one at a time, based on log growth. The byte threshold is at least the last snapshot's size, which limits write amplification. The counters are confined to the apply thread.
+ * Triggers snapshots, one at a time, based on log growth. The byte threshold is at least the last
+ * snapshot's size, which limits write amplification. The counters are confined to the apply thread.
  */
- public final class SnapshotTrigger {
-  /**
- * Takes a snapshot asynchronously and runs the callback on success or failure.
- */
-  @FunctionalInterface public 
-  interface Taker {
+public final class SnapshotTrigger {
+  /** Takes a snapshot asynchronously and runs the callback on success or failure. */
+  @FunctionalInterface
+  public interface Taker {
     void take(Runnable over);
   }
 
@@ -26,22 +25,18 @@ import org.slf4j.LoggerFactory;
   private long bytes;
   private long entries;
 
-   public SnapshotTrigger(long everyBytes, long everyEntries, Taker taker) {
+  public SnapshotTrigger(long everyBytes, long everyEntries, Taker taker) {
     this.everyBytes = everyBytes;
     this.everyEntries = everyEntries;
     this.taker = taker;
   }
 
-  /**
- * Records the size of a completed snapshot. Thread-safe.
- */
+  /** Records the size of a completed snapshot. Thread-safe. */
   void taken(long snapshotBytes) {
     lastBytes = snapshotBytes;
   }
 
-  /**
- * Counts an applied entry and starts a snapshot if one is due.
- */
+  /** Counts an applied entry and starts a snapshot if one is due. */
   void applied(int entryBytes) {
     bytes += entryBytes;
     entries++;
@@ -53,9 +48,7 @@ import org.slf4j.LoggerFactory;
     }
   }
 
-  /**
- * Starts a snapshot. A failure must not affect the apply thread or later snapshots.
- */
+  /** Starts a snapshot. A failure must not affect the apply thread or later snapshots. */
   private void take() {
     try {
       taker.take(() -> inFlight.set(false));

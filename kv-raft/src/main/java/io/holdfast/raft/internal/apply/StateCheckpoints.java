@@ -13,30 +13,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hashes the state at the first entry after each multiple of {@link #EVERY} in lease time, so all nodes choose the same entries. Slow nodes use power-of-two multiples of that interval and still share some checkpoints. <p>Thread-safe, except that only the apply thread calls {@link #applied}.
+ * Hashes the state at the first entry after each multiple of {@link #EVERY} in lease time, so all
+ * nodes choose the same entries. Slow nodes use power-of-two multiples of that interval and still
+ * share some checkpoints.
+ *
+ * <p>Thread-safe, except that only the apply thread calls {@link #applied}.
  */
- public final class StateCheckpoints {
+public final class StateCheckpoints {
   private static final Logger logger = LoggerFactory.getLogger(StateCheckpoints.class);
 
-  /**
- * The checkpoint interval in lease time, which pauses while there is no leader.
- */
+  /** The checkpoint interval in lease time, which pauses while there is no leader. */
   static final Duration EVERY = Duration.ofSeconds(10);
 
-  /**
- * Limits hashing to one twentieth of the time.
- */
+  /** Limits hashing to one twentieth of the time. */
   private static final int PART = 20;
 
-  /**
- * Several checkpoints are retained because nodes progress at different rates.
- */
+  /** Several checkpoints are retained because nodes progress at different rates. */
   private static final int KEPT = 4;
 
   /**
- * The state hash at a log index.
- * @param form see {@link AppliedState.Captured#form}
- */
+   * The state hash at a log index.
+   *
+   * @param form see {@link AppliedState.Captured#form}
+   */
   record Checkpoint(long index, int form, long hash) {}
 
   private final Executor background;
@@ -45,14 +44,15 @@ import org.slf4j.LoggerFactory;
   private volatile long stride = 1;
 
   /** Hashes on {@code background}. */
-   public StateCheckpoints(Executor background) {
+  public StateCheckpoints(Executor background) {
     this.background = background;
   }
 
   /**
- * Starts a checkpoint if the applied entry crossed an interval boundary.
- * @param capture captures the current state; called only during this method
- */
+   * Starts a checkpoint if the applied entry crossed an interval boundary.
+   *
+   * @param capture captures the current state; called only during this method
+   */
   void applied(LeaseTime before, LeaseTime now, Supplier<AppliedState.Captured> capture) {
     long step = EVERY.toNanos() * stride;
     if (now.nanos() / step == before.nanos() / step || !inFlight.compareAndSet(false, true)) {
@@ -93,14 +93,11 @@ import org.slf4j.LoggerFactory;
     }
   }
 
-  
   synchronized Optional<Checkpoint> newest() {
     return Optional.ofNullable(kept.peekLast());
   }
 
-  /**
- * Returns the checkpoint at {@code index}, if it is still retained.
- */
+  /** Returns the checkpoint at {@code index}, if it is still retained. */
   synchronized Optional<Checkpoint> at(long index, int form) {
     return kept.stream().filter(each -> each.index() == index && each.form() == form).findFirst();
   }

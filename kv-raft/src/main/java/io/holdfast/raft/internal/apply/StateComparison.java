@@ -1,12 +1,11 @@
 package io.holdfast.raft.internal.apply;
 
-import io.holdfast.raft.StorageListener;
-import java.util.function.Function;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.raft.internal.apply.StateCheckpoints.Checkpoint;
+import io.holdfast.raft.StorageListener;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.PeerAnswer;
+import io.holdfast.raft.internal.apply.StateCheckpoints.Checkpoint;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,26 +13,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects diverged replicas by comparing state hashes (guarantee G7). The leader collects the hashes and notifies any node that differs from the majority; that node verifies the difference and stops. If there is no majority, the error is only logged. <p>Thread-safe. Requests and the stop callback run outside the monitor.
+ * Detects diverged replicas by comparing state hashes (guarantee G7). The leader collects the
+ * hashes and notifies any node that differs from the majority; that node verifies the difference
+ * and stops. If there is no majority, the error is only logged.
+ *
+ * <p>Thread-safe. Requests and the stop callback run outside the monitor.
  */
- public final class StateComparison {
+public final class StateComparison {
   private static final Logger logger = LoggerFactory.getLogger(StateComparison.class);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
-  /**
- * Sends a request to a peer.
- */
-  @FunctionalInterface public 
-  interface PeerSender {
+  /** Sends a request to a peer. */
+  @FunctionalInterface
+  public interface PeerSender {
     void ask(Member peer, byte[] question, Duration timeout, PeerAnswer answer);
   }
 
-  private final Member self; private final Function<Member, String> names;
+  private final Member self;
+  private final Function<Member, String> names;
   private final StateCheckpoints checkpoints;
   private final PeerSender peerClient;
   private final Consumer<? super HoldfastException> stop;
@@ -45,25 +48,24 @@ import org.slf4j.LoggerFactory;
   private final Set<Member> notified = new HashSet<>();
   private boolean over;
 
-  /**
- * Creates a comparison that calls {@code stop} if this node has diverged.
- */
-   public StateComparison(Member self, Function<Member, String> names,
+  /** Creates a comparison that calls {@code stop} if this node has diverged. */
+  public StateComparison(
+      Member self,
+      Function<Member, String> names,
       StateCheckpoints checkpoints,
       PeerSender peerClient,
       Consumer<? super HoldfastException> stop,
       StorageListener listener) {
-    this.self = self; this.names = names;
+    this.self = self;
+    this.names = names;
     this.checkpoints = checkpoints;
     this.peerClient = peerClient;
     this.stop = stop;
     this.listener = listener;
   }
 
-  /**
- * Requests missing hashes. The leader calls this periodically.
- */
-   public void poll(Set<Member> voters) {
+  /** Requests missing hashes. The leader calls this periodically. */
+  public void poll(Set<Member> voters) {
     Optional<Checkpoint> newest = checkpoints.newest();
     if (newest.isEmpty() || !voters.contains(self)) {
       return;
@@ -85,13 +87,12 @@ import org.slf4j.LoggerFactory;
     }
     byte[] question = new StateHashRequest.GetHash(mine.index(), mine.form()).encode();
     for (Member peer : next) {
-      peerClient.ask(peer, question, REQUEST_TIMEOUT, new HashCallback(peer, mine, Set.copyOf(voters)));
+      peerClient.ask(
+          peer, question, REQUEST_TIMEOUT, new HashCallback(peer, mine, Set.copyOf(voters)));
     }
   }
 
-  /**
- * Handles one peer's hash response.
- */
+  /** Handles one peer's hash response. */
   private final class HashCallback implements PeerAnswer {
     private final Member peer;
     private final Checkpoint mine;
@@ -172,7 +173,10 @@ import org.slf4j.LoggerFactory;
     if (majority.isEmpty()) {
       logger.error(
           "Replicas have diverged at log index {}, and no majority agrees: {}",
-          about.index(), hashes.entrySet().stream().map(each -> names.apply(each.getKey()) + "=" + each.getValue()).toList());
+          about.index(),
+          hashes.entrySet().stream()
+              .map(each -> names.apply(each.getKey()) + "=" + each.getValue())
+              .toList());
     }
   }
 
@@ -183,7 +187,8 @@ import org.slf4j.LoggerFactory;
     if (peer.equals(self)) {
       answer(question);
     } else {
-      peerClient.ask(peer, question.encode(), REQUEST_TIMEOUT, new DivergenceCallback(names.apply(peer)));
+      peerClient.ask(
+          peer, question.encode(), REQUEST_TIMEOUT, new DivergenceCallback(names.apply(peer)));
     }
   }
 
@@ -202,10 +207,8 @@ import org.slf4j.LoggerFactory;
     }
   }
 
-  /**
- * Returns this node's hash, and stops the node if the request shows that it has diverged.
- */
-   public StateHashRequest.Response answer(StateHashRequest question) {
+  /** Returns this node's hash, and stops the node if the request shows that it has diverged. */
+  public StateHashRequest.Response answer(StateHashRequest question) {
     Optional<Checkpoint> mine = checkpoints.at(question.index(), question.form());
     if (mine.isEmpty()) {
       return StateHashRequest.Response.UNKNOWN;
@@ -214,7 +217,9 @@ import org.slf4j.LoggerFactory;
         && majority.hash() != mine.get().hash()) {
       stop.accept(
           new DamagedException(
-              ("the state of this node at log entry %d differs from that of a majority of the " + "cluster; stopping to avoid serving wrong data. Keep its directory for " + "diagnosis and replace the node")
+              ("the state of this node at log entry %d differs from that of a majority of the "
+                      + "cluster; stopping to avoid serving wrong data. Keep its directory for "
+                      + "diagnosis and replace the node")
                   .formatted(question.index())));
     }
     return new StateHashRequest.Response(true, mine.get().hash());

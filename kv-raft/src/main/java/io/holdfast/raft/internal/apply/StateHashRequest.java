@@ -7,41 +7,32 @@ import java.nio.ByteBuffer;
 /**
  * A leader's request about a peer's state hash, encoded as {@link #MARK}, a type byte and fields.
  */
- public sealed interface StateHashRequest {
-  /**
- * The first byte, which distinguishes this from forwarded batches and membership requests.
- */
+public sealed interface StateHashRequest {
+  /** The first byte, which distinguishes this from forwarded batches and membership requests. */
   int MARK = 0xC2;
 
-  /**
- * Returns the log index of the checkpoint.
- */
+  /** Returns the log index of the checkpoint. */
   long index();
 
-  /**
- * Returns the snapshot format version. Hashes of different versions are not comparable.
- */
+  /** Returns the snapshot format version. Hashes of different versions are not comparable. */
   int form();
 
-  /**
- * Requests the state hash at a log index.
- */
+  /** Requests the state hash at a log index. */
   record GetHash(long index, int form) implements StateHashRequest {}
 
-  /**
- * Reports the majority's hash, which the receiver compares with its own.
- */
+  /** Reports the majority's hash, which the receiver compares with its own. */
   record MajorityHash(long index, int form, long hash) implements StateHashRequest {}
 
   /**
- * The response.
- * @param known whether the node has a matching checkpoint
- * @param hash the hash, or 0 if unknown
- */
+   * The response.
+   *
+   * @param known whether the node has a matching checkpoint
+   * @param hash the hash, or 0 if unknown
+   */
   record Response(boolean known, long hash) {
     static final Response UNKNOWN = new Response(false, 0);
 
-     public byte[] encode() {
+    public byte[] encode() {
       var out = new BinaryWriter(16);
       out.u8(MARK);
       out.bool(known);
@@ -50,9 +41,10 @@ import java.nio.ByteBuffer;
     }
 
     /**
- * Decodes a response.
- * @throws io.holdfast.kv.DamagedException if it is malformed or unsupported
- */
+     * Decodes a response.
+     *
+     * @throws io.holdfast.kv.DamagedException if it is malformed or unsupported
+     */
     static Response read(byte[] bytes) {
       var in = new BinaryReader("state hash response", ByteBuffer.wrap(bytes));
       int mark = in.u8();
@@ -65,14 +57,11 @@ import java.nio.ByteBuffer;
     }
   }
 
-  /**
- * Returns whether {@code bytes} encode a state hash request.
- */
+  /** Returns whether {@code bytes} encode a state hash request. */
   static boolean is(byte[] bytes) {
     return bytes.length > 0 && (bytes[0] & 0xff) == MARK;
   }
 
-  
   default byte[] encode() {
     var out = new BinaryWriter(32);
     out.u8(MARK);
@@ -86,9 +75,10 @@ import java.nio.ByteBuffer;
   }
 
   /**
- * Decodes a request.
- * @throws io.holdfast.kv.DamagedException if it is malformed or unsupported
- */
+   * Decodes a request.
+   *
+   * @throws io.holdfast.kv.DamagedException if it is malformed or unsupported
+   */
   static StateHashRequest read(byte[] bytes) {
     var in = new BinaryReader("state hash request", ByteBuffer.wrap(bytes));
     in.u8();

@@ -1,11 +1,11 @@
 package io.holdfast.raft.internal.disk;
 
-import io.holdfast.raft.StorageListener;
-import io.holdfast.raft.ScrubOptions;
-import io.holdfast.raft.ScrubReport;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.raft.ScrubOptions;
+import io.holdfast.raft.ScrubReport;
+import io.holdfast.raft.StorageListener;
 import io.holdfast.raft.storage.ScrubPass;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -17,14 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically verifies a running node's files at a limited rate (guarantee G12). Runs on scheduler threads, never the append or apply thread. Guarded by its lock. <p>Corruption stops the node: its memory is still correct, but a restart or a peer reading the log would be missing acknowledged data.
+ * Periodically verifies a running node's files at a limited rate (guarantee G12). Runs on scheduler
+ * threads, never the append or apply thread. Guarded by its lock.
+ *
+ * <p>Corruption stops the node: its memory is still correct, but a restart or a peer reading the
+ * log would be missing acknowledged data.
  */
- public final class BackgroundScrub implements AutoCloseable {
+public final class BackgroundScrub implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(BackgroundScrub.class);
 
-  /**
- * Bounds {@link #close}, since a hung disk can block a read forever.
- */
+  /** Bounds {@link #close}, since a hung disk can block a read forever. */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
 
   private final Scheduler scheduler;
@@ -39,10 +41,8 @@ import org.slf4j.LoggerFactory;
   private Scheduler.Cancellation pending = () -> {};
   private volatile boolean closed;
 
-  /**
- * Creates a scrubber. {@code onDamage} is called at most once, with no lock held.
- */
-   public BackgroundScrub(
+  /** Creates a scrubber. {@code onDamage} is called at most once, with no lock held. */
+  public BackgroundScrub(
       Scheduler scheduler,
       ScrubOptions options,
       Supplier<ScrubPass> passes,
@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
     this.onDamage = onDamage;
   }
 
-   public void start() {
+  public void start() {
     lock.lock();
     try {
       schedule(options.period());
@@ -91,9 +91,7 @@ import org.slf4j.LoggerFactory;
     }
   }
 
-  /**
- * Abandons the pass after a failure unrelated to the files, such as running out of memory.
- */
+  /** Abandons the pass after a failure unrelated to the files, such as running out of memory. */
   private void abortPass(Throwable reason) {
     logger.error(
         "Scrub aborted; the next pass starts in {}",
@@ -145,9 +143,7 @@ import org.slf4j.LoggerFactory;
     }
   }
 
-  /**
- * Stops scrubbing and briefly waits for the current read. Idempotent.
- */
+  /** Stops scrubbing and briefly waits for the current read. Idempotent. */
   @Override
   public void close() {
     closed = true;

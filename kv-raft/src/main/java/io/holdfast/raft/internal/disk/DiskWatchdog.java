@@ -1,12 +1,12 @@
 package io.holdfast.raft.internal.disk;
 
-import io.holdfast.raft.StorageListener;
-import io.holdfast.raft.DiskLimits;
-import io.holdfast.raft.StalledCall;
-import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Repeating;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.raft.DiskLimits;
+import io.holdfast.raft.StalledCall;
+import io.holdfast.raft.StorageListener;
 import io.holdfast.raft.storage.StorageFaultException;
 import io.holdfast.raft.storage.WatchedDisk;
 import io.holdfast.raft.storage.WatchedDisk.Call;
@@ -19,9 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs slow disk operations and stops the store if one hangs (guarantee G17). A hung system call is released only when the process exits. Checks run serially. <p>A gap of more than two polling intervals is treated as a process pause and not counted against the disk.
+ * Logs slow disk operations and stops the store if one hangs (guarantee G17). A hung system call is
+ * released only when the process exits. Checks run serially.
+ *
+ * <p>A gap of more than two polling intervals is treated as a process pause and not counted against
+ * the disk.
  */
- public final class DiskWatchdog implements AutoCloseable {
+public final class DiskWatchdog implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(DiskWatchdog.class);
 
   private final Scheduler scheduler;
@@ -34,10 +38,8 @@ import org.slf4j.LoggerFactory;
   private long lastPoll;
   private boolean hung;
 
-  /**
- * Creates a watchdog that calls {@code onHung} at most once.
- */
-   public DiskWatchdog(
+  /** Creates a watchdog that calls {@code onHung} at most once. */
+  public DiskWatchdog(
       Scheduler scheduler,
       DiskLimits limits,
       WatchedDisk disk,
@@ -48,11 +50,13 @@ import org.slf4j.LoggerFactory;
     this.disk = disk;
     this.listener = listener;
     this.onHung = onHung;
-    this.poller = new Repeating("check for stalled disk operations", scheduler, pollInterval(limits), this::poll);
+    this.poller =
+        new Repeating(
+            "check for stalled disk operations", scheduler, pollInterval(limits), this::poll);
     this.lastPoll = scheduler.clock().nanos();
   }
 
-   public void start() {
+  public void start() {
     poller.start();
   }
 
@@ -90,7 +94,11 @@ import org.slf4j.LoggerFactory;
       onHung.accept(
           new StorageFaultException(
               "the disk is not responding: the %s of %s has not returned for %s (limit %s); fix the disk, then restart"
-                  .formatted(call.what(), call.file(), DurationText.display(age), DurationText.display(limits.hung()))));
+                  .formatted(
+                      call.what(),
+                      call.file(),
+                      DurationText.display(age),
+                      DurationText.display(limits.hung()))));
     }
   }
 
@@ -99,5 +107,8 @@ import org.slf4j.LoggerFactory;
     poller.close();
   }
 
-/** Detects a slow operation at most 25% late. */ private static Duration pollInterval(DiskLimits limits) { return limits.slow().dividedBy(4); }
+  /** Detects a slow operation at most 25% late. */
+  private static Duration pollInterval(DiskLimits limits) {
+    return limits.slow().dividedBy(4);
+  }
 }

@@ -5,9 +5,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards storage faults to the log, buffering the first one until the log has opened. Thread-safe.
+ * Forwards storage faults to the log, buffering the first one until the log has opened.
+ * Thread-safe.
  */
- public final class FaultRelay implements Consumer<HoldfastException> {
+public final class FaultRelay implements Consumer<HoldfastException> {
   private @Nullable HoldfastException early;
   private @Nullable Consumer<? super HoldfastException> listener;
 
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
     }
   }
 
-   public void setListener(Consumer<? super HoldfastException> newListener) {
+  public void setListener(Consumer<? super HoldfastException> newListener) {
     HoldfastException missed;
     synchronized (this) {
       listener = newListener;

@@ -1,12 +1,12 @@
 package io.holdfast.raft.internal.disk;
 
-import io.holdfast.raft.ScrubReport;
-import io.holdfast.raft.SnapshotReport;
-import io.holdfast.raft.StorageView;
-import io.holdfast.raft.StorageListener;
-import io.holdfast.raft.StalledCall;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.OverloadedException;
+import io.holdfast.raft.ScrubReport;
+import io.holdfast.raft.SnapshotReport;
+import io.holdfast.raft.StalledCall;
+import io.holdfast.raft.StorageListener;
+import io.holdfast.raft.StorageView;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Gauge;
@@ -23,17 +23,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Log and disk metrics. Gauges exist only between {@link #opened} and {@link #closed}, so a failed open leaves none behind. Two stores need separate registries or different common tags. Thread-safe.
+ * Log and disk metrics. Gauges exist only between {@link #opened} and {@link #closed}, so a failed
+ * open leaves none behind. Two stores need separate registries or different common tags.
+ * Thread-safe.
  */
- public final class LogMeters implements StorageListener {
-  /**
- * The file tag of disk metrics.
- */
+public final class LogMeters implements StorageListener {
+  /** The file tag of disk metrics. */
   private enum FileKind {
     LOG,
-    /**
- * A preallocated segment.
- */
+    /** A preallocated segment. */
     SPARE,
     SNAPSHOT,
     VOTE,
@@ -73,7 +71,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
   private final AtomicBoolean full = new AtomicBoolean();
   private final List<Meter> gauges = new CopyOnWriteArrayList<>();
 
-   public LogMeters(MeterRegistry registry) {
+  public LogMeters(MeterRegistry registry) {
     this.registry = registry;
     batchCommands = summary("holdfast.log.batch", "Commands in one log entry", "commands");
     batchBytes = summary("holdfast.log.batch.size", "Commands in one log entry", "bytes");
@@ -137,9 +135,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
     gauges.add(gauge.register(registry));
   }
 
-  /**
- * Includes low space that the log has detected before any write fails.
- */
+  /** Includes low space that the log has detected before any write fails. */
   private boolean isFull(StorageView view) {
     return full.get() || view.isFull();
   }

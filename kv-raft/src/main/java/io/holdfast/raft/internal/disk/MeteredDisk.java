@@ -8,13 +8,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/**
- * Reports writes and syncs to a listener.
- */
- public final class MeteredDisk extends ForwardingDisk {
+/** Reports writes and syncs to a listener. */
+public final class MeteredDisk extends ForwardingDisk {
   private final StorageListener listener;
 
-   public MeteredDisk(Disk disk, StorageListener listener) {
+  public MeteredDisk(Disk disk, StorageListener listener) {
     super(disk);
     this.listener = listener;
   }

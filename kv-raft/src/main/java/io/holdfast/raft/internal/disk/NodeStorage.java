@@ -12,17 +12,13 @@ import io.holdfast.raft.storage.VoteFile;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/**
- * A node's directory, log, vote and snapshots, opened and closed together. Thread-safe.
- */
- public record NodeStorage(
+/** A node's directory, log, vote and snapshots, opened and closed together. Thread-safe. */
+public record NodeStorage(
     DataDirectory directory, SegmentedLog log, VoteFile vote, SnapshotFolder snapshots)
     implements AutoCloseable {
 
-  /**
- * Takes ownership of a directory, opens its files and then marks it as initialized.
- */
-   public static NodeStorage open(
+  /** Takes ownership of a directory, opens its files and then marks it as initialized. */
+  public static NodeStorage open(
       DataDirectory directory, Fsync fsync, Consumer<? super HoldfastException> onFault) {
     var scope = directory.scope(onFault);
     var opened = new ArrayDeque<AutoCloseable>();
@@ -59,14 +55,12 @@ import java.util.function.Consumer;
     }
   }
 
-  /**
- * Starts a verification pass over all current files.
- */
-   public ScrubPass scrub() {
+  /** Starts a verification pass over all current files. */
+  public ScrubPass scrub() {
     return new ScrubPass(directory, vote, snapshots, log);
   }
 
-   public GroupStorage forGroup() {
+  public GroupStorage forGroup() {
     return new GroupStorage(log, vote, snapshots);
   }
 

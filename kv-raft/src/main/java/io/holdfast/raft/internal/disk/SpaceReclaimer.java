@@ -7,9 +7,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reclaims space on a full disk by taking a snapshot and compacting the log (guarantee G15). The first attempt is immediate; later ones back off exponentially. Confined to the tick task, except for the atomic flag.
+ * Reclaims space on a full disk by taking a snapshot and compacting the log (guarantee G15). The
+ * first attempt is immediate; later ones back off exponentially. Confined to the tick task, except
+ * for the atomic flag.
  */
- public final class SpaceReclaimer {
+public final class SpaceReclaimer {
   private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
 
@@ -20,17 +22,14 @@ import java.util.function.BooleanSupplier;
   private Duration wait = Duration.ZERO;
   private long last;
 
-  
-   public SpaceReclaimer(Clock clock, BooleanSupplier hasRoom, Taker reclaim) {
+  public SpaceReclaimer(Clock clock, BooleanSupplier hasRoom, Taker reclaim) {
     this.clock = clock;
     this.hasRoom = hasRoom;
     this.reclaim = reclaim;
   }
 
-  /**
- * Starts an attempt if one is due. Call several times a second.
- */
-   public void poll() {
+  /** Starts an attempt if one is due. Call several times a second. */
+  public void poll() {
     if (hasRoom.getAsBoolean()) {
       wait = Duration.ZERO;
       return;

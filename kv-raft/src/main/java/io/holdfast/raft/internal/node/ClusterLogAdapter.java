@@ -1,6 +1,5 @@
 package io.holdfast.raft.internal.node;
 
-import io.holdfast.raft.internal.apply.LeaderState;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.log.CommandLog;
@@ -9,6 +8,7 @@ import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.PeerAnswer;
 import io.holdfast.raft.engine.Voters;
+import io.holdfast.raft.internal.apply.LeaderState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -18,11 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adapts the replicated log for membership management. Thread-safe.
+ *
  * @param applied supplies the last applied index
  * @param room supplies whether the log has space to grow
  * @param group available only after the group has opened
  */
- public record ClusterLogAdapter(
+public record ClusterLogAdapter(
     CommandLog log,
     LeaderState leaderState,
     LongSupplier applied,
@@ -74,5 +75,8 @@ import org.jspecify.annotations.Nullable;
     return group.get().voters().orElseThrow();
   }
 
-@Override public String nameOf(Member member) { return leaderState.nameOf(member); }
+  @Override
+  public String nameOf(Member member) {
+    return leaderState.nameOf(member);
+  }
 }

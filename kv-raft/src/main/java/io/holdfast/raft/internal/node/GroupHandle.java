@@ -8,36 +8,36 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread-safe reference to the consensus group, which may be joining, active or stopped. If the node stops while joining, the group is closed as soon as it opens; otherwise the node could be elected and then reject every write.
+ * A thread-safe reference to the consensus group, which may be joining, active or stopped. If the
+ * node stops while joining, the group is closed as soon as it opens; otherwise the node could be
+ * elected and then reject every write.
+ *
  * @param <G> the group type
  */
- public final class GroupHandle<G> {
+public final class GroupHandle<G> {
   private sealed interface State<G> {}
 
   private record Joining<G>() implements State<G> {}
 
   private record Active<G>(G group) implements State<G> {}
 
-  /**
- * Keeps the group, if any, which rejects calls itself once closed.
- */
+  /** Keeps the group, if any, which rejects calls itself once closed. */
   private record Stopped<G>(HoldfastException reason, @Nullable G group) implements State<G> {}
 
   private final AtomicReference<State<G>> state = new AtomicReference<>(new Joining<>());
   private final Consumer<? super G> closing;
 
-  /**
- * Creates a handle. {@code closing} must be idempotent.
- */
-   public GroupHandle(Consumer<? super G> closing) {
+  /** Creates a handle. {@code closing} must be idempotent. */
+  public GroupHandle(Consumer<? super G> closing) {
     this.closing = closing;
   }
 
   /**
- * Stores the opened group.
- * @throws UnavailableException if the node has already stopped, after closing the group
- */
-   public void set(G group) {
+   * Stores the opened group.
+   *
+   * @throws UnavailableException if the node has already stopped, after closing the group
+   */
+  public void set(G group) {
     State<G> before = state.getAndUpdate(now -> now instanceof Joining ? new Active<>(group) : now);
     if (before instanceof Stopped<G> givenUp) {
       closing.accept(group);
@@ -46,27 +46,24 @@ import org.jspecify.annotations.Nullable;
     }
   }
 
-  /**
- * Marks the node as stopped. Returns false if it already was.
- */
-   public boolean stop(HoldfastException reason) {
+  /** Marks the node as stopped. Returns false if it already was. */
+  public boolean stop(HoldfastException reason) {
     State<G> before =
-        state.getAndUpdate(now -> now instanceof Stopped ? now : new Stopped<>(reason, groupOf(now)));
+        state.getAndUpdate(
+            now -> now instanceof Stopped ? now : new Stopped<>(reason, groupOf(now)));
     return !(before instanceof Stopped);
   }
 
   /** Closes the group, if the node has joined one. */
-   public void closeGroup() {
+  public void closeGroup() {
     G joined = group();
     if (joined != null) {
       closing.accept(joined);
     }
   }
 
-  /**
- * Returns the group, even if closed, or null if it was never opened.
- */
-   public @Nullable G group() {
+  /** Returns the group, even if closed, or null if it was never opened. */
+  public @Nullable G group() {
     return groupOf(Objects.requireNonNull(state.get()));
   }
 

@@ -1,26 +1,27 @@
 package io.holdfast.raft.internal.node;
 
-import io.holdfast.raft.internal.disk.NodeStorage;
-import io.holdfast.raft.StorageListener;
-import io.holdfast.raft.internal.disk.FaultRelay;
-import io.holdfast.raft.engine.Member;
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.raft.StorageListener;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.GroupSettings;
+import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.internal.disk.FaultRelay;
+import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.link.PeerLink;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The dependencies of a {@code ReplicatedLog}.
+ *
  * @param identity the node's cluster identity, or null if standalone
  * @param storage the open files, which the log takes ownership of
  * @param faults reports fatal storage errors
  * @param scheduler runs ticks and snapshots; closed by the caller
  * @param onFatal see {@code DurableStoreOptions.onFatal}
  */
- public record LogContext(
+public record LogContext(
     GroupSettings group,
     @Nullable NodeIdentity identity,
     NodeStorage storage,
@@ -32,14 +33,18 @@ import org.jspecify.annotations.Nullable;
     Scheduler scheduler,
     StorageListener listener,
     Consumer<? super Throwable> onFatal) {
-  /**
- * Returns whether this is a cluster node.
- */
-   public boolean hasPeers() {
+  /** Returns whether this is a cluster node. */
+  public boolean hasPeers() {
     return identity != null;
   }
 
-/** Returns a member's configured name, for messages. */  public String nameOf(Member member) { return identity == null ? member.toString() : identity.book().nameOf(member.endpoint()); }
+  /** Returns a member's configured name, for messages. */
+  public String nameOf(Member member) {
+    return identity == null ? member.toString() : identity.book().nameOf(member.endpoint());
+  }
 
-/** Describes this node for messages. */  public String description() { return identity == null ? "standalone node" : "node " + nameOf(group.self()); }
+  /** Describes this node for messages. */
+  public String description() {
+    return identity == null ? "standalone node" : "node " + nameOf(group.self());
+  }
 }

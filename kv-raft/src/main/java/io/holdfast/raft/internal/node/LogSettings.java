@@ -6,13 +6,14 @@ import java.time.Duration;
 
 /**
  * The settings of a replicated log.
+ *
  * @param leaderWait how long requests wait for a leader
  * @param snapshotBytes the log growth in bytes that triggers a snapshot
  * @param snapshotEntries the number of entries that triggers a snapshot
  * @param openWait the timeout for becoming ready
  * @param closeWait how long closing waits for pending writes
  */
- public record LogSettings(
+public record LogSettings(
     BatchLimits batches,
     Duration electionTimeout,
     Duration leaderWait,
@@ -21,7 +22,7 @@ import java.time.Duration;
     Duration openWait,
     Duration closeWait,
     ScrubOptions scrub) {
-   public static final LogSettings DEFAULT =
+  public static final LogSettings DEFAULT =
       new LogSettings(
           BatchLimits.DEFAULT,
           Duration.ofMillis(300),

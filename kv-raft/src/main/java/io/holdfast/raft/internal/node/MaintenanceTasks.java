@@ -1,16 +1,16 @@
 package io.holdfast.raft.internal.node;
 
-import io.holdfast.raft.StorageView;
-import io.holdfast.raft.internal.disk.BackgroundScrub;
-import io.holdfast.raft.internal.apply.AppliedReplica;
-import io.holdfast.raft.internal.disk.SpaceReclaimer;
-import io.holdfast.raft.internal.apply.LeaderState;
-import io.holdfast.raft.internal.apply.StateComparison;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.log.ClockPolicy;
 import io.holdfast.kv.time.Repeating;
+import io.holdfast.raft.StorageView;
 import io.holdfast.raft.engine.ConsensusGroup;
+import io.holdfast.raft.internal.apply.AppliedReplica;
+import io.holdfast.raft.internal.apply.LeaderState;
+import io.holdfast.raft.internal.apply.StateComparison;
+import io.holdfast.raft.internal.disk.BackgroundScrub;
+import io.holdfast.raft.internal.disk.SpaceReclaimer;
 import io.holdfast.raft.write.LeaseClock;
 import io.holdfast.raft.write.WritePath;
 import java.time.Duration;
@@ -18,12 +18,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs a log's periodic tasks on the scheduler: expiry, write timeouts, space reclamation, scrubbing, disk sampling and state comparison. Any thread may start or close it.
+ * Runs a log's periodic tasks on the scheduler: expiry, write timeouts, space reclamation,
+ * scrubbing, disk sampling and state comparison. Any thread may start or close it.
  */
- public final class MaintenanceTasks implements AutoCloseable {
-  /**
- * The retry interval for missing hashes. Checkpoints are less frequent.
- */
+public final class MaintenanceTasks implements AutoCloseable {
+  /** The retry interval for missing hashes. Checkpoints are less frequent. */
   private static final Duration COMPARED_EVERY = Duration.ofSeconds(1);
 
   private final LogContext spec;
@@ -40,11 +39,12 @@ import java.util.function.Supplier;
   private final Repeating comparisons;
 
   /**
- * Creates the tasks.
- * @param group not called before {@link #start}
- * @param stop called if a scrub finds corruption
- */
-   public MaintenanceTasks(
+   * Creates the tasks.
+   *
+   * @param group not called before {@link #start}
+   * @param stop called if a scrub finds corruption
+   */
+  public MaintenanceTasks(
       LogContext spec,
       LeaseClock clock,
       WritePath writes,
@@ -74,7 +74,7 @@ import java.util.function.Supplier;
         new Repeating("compare replica states", scheduler, COMPARED_EVERY, this::compareStates);
   }
 
-   public void start() {
+  public void start() {
     ticks.start();
     scrub.start();
     samples.start();
@@ -97,9 +97,7 @@ import java.util.function.Supplier;
     spec.scheduler().execute(() -> group.get().makeRoom(over));
   }
 
-  /**
- * Runs only on the leader, which knows the voter set (guarantee G7).
- */
+  /** Runs only on the leader, which knows the voter set (guarantee G7). */
   private void compareStates() {
     if (leaderState.isLeader()) {
       group.get().voters().ifPresent(voters -> comparison.poll(voters.now()));

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Persists member list changes and runs periodic membership maintenance for one node. Thread-safe.
  */
- public final class MembershipService implements AutoCloseable {
+public final class MembershipService implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(MembershipService.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
   private final Cluster cluster;
   private final Repeating poller;
 
-   public MembershipService(LogContext spec, NodeIdentity place, ClusterLog log) {
+  public MembershipService(LogContext spec, NodeIdentity place, ClusterLog log) {
     this.spec = spec;
     this.place = place;
     this.cluster =
@@ -36,29 +36,28 @@ import org.slf4j.LoggerFactory;
             place.book(),
             log,
             place.own());
-    this.poller = new Repeating("run cluster maintenance", spec.scheduler(), POLL_INTERVAL, cluster::look);
+    this.poller =
+        new Repeating("run cluster maintenance", spec.scheduler(), POLL_INTERVAL, cluster::look);
   }
 
-   public void start() {
+  public void start() {
     poller.start();
   }
 
-   public void announce(String address) {
+  public void announce(String address) {
     cluster.announce(address);
   }
 
-   public int size() {
+  public int size() {
     return place.book().roster().nodes().size();
   }
 
-   public ClusterControl control() {
+  public ClusterControl control() {
     return cluster;
   }
 
-  /**
- * Handles a new member list, on the apply thread.
- */
-   public void onMembers(MemberList members) {
+  /** Handles a new member list, on the apply thread. */
+  public void onMembers(MemberList members) {
     Roster roster = Roster.of(members);
     if (place.book().learn(roster)) {
       logger.info("Cluster member list is now version {}: {}", roster.version(), roster.names());
@@ -66,9 +65,7 @@ import org.slf4j.LoggerFactory;
     }
   }
 
-  /**
- * Persists the latest list. Overlapping updates may write the same list twice.
- */
+  /** Persists the latest list. Overlapping updates may write the same list twice. */
   private void persist() {
     Roster roster = place.book().roster();
     try {

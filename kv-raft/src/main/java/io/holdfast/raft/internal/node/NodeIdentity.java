@@ -1,10 +1,9 @@
 package io.holdfast.raft.internal.node;
 
-import io.holdfast.raft.ClusterOptions;
-import java.nio.charset.StandardCharsets;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.log.MemberList;
+import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.raft.cluster.Birth;
 import io.holdfast.raft.cluster.ClusterNode;
@@ -16,6 +15,7 @@ import io.holdfast.raft.storage.DataDirectory.Identity;
 import io.holdfast.raft.storage.DirectoryRefusedException;
 import io.holdfast.raft.storage.PeersFile;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -24,12 +24,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster identity of a data directory. The stored identity is authoritative, and the configuration must agree with it (guarantee G13). Thread-safe.
+ * The cluster identity of a data directory. The stored identity is authoritative, and the
+ * configuration must agree with it (guarantee G13). Thread-safe.
+ *
  * @param founders the initial voters, used if the log has no configuration
  * @param peers persists the member list across restarts
  * @param own the configured peer address, or null to use the member list
  */
- public record NodeIdentity(
+public record NodeIdentity(
     Member self,
     List<Member> founders,
     AddressBook book,
@@ -37,27 +39,29 @@ import org.jspecify.annotations.Nullable;
     @Nullable InetSocketAddress own) {
   private static final String NODE = "node-";
 
-  /**
- * Returns the identity of a standalone store.
- */
-   public static Identity standalone(Optional<Identity> found) {
+  /** Returns the identity of a standalone store. */
+  public static Identity standalone(Optional<Identity> found) {
     return new Identity(
         found.map(Identity::clusterId).orElseGet(() -> UUID.randomUUID().toString()), NODE + 1, 0);
   }
 
   /**
- * Returns the existing or new identity of a cluster node's directory.
- * @throws InvalidArgumentException if it is empty and the node is neither bootstrapping nor joining
- * @throws DirectoryRefusedException if it belongs to another node
- */
-   public static Identity expected(ClusterOptions options, Path directory, Optional<Identity> found) {
+   * Returns the existing or new identity of a cluster node's directory.
+   *
+   * @throws InvalidArgumentException if it is empty and the node is neither bootstrapping nor
+   *     joining
+   * @throws DirectoryRefusedException if it belongs to another node
+   */
+  public static Identity expected(
+      ClusterOptions options, Path directory, Optional<Identity> found) {
     JoinToken token = options.token();
     if (token != null) {
       Member self = token.self().member();
       var joining = new Identity(token.cluster(), NODE + self.number(), self.incarnation());
       if (found.isPresent() && !found.get().equals(joining)) {
         throw new DirectoryRefusedException(
-            ("%s belongs to node '%s', incarnation %d, of cluster '%s', but the join token " + "is for '%s', incarnation %d, of cluster '%s': join with an empty directory")
+            ("%s belongs to node '%s', incarnation %d, of cluster '%s', but the join token "
+                    + "is for '%s', incarnation %d, of cluster '%s': join with an empty directory")
                 .formatted(
                     directory,
                     found.get().nodeId(),
@@ -74,7 +78,10 @@ import org.jspecify.annotations.Nullable;
     }
     if (!options.begins()) {
       throw new InvalidArgumentException(
-          ("%s holds no data of node '%s': to bootstrap a cluster, start each node once " + "with --new-cluster; to add a node or replace a lost one, use a join token from" + " 'cluster add' or 'cluster heal'. A node that lost its data cannot simply " + "restart, because it could vote twice")
+          ("%s holds no data of node '%s': to bootstrap a cluster, start each node once "
+                  + "with --new-cluster; to add a node or replace a lost one, use a join token from"
+                  + " 'cluster add' or 'cluster heal'. A node that lost its data cannot simply "
+                  + "restart, because it could vote twice")
               .formatted(directory, options.self()));
     }
     ClusterNode self = Roster.founding(options.nodes()).require(options.self());
@@ -82,10 +89,11 @@ import org.jspecify.annotations.Nullable;
   }
 
   /**
- * Reads the identity of an open directory.
- * @throws DirectoryRefusedException if it does not match {@code options}
- */
-   public static NodeIdentity of(
+   * Reads the identity of an open directory.
+   *
+   * @throws DirectoryRefusedException if it does not match {@code options}
+   */
+  public static NodeIdentity of(
       ClusterOptions options,
       DataDirectory directory,
       Consumer<? super HoldfastException> onFault) {
@@ -100,7 +108,8 @@ import org.jspecify.annotations.Nullable;
     Roster known = known(options, identity, stored);
     if (known == null) {
       throw new DirectoryRefusedException(
-          ("%s belongs to cluster '%s', which does not match the configured nodes %s: " + "check the data directory's path, and use the cluster's original addresses")
+          ("%s belongs to cluster '%s', which does not match the configured nodes %s: "
+                  + "check the data directory's path, and use the cluster's original addresses")
               .formatted(
                   directory.folder(),
                   identity.clusterId(),
@@ -112,7 +121,8 @@ import org.jspecify.annotations.Nullable;
           ("%s belongs to node '%s', but this node is '%s': check the data directory's " + "path")
               .formatted(directory.folder(), name, options.self()));
     }
-    // If the configured list has changed, take the voters from the log, or the node could elect itself.
+    // If the configured list has changed, take the voters from the log, or the node could elect
+    // itself.
     boolean first = known.version() == 0 && initialClusterId(options).equals(identity.clusterId());
     List<Member> founders = first ? List.copyOf(known.members()) : List.of();
     return new NodeIdentity(
@@ -124,10 +134,11 @@ import org.jspecify.annotations.Nullable;
   }
 
   /**
- * Returns the bootstrap state or, with a join token, the state to store once admitted.
- * @throws DirectoryRefusedException if the directory belongs to another cluster
- */
-   public Birth birth(ClusterOptions options, DataDirectory directory) {
+   * Returns the bootstrap state or, with a join token, the state to store once admitted.
+   *
+   * @throws DirectoryRefusedException if the directory belongs to another cluster
+   */
+  public Birth birth(ClusterOptions options, DataDirectory directory) {
     JoinToken token = options.token();
     if (token != null) {
       var joined = new Birth.Begun(token.birth());
@@ -145,45 +156,47 @@ import org.jspecify.annotations.Nullable;
     // With a shorter list, the node could elect itself and accept writes while its peers wait.
     if (known instanceof Birth.Agreed agreed && !agreed.claims().keySet().equals(book.numbers())) {
       throw new DirectoryRefusedException(
-          ("%s is bootstrapping a cluster of %d nodes, but %d are configured: restart with" + " the original node list")
+          ("%s is bootstrapping a cluster of %d nodes, but %d are configured: restart with"
+                  + " the original node list")
               .formatted(directory.folder(), agreed.claims().size(), book.numbers().size()));
     }
     return known;
   }
 
   /**
- * A directory with data but no bootstrap state comes from an older build. It may only form a cluster with other such directories, never with empty ones.
- */
+   * A directory with data but no bootstrap state comes from an older build. It may only form a
+   * cluster with other such directories, never with empty ones.
+   */
   private static Birth awaited(DataDirectory directory) {
     String place = directory.identity().clusterId() + (directory.member() ? "+data" : "");
     return new Birth.Awaited(place, directory.stamp());
   }
 
-  /**
- * Returns the best known member list, or null if the configuration is for another cluster.
- */
+  /** Returns the best known member list, or null if the configuration is for another cluster. */
   private static @Nullable Roster known(
       ClusterOptions options, Identity identity, @Nullable Roster stored) {
     JoinToken token = options.token();
     if (token != null) {
-      return stored != null && stored.version() > token.roster().version() ? stored : token.roster();
+      return stored != null && stored.version() > token.roster().version()
+          ? stored
+          : token.roster();
     }
-    boolean same = options.nodes().size() == 1 || initialClusterId(options).equals(identity.clusterId());
+    boolean same =
+        options.nodes().size() == 1 || initialClusterId(options).equals(identity.clusterId());
     if (stored != null) {
       return same || agree(options, stored) ? stored : null;
     }
     return same ? Roster.founding(options.nodes()) : null;
   }
 
-  /**
- * Nodes move one at a time, so at least one configured peer must match the stored list.
- */
+  /** Nodes move one at a time, so at least one configured peer must match the stored list. */
   private static boolean agree(ClusterOptions options, Roster stored) {
     return Roster.founding(options.nodes()).nodes().stream()
         .filter(configured -> !configured.name().equals(options.self()))
         .anyMatch(
             configured ->
-                stored.named(configured.name())
+                stored
+                    .named(configured.name())
                     .filter(known -> known.address().equals(configured.address()))
                     .isPresent());
   }
@@ -192,6 +205,15 @@ import org.jspecify.annotations.Nullable;
     return Integer.parseInt(identity.nodeId().substring(NODE.length()));
   }
 
-/** Derives the ID shared by the initial members' directories, which keep it when addresses change. {@link Birth} distinguishes clusters bootstrapped on the same addresses. */
-static String initialClusterId(ClusterOptions options) { var text = new StringBuilder("holdfast cluster"); for (ClusterNode node : Roster.founding(options.nodes()).nodes()) { text.append(" %d=%s:%d".formatted(node.member().number(), node.host(), node.port())); } return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString(); }
+  /**
+   * Derives the ID shared by the initial members' directories, which keep it when addresses change.
+   * {@link Birth} distinguishes clusters bootstrapped on the same addresses.
+   */
+  static String initialClusterId(ClusterOptions options) {
+    var text = new StringBuilder("holdfast cluster");
+    for (ClusterNode node : Roster.founding(options.nodes()).nodes()) {
+      text.append(" %d=%s:%d".formatted(node.member().number(), node.host(), node.port()));
+    }
+    return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString();
+  }
 }

@@ -1,16 +1,14 @@
 package io.holdfast.raft.internal.node;
 
-import io.holdfast.raft.internal.read.ReadBarrier;
-import io.holdfast.raft.internal.apply.LeaderState;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.internal.apply.LeaderState;
+import io.holdfast.raft.internal.read.ReadBarrier;
 import io.holdfast.raft.write.WritePath;
 import java.util.function.Supplier;
 
-/**
- * Adapts the node for the write path. Thread-safe.
- */
- public record WritePathAdapter(
+/** Adapts the node for the write path. Thread-safe. */
+public record WritePathAdapter(
     LogContext spec, LeaderState leaderState, ReadBarrier barrier, Supplier<ConsensusGroup> joined)
     implements WritePath.Node {
   @Override
@@ -18,9 +16,7 @@ import java.util.function.Supplier;
     return joined.get();
   }
 
-  /**
- * A standalone node never forwards writes.
- */
+  /** A standalone node never forwards writes. */
   @Override
   public boolean leadsIn(long term) {
     return !spec.hasPeers() || leaderState.isLeaderIn(term);
@@ -37,8 +33,9 @@ import java.util.function.Supplier;
   }
 
   /**
- * Falls back to a read barrier, which also advances the commit index but needs more messages. Its result is irrelevant here.
- */
+   * Falls back to a read barrier, which also advances the commit index but needs more messages. Its
+   * result is irrelevant here.
+   */
   @Override
   @SuppressWarnings("FutureReturnValueIgnored")
   public void catchUp(Member leader, long term, long committed) {

@@ -14,12 +14,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The barrier for linearizable reads. A sole voter passes immediately. Otherwise reads share ReadIndex rounds: one is in flight, and the next serves all reads that arrived meanwhile. A read never joins a started round, whose commit index could predate it (guarantee G1). <p>Thread-safe. Rounds start and futures complete outside the monitor.
+ * The barrier for linearizable reads. A sole voter passes immediately. Otherwise reads share
+ * ReadIndex rounds: one is in flight, and the next serves all reads that arrived meanwhile. A read
+ * never joins a started round, whose commit index could predate it (guarantee G1).
+ *
+ * <p>Thread-safe. Rounds start and futures complete outside the monitor.
  */
- public final class ReadBarrier {
-  /**
- * The maximum number of reads waiting for a round (guarantee G35).
- */
+public final class ReadBarrier {
+  /** The maximum number of reads waiting for a round (guarantee G35). */
   static final int MAX_WAITING = 16_384;
 
   private final BooleanSupplier soleVoter;
@@ -29,16 +31,17 @@ import org.jspecify.annotations.Nullable;
   private volatile @Nullable UnavailableException end;
 
   /**
- * Creates a barrier.
- * @param soleVoter whether all acknowledged writes are known to be applied locally
- * @param rounds starts a ReadIndex round
- */
-   public ReadBarrier(BooleanSupplier soleVoter, Consumer<ReadConfirmation> rounds) {
+   * Creates a barrier.
+   *
+   * @param soleVoter whether all acknowledged writes are known to be applied locally
+   * @param rounds starts a ReadIndex round
+   */
+  public ReadBarrier(BooleanSupplier soleVoter, Consumer<ReadConfirmation> rounds) {
     this.soleVoter = soleVoter;
     this.rounds = rounds;
   }
 
-   public CompletableFuture<Void> await() {
+  public CompletableFuture<Void> await() {
     UnavailableException over = end;
     if (over == null && soleVoter.getAsBoolean()) {
       return CompletableFuture.completedFuture(null);
@@ -82,14 +85,15 @@ import org.jspecify.annotations.Nullable;
       rounds.accept(round);
     } catch (RuntimeException e) {
       // The group has not opened yet; a later round may succeed.
-      round.failed(() -> new UnavailableException("nothing was read: the node is still starting; try again", e));
+      round.failed(
+          () ->
+              new UnavailableException(
+                  "nothing was read: the node is still starting; try again", e));
     }
   }
 
-  /**
- * Fails queued and future reads. The round in flight completes normally.
- */
-   public void close(UnavailableException cause) {
+  /** Fails queued and future reads. The round in flight completes normally. */
+  public void close(UnavailableException cause) {
     List<CompletableFuture<Void>> dropped;
     synchronized (this) {
       if (end == null) {
@@ -101,16 +105,12 @@ import org.jspecify.annotations.Nullable;
     dropped.forEach(answer -> answer.completeExceptionally(ended(cause)));
   }
 
-  /**
- * Creates an exception per caller, because blocking calls attach their stack traces.
- */
+  /** Creates an exception per caller, because blocking calls attach their stack traces. */
   private static StoreClosedException ended(UnavailableException cause) {
     return new StoreClosedException("nothing was read: " + cause.getMessage(), cause);
   }
 
-  /**
- * Completes the reads of one round. Only the first result counts.
- */
+  /** Completes the reads of one round. Only the first result counts. */
   private final class Round implements ReadConfirmation {
     private final List<CompletableFuture<Void>> served;
     private final AtomicBoolean over = new AtomicBoolean();

@@ -10,9 +10,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retries a ReadIndex round while there is no leader or when the leader changes. This is safe because a later attempt covers everything an earlier one would. Thread-safe; only the newest attempt counts.
+ * Retries a ReadIndex round while there is no leader or when the leader changes. This is safe
+ * because a later attempt covers everything an earlier one would. Thread-safe; only the newest
+ * attempt counts.
  */
- public final class ReadIndexRetrier implements Consumer<ReadConfirmation> {
+public final class ReadIndexRetrier implements Consumer<ReadConfirmation> {
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   private final Consumer<ReadConfirmation> group;
@@ -21,18 +23,14 @@ import org.jspecify.annotations.Nullable;
   private volatile boolean closed;
   private final AtomicReference<@Nullable Attempt> newest = new AtomicReference<>();
 
-  /**
- * Retries requests to {@code group} for up to {@code timeout}.
- */
-   public ReadIndexRetrier(Consumer<ReadConfirmation> group, Scheduler scheduler, Duration timeout) {
+  /** Retries requests to {@code group} for up to {@code timeout}. */
+  public ReadIndexRetrier(Consumer<ReadConfirmation> group, Scheduler scheduler, Duration timeout) {
     this.group = group;
     this.scheduler = scheduler;
     this.timeout = timeout;
   }
 
-  /**
- * Starts a round. The previous one must have finished.
- */
+  /** Starts a round. The previous one must have finished. */
   @Override
   public void accept(ReadConfirmation round) {
     var first = new Attempt(round, scheduler.clock().nanos());
@@ -40,17 +38,13 @@ import org.jspecify.annotations.Nullable;
     group.accept(first);
   }
 
-  /**
- * Stops further retries.
- */
-   public void close() {
+  /** Stops further retries. */
+  public void close() {
     closed = true;
   }
 
-  /**
- * Retries immediately, since the old leader may never respond.
- */
-   public void leaderChanged() {
+  /** Retries immediately, since the old leader may never respond. */
+  public void leaderChanged() {
     Attempt now = newest.get();
     if (now != null) {
       retry(now);

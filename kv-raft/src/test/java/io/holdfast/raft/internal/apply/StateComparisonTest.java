@@ -1,6 +1,5 @@
 package io.holdfast.raft.internal.apply;
 
-import io.holdfast.raft.StorageListener;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +11,7 @@ import io.holdfast.kv.command.EntryHeader;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.WallTime;
 import io.holdfast.kv.state.StateMachine;
+import io.holdfast.raft.StorageListener;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.PeerAnswer;
 import java.time.Duration;
@@ -54,7 +54,8 @@ class StateComparisonTest {
     Node(Member self) {
       comparison =
           new StateComparison(
-              self, Member::toString,
+              self,
+              Member::toString,
               checkpoints,
               this::ask,
               cause -> stopped.add(self.number() + ": " + cause.getMessage()),
@@ -163,7 +164,8 @@ class StateComparisonTest {
   void shouldNotCompareWhatIsHashedInAnotherForm() {
     apply("v", "v", "v");
     var mine = node(ONE).checkpoints.newest().orElseThrow();
-    var question = new StateHashRequest.MajorityHash(mine.index(), mine.form() + 1, mine.hash() + 1);
+    var question =
+        new StateHashRequest.MajorityHash(mine.index(), mine.form() + 1, mine.hash() + 1);
     assertEquals(StateHashRequest.Response.UNKNOWN, node(ONE).comparison.answer(question));
     assertEquals(List.of(), stopped);
   }

@@ -1,12 +1,5 @@
 package io.holdfast.raft.internal.disk;
 
-import io.holdfast.raft.ScrubReport;
-import io.holdfast.raft.SteppedScheduler;
-import io.holdfast.raft.SnapshotReport;
-import io.holdfast.raft.DurableStoreOptions;
-import io.holdfast.raft.StorageListener;
-import io.holdfast.raft.ScrubOptions;
-import io.holdfast.raft.DurableStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -19,6 +12,13 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.raft.DurableStore;
+import io.holdfast.raft.DurableStoreOptions;
+import io.holdfast.raft.ScrubOptions;
+import io.holdfast.raft.ScrubReport;
+import io.holdfast.raft.SnapshotReport;
+import io.holdfast.raft.SteppedScheduler;
+import io.holdfast.raft.StorageListener;
 import io.holdfast.raft.storage.DamagedFileException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

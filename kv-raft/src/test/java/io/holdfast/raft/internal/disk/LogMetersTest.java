@@ -1,7 +1,5 @@
 package io.holdfast.raft.internal.disk;
 
-import io.holdfast.raft.DurableStoreOptions;
-import io.holdfast.raft.DurableStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,6 +10,8 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.raft.DurableStore;
+import io.holdfast.raft.DurableStoreOptions;
 import io.holdfast.testkit.Eventually;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

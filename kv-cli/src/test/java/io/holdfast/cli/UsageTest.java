@@ -98,7 +98,7 @@ class UsageTest {
         "bench put --server-pid 1 | requires --url",
         "bench put --data /no/such/directory | is not a directory",
         "server --cluster n1 --node n1 | invalid --cluster entry 'n1', expected NAME=HOST:PORT",
-        "server --cluster n1=h:0 --node n1 | node n1 is at 'h:0', expected HOST:PORT",
+        "server --cluster n1=h:0 --node n1 | node n1 has the invalid address 'h:0', expected HOST:PORT",
         "server --cluster n1=h:1,n1=h:2 --node n1 | names node 'n1' twice",
         "server --cluster n1=h:1,n2=h:2 | specify this node's name",
         "server --node n1 | node 'n1' has no cluster",

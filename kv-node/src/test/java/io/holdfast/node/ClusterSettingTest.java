@@ -34,8 +34,11 @@ class ClusterSettingTest {
             InvalidArgumentException.class,
             () -> ClusterSetting.of(null, Map.of(), false, null, null, Duration.ofSeconds(1)));
 
-    assertTrue(String.valueOf(brief.getMessage()).contains("100ms to 1m"), brief.getMessage());
-    assertTrue(String.valueOf(nobody.getMessage()).contains("no cluster"), nobody.getMessage());
+    assertTrue(
+        String.valueOf(brief.getMessage()).contains("between 100 ms and 1 min"),
+        brief.getMessage());
+    assertTrue(
+        String.valueOf(nobody.getMessage()).contains("without a cluster"), nobody.getMessage());
     assertThrows(InvalidArgumentException.class, () -> with(Duration.ofSeconds(61)));
   }
 }

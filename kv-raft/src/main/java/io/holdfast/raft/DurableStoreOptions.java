@@ -262,11 +262,11 @@ public record DurableStoreOptions(
     /**
      * Registers a listener for storage events.
      *
-     * @param hears the listener
+     * @param storageListener the listener
      * @return this builder
      */
-    public Builder listener(StorageListener hears) {
-      listener = hears;
+    public Builder listener(StorageListener storageListener) {
+      listener = storageListener;
       return this;
     }
 

@@ -239,7 +239,7 @@ class ClusterBirthTest {
                 DurableStore.open(
                     DurableStoreOptions.at(folder.resolve("one").resolve("n1")).build()));
 
-    assertTrue(message(refused).contains("of a cluster"), message(refused));
+    assertTrue(message(refused).contains("created for a cluster node"), message(refused));
   }
 
   /** It would elect itself, and acknowledge what the others never get. */

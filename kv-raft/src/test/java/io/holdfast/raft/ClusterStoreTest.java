@@ -229,7 +229,7 @@ class ClusterStoreTest {
             .cluster(ClusterOptions.of("n1", Map.of("n1", one)))
             .maxCommandBytes(64 << 20);
     var size = assertThrows(InvalidArgumentException.class, large::build);
-    assertTrue(String.valueOf(size.getMessage()).contains("at once"), size.getMessage());
+    assertTrue(String.valueOf(size.getMessage()).contains("must not exceed"), size.getMessage());
   }
 
   private static void refused(String words, Map<String, InetSocketAddress> nodes) {
@@ -237,7 +237,7 @@ class ClusterStoreTest {
     assertTrue(String.valueOf(wrong.getMessage()).contains(words), wrong.getMessage());
   }
 
-  /** It has forgotten for whom it voted, and what it acknowledged. */
+  /** It has could vote twice, and what it acknowledged. */
   @Test
   @Tag("G13")
   void shouldNotLetANodeComeBackThatLostItsDirectory() throws Exception {
@@ -254,8 +254,7 @@ class ClusterStoreTest {
                         .build()));
 
     assertTrue(
-        String.valueOf(refused.getMessage()).contains("forgotten for whom it voted"),
-        refused.getMessage());
+        String.valueOf(refused.getMessage()).contains("could vote twice"), refused.getMessage());
     assertFalse(Files.exists(folder.resolve("empty")));
   }
 

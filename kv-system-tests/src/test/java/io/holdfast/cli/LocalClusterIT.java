@@ -216,7 +216,7 @@ class LocalClusterIT {
 
     refused(ExitCode.LOCAL_FAULT, "n2 exited during startup: ", "start");
 
-    assertTrue(errors().contains("forgotten for whom it voted"), errors());
+    assertTrue(errors().contains("could vote twice"), errors());
     for (String node : List.of("n1", "n2", "n3")) {
       assertFalse(Files.exists(pidFile(node)), node);
     }

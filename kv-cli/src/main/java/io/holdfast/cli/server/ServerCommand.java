@@ -300,9 +300,7 @@ public final class ServerCommand implements Callable<Integer> {
           + "' for details and recovery steps.";
     }
     return failure instanceof StorageFaultException
-        ? " because its storage failed: "
-            + what
-            + ". No acknowledged write is lost; check the disk, then restart the server."
+        ? " because its storage failed: " + what + ". No acknowledged write is lost."
         : ": " + what;
   }
 }

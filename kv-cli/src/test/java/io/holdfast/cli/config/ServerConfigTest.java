@@ -159,7 +159,7 @@ class ServerConfigTest {
         "gateway { port: 1 } | 1: 'gateway' is a NATS server setting that Holdfast does not support",
         "cluster { port: 1 } | 1: 'cluster.port' is unknown; valid keys: node, nodes, tls, election_timeout",
         "cluster { tls { cert_file: a, key_file: b } } | 1: 'cluster.tls.ca_file' is missing",
-        "cluster { nodes { n1: here } } | 1: 'cluster.nodes.n1': the node is at 'here', expected HOST:PORT",
+        "cluster { nodes { n1: here } } | 1: 'cluster.nodes.n1': the node has the invalid address 'here', expected HOST:PORT",
         "port: 1~port: 2 | 2: key 'port' is defined twice, first at h.conf:1",
         "host: a~net: b | 2: 'net' duplicates an equivalent key",
         "listen: 1~port: 2 | 1: 'listen' conflicts with host and port",

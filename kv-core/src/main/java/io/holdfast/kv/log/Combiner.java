@@ -66,13 +66,13 @@ final class Combiner {
       if (waiting.decrementAndGet() == 0) {
         return;
       }
-      if (ran % MAX_TASKS_PER_RUN == 0 && handedOver()) {
+      if (ran % MAX_TASKS_PER_RUN == 0 && dispatched()) {
         return;
       }
     }
   }
 
-  private boolean handedOver() {
+  private boolean dispatched() {
     try {
       helpers.execute(this::drain);
       return true;

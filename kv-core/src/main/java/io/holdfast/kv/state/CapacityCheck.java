@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class CapacityCheck {
   /** Markers that expire within this time, such as those cancelling an acquire, are exempt. */
-  static final long BRIEF_NANOS = TimeUnit.SECONDS.toNanos(60);
+  static final long EXEMPT_MARKER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** Message IDs retained for at most this time count as usage but never cause a rejection. */
-  private static final Duration BRIEF_MEMORY = MessageId.Request.SHORTEST_MEMORY;
+  private static final Duration EXEMPT_ID_RETENTION = MessageId.Request.SHORTEST_MEMORY;
 
   /** The header bytes of a marker that are exempt; any excess counts like a value. */
   static final int MARKER_HEADERS = 256;
@@ -96,7 +96,7 @@ final class CapacityCheck {
 
   /** Exempts short-lived message IDs so that deletes and renewals can carry them. */
   private long growth(MessageId id) {
-    boolean stays = bucket.config().duplicateWindow().compareTo(BRIEF_MEMORY) > 0;
+    boolean stays = bucket.config().duplicateWindow().compareTo(EXEMPT_ID_RETENTION) > 0;
     return stays && id instanceof MessageId.Foreign foreign
         ? DeduplicationTable.bytes(foreign.id())
         : 0;
@@ -127,7 +127,7 @@ final class CapacityCheck {
   private boolean isBrief(Operation marker) {
     Ttl ttl = bucket.effective(marker.ttl());
     long then = marker instanceof Operation.Purge ? 0 : bucket.config().limitMarkerTtl().toNanos();
-    return ttl.isFinite() && ttl.nanos() <= BRIEF_NANOS - then;
+    return ttl.isFinite() && ttl.nanos() <= EXEMPT_MARKER_NANOS - then;
   }
 
   private boolean isRenewal(Operation.Put put) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkedQueue<T> {
   private static final int FIRST_CHUNK = 4;
-  private static final int LARGEST_CHUNK = 256;
+  private static final int MAX_CHUNK = 256;
 
   private final ArrayDeque<T[]> chunks = new ArrayDeque<>();
 
@@ -30,7 +30,7 @@ final class ChunkedQueue<T> {
   void add(T item) {
     T[] last = chunks.peekLast();
     if (last == null || filled == last.length) {
-      last = chunk(last == null ? FIRST_CHUNK : Math.min(last.length * 2, LARGEST_CHUNK));
+      last = chunk(last == null ? FIRST_CHUNK : Math.min(last.length * 2, MAX_CHUNK));
       chunks.addLast(last);
       filled = 0;
     }

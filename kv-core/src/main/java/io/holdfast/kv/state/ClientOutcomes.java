@@ -14,27 +14,26 @@ final class ClientOutcomes {
   record Captured(
       String client,
       long greatestSequence,
-      long forgottenBelow,
+      long evictedBelow,
       long lastLeaseNanos,
       Collection<Answer> answers) {}
 
   private final ChunkedQueue<Answer> answers = new ChunkedQueue<>();
   private long greatestSequence;
-  private long forgottenBelow;
+  private long evictedBelow;
   private long lastLeaseNanos;
 
   ClientOutcomes() {}
 
   ClientOutcomes(Captured captured) {
     this.greatestSequence = captured.greatestSequence();
-    this.forgottenBelow = captured.forgottenBelow();
+    this.evictedBelow = captured.evictedBelow();
     this.lastLeaseNanos = captured.lastLeaseNanos();
     captured.answers().forEach(answers::add);
   }
 
   Captured capture(String client) {
-    return new Captured(
-        client, greatestSequence, forgottenBelow, lastLeaseNanos, answers.capture());
+    return new Captured(client, greatestSequence, evictedBelow, lastLeaseNanos, answers.capture());
   }
 
   /**
@@ -42,9 +41,9 @@ final class ClientOutcomes {
    * request. First evicts outcomes up to {@code untilLeaseNanos}.
    */
   @Nullable Outcome find(MessageId.Request request, long contentHash, long untilLeaseNanos) {
-    forgetUntil(untilLeaseNanos);
+    evictUntil(untilLeaseNanos);
     long sequence = request.sequence();
-    if (sequence < forgottenBelow) {
+    if (sequence < evictedBelow) {
       return DeduplicationTable.reused(request);
     }
     if (sequence > greatestSequence) {
@@ -62,10 +61,10 @@ final class ClientOutcomes {
   void add(MessageId.Request request, long contentHash, Outcome outcome, long leaseNanos) {
     lastLeaseNanos = leaseNanos;
     greatestSequence = Math.max(greatestSequence, request.sequence());
-    forgottenBelow = Math.max(forgottenBelow, request.settledBelow());
+    evictedBelow = Math.max(evictedBelow, request.settledBelow());
     answers.add(new Answer(request.sequence(), contentHash, leaseNanos, outcome));
     for (Answer oldest = answers.peek();
-        oldest != null && oldest.sequence() < forgottenBelow;
+        oldest != null && oldest.sequence() < evictedBelow;
         oldest = answers.peek()) {
       answers.remove();
     }
@@ -74,11 +73,11 @@ final class ClientOutcomes {
   /**
    * Evicts old outcomes. Later retries of those requests are rejected rather than applied twice.
    */
-  private void forgetUntil(long leaseNanos) {
+  private void evictUntil(long leaseNanos) {
     for (Answer oldest = answers.peek();
         oldest != null && oldest.leaseNanos() <= leaseNanos;
         oldest = answers.peek()) {
-      forgottenBelow = Math.max(forgottenBelow, answers.remove().sequence() + 1);
+      evictedBelow = Math.max(evictedBelow, answers.remove().sequence() + 1);
     }
   }
 

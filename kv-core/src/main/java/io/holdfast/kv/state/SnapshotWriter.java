@@ -128,7 +128,7 @@ final class SnapshotWriter {
   private void write(ClientOutcomes.Captured client) {
     out.string(client.client());
     out.varint(client.greatestSequence());
-    out.varint(client.forgottenBelow());
+    out.varint(client.evictedBelow());
     out.fixed64(client.lastLeaseNanos());
     out.list(
         client.answers(),

@@ -53,7 +53,7 @@ final class BucketHandle implements Bucket {
 
   @Override
   public CompletionStage<Optional<Entry>> getAsync(String key, Consistency consistency) {
-    return outward(reads.get(name, Names.checkKey(key), consistency));
+    return onCallbackThread(reads.get(name, Names.checkKey(key), consistency));
   }
 
   @Override
@@ -65,37 +65,37 @@ final class BucketHandle implements Bucket {
   public CompletionStage<Optional<Entry>> getRevisionAsync(String key, long revision) {
     Names.checkKey(key);
     CommandRules.checkRevision(key, revision);
-    return outward(reads.at(name, key, revision));
+    return onCallbackThread(reads.at(name, key, revision));
   }
 
   @Override
   public CompletionStage<Listing<String>> keysAsync(String... filters) {
-    return outward(reads.keys(name, checked(filters)));
+    return onCallbackThread(reads.keys(name, checked(filters)));
   }
 
   @Override
   public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
-    return outward(reads.entries(name, checked(filters)));
+    return onCallbackThread(reads.entries(name, checked(filters)));
   }
 
   @Override
   public CompletionStage<Listing<RangeResult>> rangesAsync(List<KeyRange> ranges) {
-    return outward(reads.ranges(name, ranges));
+    return onCallbackThread(reads.ranges(name, ranges));
   }
 
   @Override
   public CompletionStage<Listing<Entry>> historyAsync(String key) {
-    return outward(reads.history(name, Names.checkKey(key)));
+    return onCallbackThread(reads.history(name, Names.checkKey(key)));
   }
 
   @Override
   public CompletionStage<BucketStatus> statusAsync() {
-    return outward(reads.status(name));
+    return onCallbackThread(reads.status(name));
   }
 
   @Override
   public CompletionStage<Long> putAsync(String key, Bytes value, WriteOptions options) {
-    return outward(write(options.put(key, value)));
+    return onCallbackThread(write(options.put(key, value)));
   }
 
   @Override
@@ -105,7 +105,7 @@ final class BucketHandle implements Bucket {
 
   @Override
   public CompletionStage<Long> createAsync(String key, Bytes value, WriteOptions options) {
-    return outward(write(options.put(key, value), new Condition.KeyAbsent(key)));
+    return onCallbackThread(write(options.put(key, value), new Condition.KeyAbsent(key)));
   }
 
   @Override
@@ -116,7 +116,7 @@ final class BucketHandle implements Bucket {
   @Override
   public CompletionStage<Long> updateAsync(
       String key, Bytes value, long expectedRevision, WriteOptions options) {
-    return outward(write(options.put(key, value), at(key, expectedRevision)));
+    return onCallbackThread(write(options.put(key, value), at(key, expectedRevision)));
   }
 
   @Override
@@ -127,27 +127,27 @@ final class BucketHandle implements Bucket {
 
   @Override
   public CompletionStage<Long> deleteAsync(String key) {
-    return outward(write(Operation.Delete.of(key)));
+    return onCallbackThread(write(Operation.Delete.of(key)));
   }
 
   @Override
   public CompletionStage<Long> deleteAsync(String key, long expectedRevision) {
-    return outward(write(Operation.Delete.of(key), at(key, expectedRevision)));
+    return onCallbackThread(write(Operation.Delete.of(key), at(key, expectedRevision)));
   }
 
   @Override
   public CompletionStage<Long> purgeAsync(String key) {
-    return outward(write(Operation.Purge.of(key)));
+    return onCallbackThread(write(Operation.Purge.of(key)));
   }
 
   @Override
   public CompletionStage<Long> purgeAsync(String key, long expectedRevision) {
-    return outward(write(Operation.Purge.of(key), at(key, expectedRevision)));
+    return onCallbackThread(write(Operation.Purge.of(key), at(key, expectedRevision)));
   }
 
   @Override
   public CompletionStage<Transaction.Result> commitAsync(Transaction transaction) {
-    return outward(transact(transaction));
+    return onCallbackThread(transact(transaction));
   }
 
   @Override
@@ -190,7 +190,7 @@ final class BucketHandle implements Bucket {
     return filters.length == 0 ? List.of(">") : List.of(filters);
   }
 
-  private <T> CompletableFuture<T> outward(CompletableFuture<T> answer) {
-    return store.outward(answer);
+  private <T> CompletableFuture<T> onCallbackThread(CompletableFuture<T> answer) {
+    return store.onCallbackThread(answer);
   }
 }

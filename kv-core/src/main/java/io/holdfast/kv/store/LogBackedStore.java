@@ -108,30 +108,30 @@ public final class LogBackedStore implements LocalStore {
 
   @Override
   public CompletionStage<Bucket> createBucketAsync(BucketConfig config) {
-    return outward(settled(config.name(), new Command.CreateBucket(config)));
+    return onCallbackThread(settled(config.name(), new Command.CreateBucket(config)));
   }
 
   @Override
   public CompletionStage<Bucket> updateBucketAsync(BucketConfig config) {
-    return outward(settled(config.name(), new Command.UpdateBucket(config)));
+    return onCallbackThread(settled(config.name(), new Command.UpdateBucket(config)));
   }
 
   @Override
   public CompletionStage<Bucket> bucketAsync(String name) {
     Names.checkBucket(name);
-    return outward(Requests.map(reads.status(name), status -> handle(name)));
+    return onCallbackThread(Requests.map(reads.status(name), status -> handle(name)));
   }
 
   @Override
   public CompletionStage<Boolean> deleteBucketAsync(String name) {
     Names.checkBucket(name);
-    return outward(
+    return onCallbackThread(
         write(new Command.DeleteBucket(name), outcome -> OutcomeMapper.existed(name, outcome)));
   }
 
   @Override
   public CompletionStage<List<BucketStatus>> bucketsAsync() {
-    return outward(reads.statuses());
+    return onCallbackThread(reads.statuses());
   }
 
   @Override
@@ -236,7 +236,7 @@ public final class LogBackedStore implements LocalStore {
   }
 
   /** Returns a future that completes on a callback thread and is safe to expose to users. */
-  <T> CompletableFuture<T> outward(CompletableFuture<T> answer) {
+  <T> CompletableFuture<T> onCallbackThread(CompletableFuture<T> answer) {
     return requests.onCallbacks(answer);
   }
 
@@ -245,7 +245,7 @@ public final class LogBackedStore implements LocalStore {
     var watch =
         new WatchDispatcher(
             bucket,
-            begunNow(bucket, options),
+            pinStart(bucket, options),
             listener,
             view(),
             scheduler.clock(),
@@ -276,7 +276,7 @@ public final class LogBackedStore implements LocalStore {
    * Pins the start of an updates-only watch at call time. A lagging replica may then deliver
    * slightly older entries, but cannot miss newer ones.
    */
-  private WatchOptions begunNow(String bucket, WatchOptions options) {
+  private WatchOptions pinStart(String bucket, WatchOptions options) {
     BucketView now = view().bucket(bucket);
     return now != null && options.start() instanceof Start.Updates
         ? options.from(Start.from(now.lastRevision() + 1))

@@ -26,7 +26,7 @@ final class OutcomeMapper {
     }
     Refusal refusal = refusal(outcome);
     if (refusal.code() == Refusal.Code.CONDITION_FAILED) {
-      throw unmet(write, refusal);
+      throw conditionFailure(write, refusal);
     }
     throw failure(write.bucket(), refusal);
   }
@@ -77,7 +77,7 @@ final class OutcomeMapper {
     throw new IllegalStateException("unexpected outcome for this command: " + outcome);
   }
 
-  private static HoldfastException unmet(Command.Write write, Refusal refusal) {
+  private static HoldfastException conditionFailure(Command.Write write, Refusal refusal) {
     Condition condition = write.conditions().get(refusal.conditionIndex());
     if (condition instanceof Condition.KeyAbsent absent) {
       return AlreadyExistsException.ofKey(write.bucket(), absent.key(), refusal.actual());

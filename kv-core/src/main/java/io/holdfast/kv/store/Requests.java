@@ -61,12 +61,12 @@ final class Requests {
     if (answer.isDone()) {
       return answer;
     }
-    var outward = new CompletableFuture<T>();
+    var onCallbackThread = new CompletableFuture<T>();
     CompletionStage<T> inward = answer;
     inward.whenComplete(
         (value, failure) ->
-            callbacks.execute(() -> settle(outward, value, failure, Function.identity())));
-    return outward;
+            callbacks.execute(() -> settle(onCallbackThread, value, failure, Function.identity())));
+    return onCallbackThread;
   }
 
   Duration timeout() {

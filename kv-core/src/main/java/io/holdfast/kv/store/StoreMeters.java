@@ -85,7 +85,7 @@ final class StoreMeters implements StoreListener {
         Gauge.builder("holdfast.watch.open", watches, Collection::size)
             .description("Open in-process watches"));
     gauge(
-        Gauge.builder("holdfast.watch.lag", watches, StoreMeters::furthestBehind)
+        Gauge.builder("holdfast.watch.lag", watches, StoreMeters::maxLag)
             .description("Lag of the slowest in-process watch")
             .baseUnit("revisions"));
   }
@@ -105,7 +105,7 @@ final class StoreMeters implements StoreListener {
     return sum;
   }
 
-  private static double furthestBehind(Collection<WatchDispatcher> watches) {
+  private static double maxLag(Collection<WatchDispatcher> watches) {
     long most = 0;
     for (WatchDispatcher watch : watches) {
       most = Math.max(most, watch.lag());

@@ -14,17 +14,17 @@ public final class ListenerCall {
 
   private static final Logger log = LoggerFactory.getLogger(ListenerCall.class);
 
-  private final String whose;
+  private final String source;
   private final Clock clock;
 
   /**
    * Creates an invoker.
    *
-   * @param whose the event source for log messages, such as "bucket 'settings'"
+   * @param source the event source for log messages, such as "bucket 'settings'"
    * @param clock measures the duration of calls
    */
-  public ListenerCall(String whose, Clock clock) {
-    this.whose = whose;
+  public ListenerCall(String source, Clock clock) {
+    this.source = source;
     this.clock = clock;
   }
 
@@ -40,13 +40,13 @@ public final class ListenerCall {
       call.run();
     } catch (RuntimeException | Error e) {
       log.error(
-          "A listener of {} failed on {}; later events will still be delivered", whose, event, e);
+          "A listener of {} failed on {}; later events will still be delivered", source, event, e);
     }
     long took = clock.nanos() - startNanos;
     if (took > SLOW.toNanos()) {
       log.warn(
           "A listener of {} took {} to handle {}, delaying later events",
-          whose,
+          source,
           DurationText.display(Duration.ofNanos(took)),
           event);
     }

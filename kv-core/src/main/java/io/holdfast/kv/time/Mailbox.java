@@ -37,7 +37,7 @@ public final class Mailbox implements Executor {
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
-    if (waiting.getAndIncrement() == 0 && !handedOver()) {
+    if (waiting.getAndIncrement() == 0 && !dispatched()) {
       drain();
     }
   }
@@ -64,13 +64,13 @@ public final class Mailbox implements Executor {
       if (waiting.decrementAndGet() == 0) {
         return;
       }
-      if (ran >= MAX_TASKS_PER_RUN && handedOver()) {
+      if (ran >= MAX_TASKS_PER_RUN && dispatched()) {
         return;
       }
     }
   }
 
-  private boolean handedOver() {
+  private boolean dispatched() {
     try {
       threads.execute(this::drain);
       return true;

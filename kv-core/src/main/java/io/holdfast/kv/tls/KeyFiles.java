@@ -44,10 +44,10 @@ public final class KeyFiles<T> {
   /** Returns the latest valid value, blocking to reload it if the files have changed. */
   public T newest() {
     Content<T> now = content;
-    return now.written().equals(written()) ? now.value() : again();
+    return now.written().equals(written()) ? now.value() : reload();
   }
 
-  private synchronized T again() {
+  private synchronized T reload() {
     List<FileTime> written = written();
     Content<T> before = content;
     if (!written.equals(before.written())) {

@@ -36,7 +36,7 @@ class CommandRulesTest {
     var own = new Operation.HandOver("lock.a", "lock", Headers.NONE, Ttl.NONE, Ttl.NONE);
 
     var refused = assertThrows(InvalidArgumentException.class, () -> CommandRules.check(own));
-    assertTrue(String.valueOf(refused.getMessage()).contains("own queue 'lock'"));
+    assertTrue(String.valueOf(refused.getMessage()).contains("own queue prefix 'lock'"));
   }
 
   @Test

@@ -177,7 +177,7 @@ public final class Cluster implements ClusterControl {
             status()
                 .thenCompose(
                     status -> {
-                      requireSilent(status, name);
+                      requireStopped(status, name);
                       return edits.edit(now -> now.renewed(name));
                     })
                 .thenApply(
@@ -187,7 +187,7 @@ public final class Cluster implements ClusterControl {
                     }));
   }
 
-  private static void requireSilent(ClusterStatus status, String name) {
+  private static void requireStopped(ClusterStatus status, String name) {
     for (NodeStatus node : status.nodes()) {
       if (node.name().equals(name) && node.answers()) {
         throw new InvalidArgumentException(

@@ -45,7 +45,7 @@ final class MemberListUpdater {
               Roster next = change.apply(now);
               return next.equals(now)
                   ? CompletableFuture.completedFuture(now)
-                  : write(next).thenCompose(done -> done ? written(next) : again(change, attempts));
+                  : write(next).thenCompose(done -> done ? written(next) : retry(change, attempts));
             });
   }
 
@@ -59,7 +59,7 @@ final class MemberListUpdater {
         new Roster(next.version() + 1, next.nextNumber(), next.nodes()));
   }
 
-  private CompletableFuture<Roster> again(UnaryOperator<Roster> change, int attempts) {
+  private CompletableFuture<Roster> retry(UnaryOperator<Roster> change, int attempts) {
     return attempts > 1
         ? edit(change, attempts - 1)
         : CompletableFuture.failedFuture(

@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 
 /** Parses peer addresses. */
 public final class PeerAddress {
-  private static final int LARGEST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   private PeerAddress() {}
 
@@ -21,7 +21,7 @@ public final class PeerAddress {
     if (port == 0) {
       throw new InvalidArgumentException(
           "%s has the invalid address '%s', expected HOST:PORT with a port from 1 to %d"
-              .formatted(who, text, LARGEST_PORT));
+              .formatted(who, text, MAX_PORT));
     }
     return InetSocketAddress.createUnresolved(
         text.substring(0, colon).replaceAll("^\\[|\\]$", ""), port);
@@ -31,7 +31,7 @@ public final class PeerAddress {
   private static int port(String text) {
     try {
       int port = Integer.parseInt(text);
-      return port >= 1 && port <= LARGEST_PORT ? port : 0;
+      return port >= 1 && port <= MAX_PORT ? port : 0;
     } catch (NumberFormatException e) {
       return 0;
     }

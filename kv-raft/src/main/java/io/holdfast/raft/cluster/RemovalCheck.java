@@ -31,28 +31,28 @@ record RemovalCheck(ClusterStatus status, String name) {
   Roster from(Roster now) {
     Roster left = now.without(name);
     if (status.version() != now.version()) {
-      throw notNow("the member list is being modified concurrently");
+      throw retryableFailure("the member list is being modified concurrently");
     }
     if (status.leader().isEmpty()) {
-      throw notNow("there is no leader");
+      throw retryableFailure("there is no leader");
     }
     for (NodeStatus node : status.nodes()) {
       if (node.role() == Role.LEAVING && !node.name().equals(name)) {
-        throw notNow(node.name() + " is still being removed");
+        throw retryableFailure(node.name() + " is still being removed");
       }
     }
-    requireRest();
+    requireQuorum();
     return left;
   }
 
-  private UnavailableException notNow(String reason) {
+  private UnavailableException retryableFailure(String reason) {
     return new UnavailableException(
         "cannot remove '%s' now: %s; nothing was changed, try again in a moment"
             .formatted(name, reason));
   }
 
   /** Requires at least two voters to remain when removing a voter, and a reachable majority. */
-  private void requireRest() {
+  private void requireQuorum() {
     List<NodeStatus> staying =
         status.nodes().stream()
             .filter(node -> node.role() == Role.LEADER || node.role() == Role.FOLLOWER)

@@ -68,7 +68,7 @@ final class GuardedLog {
 
   private boolean write(Runnable step) {
     try {
-      return whenThereIsSpace(step);
+      return retryUntilSpace(step);
     } catch (HoldfastException e) {
       replica.stopped(e);
       return false;
@@ -87,7 +87,7 @@ final class GuardedLog {
     compactableBefore = firstKept;
   }
 
-  private boolean whenThereIsSpace(Runnable step) {
+  private boolean retryUntilSpace(Runnable step) {
     boolean waited = false;
     while (true) {
       try {

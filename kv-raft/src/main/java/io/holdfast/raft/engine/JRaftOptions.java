@@ -34,7 +34,7 @@ final class JRaftOptions {
   private static final int RPC_TIMEOUT_MILLIS = 1000;
 
   /** JRaft requires a storage URI even though the storage is injected. */
-  private static final String UNUSED_PLACE = "storage of this node";
+  private static final String UNUSED_URI = "storage of this node";
 
   private JRaftOptions() {}
 
@@ -46,9 +46,9 @@ final class JRaftOptions {
     options.setInitialConf(
         new Configuration(settings.founders().stream().map(Member::peer).toList()));
     options.setElectionTimeoutMs((int) settings.electionTimeout().toMillis());
-    options.setLogUri(UNUSED_PLACE);
-    options.setRaftMetaUri(UNUSED_PLACE);
-    options.setSnapshotUri(UNUSED_PLACE);
+    options.setLogUri(UNUSED_URI);
+    options.setRaftMetaUri(UNUSED_URI);
+    options.setSnapshotUri(UNUSED_URI);
     // Snapshots are triggered by log size, not by a timer.
     options.setSnapshotIntervalSecs(0);
     options.setEnableMetrics(false);

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /** The Netty frame encoder and decoder of a peer connection. */
 final class FrameCodec {
   /** The maximum number of flushes to coalesce. */
-  private static final int FLUSHES_IN_ONE = 64;
+  private static final int MAX_COALESCED_FLUSHES = 64;
 
   private FrameCodec() {}
 
   /** Adds the handlers; a frame of more than {@code mostFrameBytes} is malformed. */
   static void addTo(ChannelPipeline pipeline, int mostFrameBytes) {
     pipeline.addLast(
-        new FlushConsolidationHandler(FLUSHES_IN_ONE, true),
+        new FlushConsolidationHandler(MAX_COALESCED_FLUSHES, true),
         new Decoder(mostFrameBytes),
         new Encoder());
   }

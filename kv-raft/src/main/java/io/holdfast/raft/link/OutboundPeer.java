@@ -54,7 +54,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
   private volatile @Nullable OutboundConnection urgent;
 
   private boolean closed;
-  private boolean bulkWelcomed;
+  private boolean bulkConnected;
   private boolean pausing;
   private Backoff backoff = newBackoff();
   private State state = State.NEW;
@@ -127,7 +127,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
     } else {
       var first = new OutboundConnection(peer, address, options, callbacks, this);
       bulk = first;
-      bulkWelcomed = false;
+      bulkConnected = false;
       first.open(bootstrap);
     }
   }
@@ -139,7 +139,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
 
   @Override
   public void handshakeCompleted(OutboundConnection which) {
-    bulkWelcomed |= which == bulk;
+    bulkConnected |= which == bulk;
     if (which != bulk) {
       reached();
     } else if (urgent == null) {
@@ -174,7 +174,7 @@ final class OutboundPeer implements OutboundConnection.Owner {
       close(bulk);
     } else {
       bulk = null;
-      if (!bulkWelcomed) {
+      if (!bulkConnected) {
         // Heartbeats alone would sustain a leader that cannot replicate.
         close(urgent);
       }

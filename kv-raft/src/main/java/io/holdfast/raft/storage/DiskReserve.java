@@ -30,7 +30,7 @@ final class DiskReserve {
       return;
     }
     try {
-      if (isThere()) {
+      if (exists()) {
         kept = true;
         return;
       }
@@ -48,7 +48,7 @@ final class DiskReserve {
   }
 
   /** Checks for a complete file, since a crash may have truncated it. */
-  private boolean isThere() throws IOException {
+  private boolean exists() throws IOException {
     if (!disk.exists(path)) {
       return false;
     }

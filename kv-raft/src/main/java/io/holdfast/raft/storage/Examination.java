@@ -97,7 +97,7 @@ public final class Examination {
 
   private IdentityFile.@Nullable Content identity(List<String> names) {
     if (names.contains(IdentityFile.TEMPORARY)) {
-      findings.add(leftOver(root.resolve(IdentityFile.TEMPORARY)));
+      findings.add(temporaryFile(root.resolve(IdentityFile.TEMPORARY)));
     }
     if (!names.contains(IdentityFile.NAME)) {
       if (DataDirectory.holdsData(names)) {
@@ -114,13 +114,13 @@ public final class Examination {
 
   private @Nullable Vote vote(StorageScope scope) throws IOException {
     var folder = DataDirectory.voteFolder(root);
-    leftOvers(folder);
+    reportTemporaryFiles(folder);
     return verified(() -> VoteFile.inspect(folder, scope), folder);
   }
 
   private void snapshots(StorageScope scope) throws IOException {
     var folder = DataDirectory.snapshotFolder(root);
-    leftOvers(folder);
+    reportTemporaryFiles(folder);
     var names =
         disk.exists(folder)
             ? disk.list(folder).stream().filter(SnapshotFormat::isSnapshot).toList()
@@ -178,17 +178,17 @@ public final class Examination {
     }
   }
 
-  private void leftOvers(Path folder) throws IOException {
+  private void reportTemporaryFiles(Path folder) throws IOException {
     if (disk.exists(folder)) {
       for (var name : disk.list(folder)) {
         if (name.endsWith(SegmentAllocator.TEMPORARY)) {
-          findings.add(leftOver(folder.resolve(name)));
+          findings.add(temporaryFile(folder.resolve(name)));
         }
       }
     }
   }
 
-  private static Finding leftOver(Path file) {
+  private static Finding temporaryFile(Path file) {
     return Finding.harmless(file, 0, "temporary file left by a crash; it is ignored");
   }
 

@@ -67,7 +67,7 @@ final class SegmentScrub implements FileScrub {
     int written = log.writtenUntil(segment);
     var bytes = read(count);
     for (int i = 0; i < count; i++) {
-      if (!sound(bytes, i * Sector.BYTES, at + i, written)) {
+      if (!isValid(bytes, i * Sector.BYTES, at + i, written)) {
         confirm(at + i);
       }
     }
@@ -101,7 +101,7 @@ final class SegmentScrub implements FileScrub {
     }
   }
 
-  private boolean sound(ByteBuffer bytes, int offset, int number, int written) {
+  private boolean isValid(ByteBuffer bytes, int offset, int number, int written) {
     if (number == 0) {
       var found = bytes.duplicate().position(offset).limit(offset + Sector.BYTES).slice();
       return SegmentHeader.decode(found, segment.path(), header.owner()).equals(header);
@@ -131,7 +131,7 @@ final class SegmentScrub implements FileScrub {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return !sound(sector, 0, number, written);
+    return !isValid(sector, 0, number, written);
   }
 
   @Override

@@ -30,7 +30,7 @@ public record BatchLimits(
       new BatchLimits(2048, 1 << 20, 1, 16_384, 64 << 20, 1024, 4 << 20);
 
   /** Well below the size of JRaft's queue, which blocks when full. */
-  private static final int MAX_BATCHES_UNDER_WAY = 64;
+  private static final int MAX_BATCHES_IN_FLIGHT = 64;
 
   /** Leaves space for the largest possible command within one log write. */
   static final int MAX_BATCH_BYTES = 64 << 20;
@@ -44,9 +44,9 @@ public record BatchLimits(
       throw new InvalidArgumentException(
           "batchBytes is " + batchBytes + ", expected at most " + MAX_BATCH_BYTES);
     }
-    if (batchesUnderWay < 1 || batchesUnderWay > MAX_BATCHES_UNDER_WAY) {
+    if (batchesUnderWay < 1 || batchesUnderWay > MAX_BATCHES_IN_FLIGHT) {
       throw new InvalidArgumentException(
-          "batchesUnderWay is " + batchesUnderWay + ", expected 1 to " + MAX_BATCHES_UNDER_WAY);
+          "batchesUnderWay is " + batchesUnderWay + ", expected 1 to " + MAX_BATCHES_IN_FLIGHT);
     }
     if (reservedCommands < 0 || reservedBytes < 0) {
       throw new InvalidArgumentException("reservedCommands and reservedBytes must not be negative");

@@ -384,19 +384,19 @@ final class Batcher {
    */
   private Runnable claimAll(Runnable change, UnavailableException cause) {
     Batch waiting;
-    List<Batch> handedOver;
+    List<Batch> dispatched;
     lock.lock();
     try {
       change.run();
       waiting = takeAllOpen();
-      handedOver = sealed.claimAll();
-      handedOver.forEach(this::leave);
+      dispatched = sealed.claimAll();
+      dispatched.forEach(this::leave);
     } finally {
       lock.unlock();
     }
     return () -> {
       waiting.failUnwritten(cause);
-      handedOver.forEach(batch -> batch.failUnknown(cause));
+      dispatched.forEach(batch -> batch.failUnknown(cause));
     };
   }
 

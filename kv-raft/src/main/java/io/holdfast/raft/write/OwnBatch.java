@@ -13,14 +13,14 @@ public final class OwnBatch implements Proposal {
   private final Batcher batcher;
   private final Batch batch;
   private final CommandBatch content;
-  private final Consumer<Batch> again;
+  private final Consumer<Batch> retry;
 
-  /** Creates a proposal. {@code again} retries it if this node turns out not to be leader. */
-  OwnBatch(Batcher batcher, Batch batch, CommandBatch content, Consumer<Batch> again) {
+  /** Creates a proposal. {@code retry} retries it if this node turns out not to be leader. */
+  OwnBatch(Batcher batcher, Batch batch, CommandBatch content, Consumer<Batch> retry) {
     this.batcher = batcher;
     this.batch = batch;
     this.content = content;
-    this.again = again;
+    this.retry = retry;
   }
 
   /** Returns the content of the log entry. */
@@ -45,6 +45,6 @@ public final class OwnBatch implements Proposal {
 
   @Override
   public void notLed(Supplier<? extends HoldfastException> cause) {
-    again.accept(batch);
+    retry.accept(batch);
   }
 }

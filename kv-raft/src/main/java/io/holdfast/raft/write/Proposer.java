@@ -30,11 +30,11 @@ final class Proposer {
   void propose(Batch batch) {
     var stamp = clock.stamp();
     var content = new CommandBatch(stamp.wall(), stamp.lease(), batch.commands());
-    propose(batch.term(), content, new OwnBatch(batcher, batch, content, this::again));
+    propose(batch.term(), content, new OwnBatch(batcher, batch, content, this::retryLater));
   }
 
   /** Retries after a delay, to let this node learn that it has lost leadership. */
-  private void again(Batch batch) {
+  private void retryLater(Batch batch) {
     scheduler.schedule(Forwarder.RETRY_DELAY, () -> batcher.retry(batch));
   }
 

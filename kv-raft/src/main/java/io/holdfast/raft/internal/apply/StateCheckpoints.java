@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hashes the state at the first entry after each multiple of {@link #EVERY} in lease time, so all
- * nodes choose the same entries. Slow nodes use power-of-two multiples of that interval and still
- * share some checkpoints.
+ * Hashes the state at the first entry after each multiple of {@link #INTERVAL} in lease time, so
+ * all nodes choose the same entries. Slow nodes use power-of-two multiples of that interval and
+ * still share some checkpoints.
  *
  * <p>Thread-safe, except that only the apply thread calls {@link #applied}.
  */
@@ -23,13 +23,13 @@ public final class StateCheckpoints {
   private static final Logger logger = LoggerFactory.getLogger(StateCheckpoints.class);
 
   /** The checkpoint interval in lease time, which pauses while there is no leader. */
-  static final Duration EVERY = Duration.ofSeconds(10);
+  static final Duration INTERVAL = Duration.ofSeconds(10);
 
   /** Limits hashing to one twentieth of the time. */
-  private static final int PART = 20;
+  private static final int TIME_BUDGET_DIVISOR = 20;
 
   /** Several checkpoints are retained because nodes progress at different rates. */
-  private static final int KEPT = 4;
+  private static final int MAX_RETAINED = 4;
 
   /**
    * The state hash at a log index.
@@ -54,7 +54,7 @@ public final class StateCheckpoints {
    * @param capture captures the current state; called only during this method
    */
   void applied(LeaseTime before, LeaseTime now, Supplier<AppliedState.Captured> capture) {
-    long step = EVERY.toNanos() * stride;
+    long step = INTERVAL.toNanos() * stride;
     if (now.nanos() / step == before.nanos() / step || !inFlight.compareAndSet(false, true)) {
       return;
     }
@@ -82,13 +82,13 @@ public final class StateCheckpoints {
   }
 
   private static long strideFor(long nanos) {
-    long wanted = nanos * PART / EVERY.toNanos();
+    long wanted = nanos * TIME_BUDGET_DIVISOR / INTERVAL.toNanos();
     return wanted <= 1 ? 1 : Long.highestOneBit(wanted - 1) << 1;
   }
 
   private synchronized void keep(Checkpoint checkpoint) {
     kept.addLast(checkpoint);
-    if (kept.size() > KEPT) {
+    if (kept.size() > MAX_RETAINED) {
       kept.removeFirst();
     }
   }

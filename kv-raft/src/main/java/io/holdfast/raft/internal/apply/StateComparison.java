@@ -118,16 +118,16 @@ public final class StateComparison {
 
     @Override
     public void notSent(String reason) {
-      askAgain(peer, mine);
+      allowRetry(peer, mine);
     }
 
     @Override
     public void lost(String reason) {
-      askAgain(peer, mine);
+      allowRetry(peer, mine);
     }
   }
 
-  private synchronized void askAgain(Member peer, Checkpoint about) {
+  private synchronized void allowRetry(Member peer, Checkpoint about) {
     if (about.equals(compared)) {
       asked.remove(peer);
     }

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  */
 public final class MaintenanceTasks implements AutoCloseable {
   /** The retry interval for missing hashes. Checkpoints are less frequent. */
-  private static final Duration COMPARED_EVERY = Duration.ofSeconds(1);
+  private static final Duration COMPARISON_INTERVAL = Duration.ofSeconds(1);
 
   private final LogContext spec;
   private final LeaseClock clock;
@@ -71,7 +71,8 @@ public final class MaintenanceTasks implements AutoCloseable {
     this.samples =
         new Repeating("measure disk usage", scheduler, StorageView.SAMPLED_EVERY, sampleDisk);
     this.comparisons =
-        new Repeating("compare replica states", scheduler, COMPARED_EVERY, this::compareStates);
+        new Repeating(
+            "compare replica states", scheduler, COMPARISON_INTERVAL, this::compareStates);
   }
 
   public void start() {

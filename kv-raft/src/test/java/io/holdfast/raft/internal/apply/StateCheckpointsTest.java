@@ -20,7 +20,7 @@ class StateCheckpointsTest {
   }
 
   private static LeaseTime checkpoint(int number) {
-    return new LeaseTime(StateCheckpoints.EVERY.toNanos() * number);
+    return new LeaseTime(StateCheckpoints.INTERVAL.toNanos() * number);
   }
 
   @Test

@@ -98,7 +98,7 @@ class KvCommandTest {
         "12345678901");
     refused(
         ExitCode.REFUSED,
-        "the bucket would take 22 bytes with 'b', it allows 20",
+        "the bucket would use 22 bytes with 'b', but its limit is 20",
         "put",
         "full",
         "b",

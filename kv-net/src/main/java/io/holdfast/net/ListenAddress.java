@@ -6,19 +6,16 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
 /**
- * An address that a server is to listen on. Immutable.
- *
- * @param purpose what follows "cannot listen" in a message: empty, or such as {@code " for HTTP"}
- * @param host as it was given
- * @param socket what it stands for; port 0: any free one
+ * The address that a server will listen on.
+ * @param purpose the text after "cannot listen" in error messages, such as {@code " for HTTP"}; may be empty
+ * @param host the host as configured
+ * @param socket the resolved address; port 0 selects any free port
  */
 public record ListenAddress(String purpose, String host, InetSocketAddress socket) {
   /**
-   * Fails as listening would, and leaves the address free. Somebody else may still take it before
-   * it is listened on.
-   *
-   * @throws UnavailableException when it cannot be listened on, such as a port in use
-   */
+ * Checks that the address can be bound, then releases it. Another process may still take it before the server starts.
+ * @throws UnavailableException if the address cannot be bound, for example because the port is in use
+ */
   public void check() {
     try (var probe = new ServerSocket()) {
       probe.setReuseAddress(true);
@@ -28,7 +25,11 @@ public record ListenAddress(String purpose, String host, InetSocketAddress socke
     }
   }
 
-  /** What to tell the caller when listening has failed. */
+  /**
+ * Creates the exception that reports a failed bind.
+ * @param cause the bind failure
+ * @return an exception that names the address, the cause and a remedy
+ */
   public UnavailableException refusal(Throwable cause) {
     String found = String.valueOf(cause.getMessage());
     return new UnavailableException(
@@ -47,10 +48,10 @@ public record ListenAddress(String purpose, String host, InetSocketAddress socke
 
   private static String remedy(String found) {
     if (found.contains("Permission denied")) {
-      return "this user may not use that port, choose one from 1024 on";
+      return "this user may not bind that port; choose 1024 or higher";
     }
     return found.contains("Cannot assign requested address")
         ? "use an address of this machine"
-        : "stop what uses that port or choose another one";
+        : "stop the process that uses that port or choose another one";
   }
 }

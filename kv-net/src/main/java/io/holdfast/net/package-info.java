@@ -1,4 +1,6 @@
-/** What crosses the client's network: the NATS-protocol server and the remote store. */
+/**
+ * The NATS protocol server, the HTTP endpoints and the remote store client.
+ */
 @NullMarked
 package io.holdfast.net;
 

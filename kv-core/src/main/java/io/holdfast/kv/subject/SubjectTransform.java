@@ -9,13 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the subjects that match a pattern to others (source: NATS subject mapping). Immutable.
- *
- * <p>In the pattern {@code *} stands for one token and a final {@code >} for one or more. In the
- * destination {@code {{wildcard(n)}}} and {@code $n} are the token that the n-th {@code *} stood
- * for, counted from 1, a {@code *} is the next one in order, and a final {@code >} is what the
- * pattern's stood for: it is there in both or in neither. Other functions of NATS's mappings are
- * refused.
+ * A NATS subject mapping from a source pattern to a destination. Immutable. <p>In the destination, {@code {{wildcard(n)}}} and {@code $n} insert the token matched by the n-th {@code *}, counted from 1. A plain {@code *} inserts the next such token. A final {@code >} inserts the remaining tokens and must appear on both sides or neither. Other NATS mapping functions are not supported.
  */
 public final class SubjectTransform {
   private static final String ANY_TOKEN = "*";
@@ -26,7 +20,9 @@ public final class SubjectTransform {
   private final List<String> pattern;
   private final List<Part> destination;
 
-  /** A token of the destination: a text, or which wildcard's token, from 0. */
+  /**
+ * A destination token: literal text or the zero-based index of a wildcard.
+ */
   private record Part(String text, int wildcard) {
     static final int NONE = -1;
   }
@@ -37,15 +33,14 @@ public final class SubjectTransform {
   }
 
   /**
-   * A mapping.
-   *
-   * @throws InvalidArgumentException when either is malformed or they do not fit each other
-   */
+ * Parses a mapping.
+ * @throws InvalidArgumentException if either side is malformed or their wildcards do not correspond
+ */
   public static SubjectTransform of(String pattern, String destination) {
     List<String> from = tokens("pattern", pattern);
     List<String> to = tokens("destination", destination);
     if (from.contains(ANY_REST) != to.contains(ANY_REST)) {
-      throw refused(pattern, destination, "'>' must end both or neither");
+      throw refused(pattern, destination, "'>' must end both subjects or neither");
     }
     int wildcards = (int) from.stream().filter(ANY_TOKEN::equals).count();
     var parts = new ArrayList<Part>();
@@ -54,18 +49,20 @@ public final class SubjectTransform {
       int wildcard = token.equals(ANY_TOKEN) ? inOrder++ : wildcard(token);
       if (wildcard >= wildcards || wildcard < Part.NONE) {
         throw refused(
-            pattern, destination, "'" + token + "' names none of its " + wildcards + " wildcards");
+            pattern, destination, "'" + token + "' does not refer to one of the pattern's " + wildcards + " wildcards");
       }
       if (wildcard == Part.NONE && token.startsWith("{{")) {
         throw refused(
-            pattern, destination, "'" + token + "' is not supported, only {{wildcard(n)}} is");
+            pattern, destination, "'" + token + "' is not supported; use {{wildcard(n)}}");
       }
       parts.add(new Part(token, wildcard));
     }
     return new SubjectTransform(from, List.copyOf(parts));
   }
 
-  /** Which wildcard {@code token} names, from 0; {@link Part#NONE}: it is a text. */
+  /**
+ * Returns the zero-based wildcard index in {@code token}, or {@link Part#NONE} for literal text.
+ */
   private static int wildcard(String token) {
     Matcher matcher = WILDCARD.matcher(token);
     if (!matcher.matches()) {
@@ -85,7 +82,7 @@ public final class SubjectTransform {
           what
               + " '"
               + subject
-              + "' of a mapping has a blank or an empty token, or '>' before its end");
+              + "' of a mapping contains whitespace, an empty token or '>' before the last token");
     }
     return tokens;
   }
@@ -96,7 +93,9 @@ public final class SubjectTransform {
         "subjects '" + pattern + "' cannot be mapped to '" + destination + "': " + reason);
   }
 
-  /** What the literal {@code subject} becomes; null when the pattern does not match it. */
+  /**
+ * Maps a literal subject, or returns null if it does not match the source pattern.
+ */
   public @Nullable String apply(String subject) {
     String[] tokens = subject.split("\\.", -1);
     boolean open = pattern.get(pattern.size() - 1).equals(ANY_REST);
@@ -127,7 +126,9 @@ public final class SubjectTransform {
     return mapped.toString();
   }
 
-  /** A pattern that every subject this leads to matches. */
+  /**
+ * Returns a pattern that matches every subject that this mapping can produce.
+ */
   public String range() {
     var range = new ArrayList<String>();
     destination.forEach(part -> range.add(part.wildcard() == Part.NONE ? part.text() : ANY_TOKEN));

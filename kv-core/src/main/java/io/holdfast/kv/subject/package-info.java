@@ -1,8 +1,9 @@
 /**
- * Subjects, as the settings of buckets name them: the text of a stream's configuration goes in, a
- * mapping from subject to subject comes out.
+ * Wildcard matching and mapping of subjects and keys.
  */
+@Internal
 @NullMarked
 package io.holdfast.kv.subject;
 
+import io.holdfast.kv.Internal;
 import org.jspecify.annotations.NullMarked;

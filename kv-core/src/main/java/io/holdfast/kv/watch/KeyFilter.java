@@ -5,8 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Key filters, prepared for matching many keys: {@code *} stands for one token, a final {@code >}
- * for one or more. Immutable.
+ * Key filters prepared for repeated matching. {@code *} matches one token and a final {@code >} matches one or more. Immutable.
  */
 public final class KeyFilter {
   private static final KeyFilter EVERY_KEY = new KeyFilter(List.of(">"));
@@ -26,31 +25,38 @@ public final class KeyFilter {
   }
 
   /**
-   * Matches the keys that match any of {@code filters}, which have passed {@link
-   * io.holdfast.kv.Names#checkFilter}.
-   */
+ * Creates a filter that matches any of {@code filters}, which must have passed {@link io.holdfast.kv.Names#checkFilter}.
+ */
   public static KeyFilter of(List<String> filters) {
     return filters.size() == 1 && filters.get(0).equals(">")
         ? EVERY_KEY
         : new KeyFilter(List.copyOf(filters));
   }
 
-  /** Matches the keys that match {@code filter}. */
+  /**
+ * Creates a filter from one valid pattern.
+ */
   public static KeyFilter of(String filter) {
     return of(List.of(filter));
   }
 
-  /** The filters it was made from. */
+  /**
+ * Returns the patterns of this filter.
+ */
   public List<String> patterns() {
     return patterns;
   }
 
-  /** Whether every key matches. */
+  /**
+ * Returns whether this filter matches every key.
+ */
   public boolean matchesEveryKey() {
     return everyKey;
   }
 
-  /** Whether {@code key} matches. */
+  /**
+ * Returns whether {@code key} matches any pattern.
+ */
   public boolean matches(String key) {
     if (everyKey) {
       return true;
@@ -63,7 +69,9 @@ public final class KeyFilter {
     return false;
   }
 
-  /** The keys it stands for when it has no wildcard; null when it has one. */
+  /**
+ * Returns the matching keys, or null if any pattern has a wildcard.
+ */
   @Nullable List<String> literals() {
     for (String pattern : patterns) {
       if (!isLiteral(pattern)) {
@@ -73,15 +81,16 @@ public final class KeyFilter {
     return patterns;
   }
 
-  /** Whether {@code pattern} has no wildcard. */
+  /**
+ * Returns whether {@code pattern} has no wildcard.
+ */
   public static boolean isLiteral(String pattern) {
     return literalPrefix(pattern).length() == pattern.length();
   }
 
   /**
-   * The characters of {@code pattern} before its first wildcard; every matching key begins with
-   * them.
-   */
+ * Returns the text before the first wildcard, which is a prefix of every matching key.
+ */
   public static String literalPrefix(String pattern) {
     for (int start = 0; start < pattern.length(); ) {
       int end = tokenEnd(pattern, start);

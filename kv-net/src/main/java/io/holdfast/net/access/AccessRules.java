@@ -10,15 +10,17 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may connect to a server. Immutable.
- *
- * <p>Without a user and a token nobody is asked for a name, and everybody may do everything.
+ * The authentication settings of a server. Immutable. <p>If there are no users and no token, clients connect anonymously and have all permissions.
  */
 public final class AccessRules {
-  /** How long a client may take to introduce itself. */
+  /**
+ * The default authentication timeout.
+ */
   public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** Nobody is asked for a name. */
+  /**
+ * Rules that accept every client without authentication.
+ */
   public static final AccessRules OPEN = new AccessRules(Map.of(), null, false, TIMEOUT);
 
   private final Map<String, User> users;
@@ -47,26 +49,33 @@ public final class AccessRules {
   }
 
   /**
-   * Only these users.
-   *
-   * @throws InvalidArgumentException when there is none, or two have one name
-   */
+ * Creates rules that accept only the given users.
+ * @param users the users, with distinct names
+ * @return the rules
+ * @throws InvalidArgumentException if {@code users} is empty or contains a name twice
+ */
   public static AccessRules ofUsers(Collection<User> users) {
     if (users.isEmpty()) {
       throw new InvalidArgumentException(
-          "the list of users is empty, so nobody could connect: name one, or leave the list out");
+          "the list of users is empty, so no client could connect: add a user or remove the list");
     }
     var byName = new LinkedHashMap<String, User>();
     for (User user : users) {
       if (byName.put(canonical(user.name()), user) != null) {
         throw new InvalidArgumentException(
-            "user '" + user.name() + "' is there twice: remove one, or give it another name");
+            "user '" + user.name() + "' is defined twice: remove or rename one");
       }
     }
     return new AccessRules(byName, null, false, TIMEOUT);
   }
 
-  /** Whoever knows {@code token}, in clear or as a bcrypt hash. */
+  /**
+ * Creates rules that accept any client that presents a token.
+ * @param token the token, in plain text or as a bcrypt hash
+ * @param permissions the permissions of these clients
+ * @return the rules
+ * @throws InvalidArgumentException if the token is empty or a malformed hash
+ */
   public static AccessRules ofToken(String token, Permissions permissions) {
     return new AccessRules(
         Map.of(),
@@ -75,27 +84,39 @@ public final class AccessRules {
         TIMEOUT);
   }
 
-  /** The same, but a user is whoever's name is in the client's TLS certificate. */
+  /**
+ * {@return a copy that identifies users by the names in their TLS client certificates}
+ */
   public AccessRules byCertificate() {
     return new AccessRules(users, tokenHolder, true, timeout);
   }
 
-  /** The same with another time for a client to introduce itself. */
+  /**
+ * Returns a copy with a different authentication timeout.
+ * @param limit how long a client may take to authenticate
+ * @return the new rules
+ */
   public AccessRules timeout(Duration limit) {
     return new AccessRules(users, tokenHolder, byCertificate, limit);
   }
 
-  /** Whether a client has to show anything. */
+  /**
+ * {@return whether clients must authenticate}
+ */
   public boolean requireLogin() {
     return !users.isEmpty() || tokenHolder != null;
   }
 
-  /** Whether an nkey may be shown, so that clients need a nonce to sign. */
+  /**
+ * {@return whether any user has an nkey, in which case clients are sent a nonce to sign}
+ */
   public boolean takeNkeys() {
     return users.values().stream().anyMatch(user -> user.proof() instanceof Proof.Key);
   }
 
-  /** How long a client may take to introduce itself. */
+  /**
+ * {@return how long a client may take to authenticate}
+ */
   public Duration timeout() {
     return timeout;
   }
@@ -108,12 +129,16 @@ public final class AccessRules {
     return tokenHolder;
   }
 
-  /** The user of that name, or null. */
+  /**
+ * Returns the user with this name, or null.
+ */
   @Nullable User user(String name) {
     return users.get(canonical(name));
   }
 
-  /** The first user with one of these names, or null. */
+  /**
+ * Returns the user for the first name that has one, or null.
+ */
   @Nullable User firstOf(List<String> names) {
     for (String name : names) {
       User user = user(name);
@@ -124,12 +149,16 @@ public final class AccessRules {
     return null;
   }
 
-  /** The bcrypt cost that the slowest user's password has; 0: none is slow. */
+  /**
+ * Returns the highest bcrypt cost of any password, or 0 if none is hashed.
+ */
   int slowestCost() {
     return slowestCost;
   }
 
-  /** Whether somebody let in earlier would be let in now, with the same permissions. */
+  /**
+ * Returns whether an authenticated client would still be accepted, with the same permissions.
+ */
   boolean stillAdmit(Identity identity) {
     if (!requireLogin()) {
       return identity.equals(Identity.ANYONE);
@@ -143,7 +172,9 @@ public final class AccessRules {
         : !byCertificate && now.identity().equals(identity);
   }
 
-  /** The same distinguished name can be written in several ways. */
+  /**
+ * Normalizes X.500 distinguished names, which have several equivalent spellings.
+ */
   private static String canonical(String name) {
     if (name.indexOf('=') < 0) {
       return name;

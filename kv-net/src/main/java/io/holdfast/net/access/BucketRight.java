@@ -4,22 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a user may do in a bucket, in one word. Each includes the ones before it.
- *
- * <p>The subjects are those that the key/value interfaces of NATS clients publish to, and those of
- * our extension. A bucket called {@code *} stands for every bucket.
+ * A level of access to a bucket. Each level includes the lower ones. <p>A level grants the subjects that NATS key/value clients and the Holdfast extension publish to. The bucket name {@code *} means all buckets.
  */
 public enum BucketRight {
-  /** Look at it: open, get, watch, list keys, history. */
+  /**
+ * Allows opening the bucket, get, watch, key listing and history.
+ */
   READ,
-  /** Change what is in it: put, create, update, delete, purge, and transactions. */
+  /**
+ * Also allows put, create, update, delete, purge and transactions.
+ */
   WRITE,
-  /** Create, change and remove the bucket itself. */
+  /**
+ * Also allows creating, reconfiguring and deleting the bucket.
+ */
   MANAGE;
 
   private static final String ANY = "*";
 
-  /** What a user with this right may publish to. */
+  /**
+ * Returns the publish subjects that this level grants.
+ */
   List<String> subjects(String bucket) {
     var subjects = new ArrayList<String>();
     addReading(bucket, subjects);
@@ -63,13 +68,15 @@ public enum BucketRight {
     subjects.add("$JS.API.STREAM.DELETE." + stream);
     subjects.add("$JS.API.STREAM.MSG.DELETE." + stream);
     if (bucket.equals(ANY)) {
-      // Lists show every bucket.
+      // These requests reveal every bucket.
       subjects.add("$JS.API.STREAM.NAMES");
       subjects.add("$JS.API.STREAM.LIST");
     }
   }
 
-  /** A token of a subject is a wildcard as a whole or not at all. */
+  /**
+ * A wildcard must be a whole token, so {@code KV_*} would not match.
+ */
   private static String stream(String bucket) {
     return bucket.equals(ANY) ? ANY : "KV_" + bucket;
   }

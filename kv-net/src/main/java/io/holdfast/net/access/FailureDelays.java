@@ -7,9 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * How long a failed login is kept waiting for its answer: nothing for the first few from an address
- * or under a name, then longer and longer. Only failures wait, so nobody can lock others out.
- * Thread-safe: a concurrent map of immutable counts; bounded.
+ * Computes how long to delay the response to a failed login. The first few failures of an address or user name are not delayed; after that the delay grows. Successful logins are never delayed, so an attacker cannot lock out other users. Thread-safe and bounded.
  */
 final class FailureDelays {
   private static final int FREE = 3;
@@ -18,7 +16,9 @@ final class FailureDelays {
   private static final long LONGEST_MILLIS = 1000;
   private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Failures in a row, none of them long after the one before. */
+  /**
+ * The number of recent consecutive failures and the time of the last one.
+ */
   private record Failures(int count, long lastNanos) {}
 
   private final Map<Object, Failures> failures = new ConcurrentHashMap<>();
@@ -28,7 +28,9 @@ final class FailureDelays {
     this.nanos = nanos;
   }
 
-  /** Counts one failure of {@code whose}; how long it has to wait. */
+  /**
+ * Records a failure for an address or user name and returns the delay to apply.
+ */
   Duration failed(Object whose) {
     long now = nanos.getAsLong();
     if (failures.size() >= MOST_REMEMBERED) {
@@ -49,7 +51,9 @@ final class FailureDelays {
     return now - known.lastNanos() > FORGET_NANOS;
   }
 
-  /** Forgetting somebody too early only spares him a wait. */
+  /**
+ * Evicts entries. Evicting one early only skips a delay.
+ */
   private void makeRoom(long now) {
     failures.values().removeIf(known -> isForgotten(known, now));
     if (failures.size() >= MOST_REMEMBERED) {

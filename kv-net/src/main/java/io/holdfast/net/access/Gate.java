@@ -8,14 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets clients in by the {@link AccessRules} of the moment. Thread-safe: the rules are one volatile
- * reference to an immutable value, replaced as a whole; what is counted and remembered is in
- * classes of its own, each of which says how it is shared.
- *
- * <p>Passwords in clear are compared at once. What takes long, bcrypt and signatures, is checked on
- * few threads of the gate's own, in turn by address, so that a flood from one address does not keep
- * others waiting; and a password once proved is recognised without its hash being computed again
- * (guarantee G39).
+ * Authenticates clients against the current {@link AccessRules}. Thread-safe. <p>Plain-text passwords are compared on the calling thread. Bcrypt hashes and signatures are verified on a small thread pool, round-robin by client address, so that a flood from one address does not delay others. Verified passwords are cached to avoid hashing them again (guarantee G39).
  */
 public final class Gate implements AutoCloseable {
   private volatile AccessRules rules;
@@ -25,39 +18,52 @@ public final class Gate implements AutoCloseable {
   private final AtomicInteger refused = new AtomicInteger();
   private final AtomicLong hashWork = new AtomicLong();
 
-  /** A gate with these rules. */
+  /**
+ * Creates an authenticator.
+ * @param rules the initial rules
+ */
   public Gate(AccessRules rules) {
     this.rules = rules;
   }
 
-  /** The rules of this moment. */
+  /**
+ * {@return the current rules}
+ */
   public AccessRules rules() {
     return rules;
   }
 
-  /** Changes the rules for those who come, and for those who are asked about again. */
+  /**
+ * Replaces the rules for future logins and for {@link #mayStay}.
+ * @param changed the new rules
+ */
   public void rules(AccessRules changed) {
     rules = changed;
     proven.forget();
   }
 
-  /** Whether somebody let in earlier may stay. */
+  /**
+ * Checks an authenticated client against the current rules.
+ * @param identity the result of its login
+ * @return whether the client may stay connected
+ */
   public boolean mayStay(Identity identity) {
     return rules.stillAdmit(identity);
   }
 
-  /** How many were refused so far. */
+  /**
+ * {@return the number of rejected logins so far}
+ */
   public int refused() {
     return refused.get();
   }
 
   /**
-   * Decides about one client and tells {@code answer}, once: before this returns, or later on a
-   * thread of the gate's. Never blocks.
-   *
-   * @param waiting whether the client is still there; a check for one that has gone is left out,
-   *     and then {@code answer} is told nothing
-   */
+ * Authenticates a client without blocking.
+ * @param login the credentials that the client presented
+ * @param waiting whether the client is still connected; if not, a queued check is skipped and {@code answer} is not called
+ * @param answer receives the result once, on the calling thread or later on a pool thread
+ */
   public void check(Login login, BooleanSupplier waiting, Consumer<Verdict> answer) {
     AccessRules now = rules;
     Identity known = atOnce(now, login);
@@ -84,7 +90,9 @@ public final class Gate implements AutoCloseable {
     }
   }
 
-  /** Whom no slow check is needed for; null: nobody is known yet. */
+  /**
+ * Returns the identity if it can be established without a slow check, otherwise null.
+ */
   private @Nullable Identity atOnce(AccessRules now, Login login) {
     if (!now.requireLogin()) {
       return Identity.ANYONE;
@@ -109,9 +117,8 @@ public final class Gate implements AutoCloseable {
   }
 
   /**
-   * Where some passwords take time to check, every wrong one and every unknown user does, so that
-   * the time tells nothing.
-   */
+ * If any password is hashed, wrong passwords and unknown users also take the slow path, so that response times reveal nothing.
+ */
   private static boolean takesTime(AccessRules now, Login login) {
     return !login.other()
         && !now.mapCertificates()
@@ -145,7 +152,9 @@ public final class Gate implements AutoCloseable {
     return slow.matches(presented);
   }
 
-  /** The work of all slow checks so far, in rounds of bcrypt. */
+  /**
+ * Returns the total number of bcrypt rounds computed.
+ */
   long hashWork() {
     return hashWork.get();
   }
@@ -166,7 +175,9 @@ public final class Gate implements AutoCloseable {
     return new Verdict.Refused(byAddress.compareTo(byName) > 0 ? byAddress : byName);
   }
 
-  /** Ends the threads; checks that wait are left out. */
+  /**
+ * Stops the thread pool and discards queued checks.
+ */
   @Override
   public void close() {
     slowChecks.close();

@@ -1,15 +1,15 @@
 package io.holdfast.net.access;
 
 /**
- * Who a client has proved to be. Immutable; never prints a secret.
- *
- * @param name of the user, for people; empty: nobody in particular
- * @param permissions what it may do
- * @param proof what it was let in by: as long as the rules hold one that is equal, the client may
- *     stay
+ * An authenticated client. {@code toString} omits secrets.
+ * @param name the user name, or empty for an anonymous client
+ * @param permissions the client's permissions
+ * @param proof the credential that was verified; the client may stay connected while the rules contain an equal one
  */
 public record Identity(String name, Permissions permissions, Proof proof) {
-  /** A client of a server that asks nobody for a name. */
+  /**
+ * The identity of every client of a server without authentication.
+ */
   public static final Identity ANYONE = new Identity("", Permissions.ALL, new Proof.None());
 
   @Override

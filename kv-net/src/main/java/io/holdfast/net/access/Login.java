@@ -4,17 +4,16 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * What a client presented. Immutable; what is absent is empty. Never prints a secret.
- *
- * @param user its name
- * @param password that goes with the name
- * @param token alone, instead of name and password
- * @param nkey its public key
- * @param signature of {@code nonce} by that key, base64
- * @param other it presented something that is not served here, such as a JWT or an account
- * @param nonce that this connection was told in {@code INFO}
- * @param from where it comes from
- * @param certificateNames names in its verified TLS certificate, the most specific ones first
+ * The credentials that a client presented. Missing values are empty. {@code toString} omits secrets.
+ * @param user the user name
+ * @param password the user's password
+ * @param token a token, used instead of a name and password
+ * @param nkey the client's public nkey
+ * @param signature the base64 signature of {@code nonce} by that key
+ * @param other whether the client presented an unsupported credential, such as a JWT or an account
+ * @param nonce the nonce sent to this connection in {@code INFO}
+ * @param from the client's address
+ * @param certificateNames the names in the verified client certificate, most specific first
  */
 public record Login(
     String user,
@@ -26,7 +25,9 @@ public record Login(
     String nonce,
     InetAddress from,
     List<String> certificateNames) {
-  /** Copies the names. */
+  /**
+ * Creates a login with a copy of the certificate names.
+ */
   public Login {
     certificateNames = List.copyOf(certificateNames);
   }

@@ -13,25 +13,23 @@ import java.security.spec.NamedParameterSpec;
 import java.util.Base64;
 
 /**
- * The public part of a user's Ed25519 key, as text {@code U…} (source: the NATS nkeys format).
- * Immutable, compared by its text.
+ * A user's public Ed25519 key in the NATS nkeys format.
+ * @param text the encoded key, which starts with {@code U}
  */
 public record Nkey(String text) {
   private static final int KEY_BYTES = 32;
 
   /**
-   * Checks the text.
-   *
-   * @throws InvalidArgumentException when it is no public key of a user
-   */
+ * Validates the key.
+ * @throws InvalidArgumentException if the text is not a public user key
+ */
   public Nkey {
     NkeyText.decode(text, NkeyText.USER, KEY_BYTES);
   }
 
   /**
-   * Whether {@code signature} (base64, of either alphabet) is this key's, over the characters of
-   * {@code nonce}.
-   */
+ * Verifies this key's signature of {@code nonce}. Accepts standard and URL-safe base64.
+ */
   boolean hasSigned(String nonce, String signature) {
     byte[] signed;
     try {
@@ -47,14 +45,14 @@ public record Nkey(String text) {
       check.update(nonce.getBytes(StandardCharsets.US_ASCII));
       return check.verify(signed);
     } catch (GeneralSecurityException e) {
-      // A key that is no point of the curve, or a signature of another length.
+      // The key is not a point on the curve, or the signature has the wrong length.
       return false;
     }
   }
 
   /**
-   * Its 32 bytes are the point's y, little-endian; the highest bit is x's sign (RFC 8032, 5.1.2).
-   */
+ * Decodes the key: y in little-endian order, with the sign of x in the top bit (RFC 8032, 5.1.2).
+ */
   private PublicKey publicKey() throws GeneralSecurityException {
     byte[] bytes = NkeyText.decode(text, NkeyText.USER, KEY_BYTES);
     boolean odd = (bytes[KEY_BYTES - 1] & 0x80) != 0;

@@ -12,7 +12,9 @@ import java.security.spec.EdECPoint;
 import java.security.spec.NamedParameterSpec;
 import java.util.Arrays;
 
-/** A user's secret Ed25519 key, with which a client proves who it is. Immutable; never printed. */
+/**
+ * A user's private Ed25519 key, used by a client to authenticate. Immutable. {@code toString} omits the key.
+ */
 public final class NkeySeed {
   private static final int SEED_BYTES = 32;
 
@@ -23,15 +25,18 @@ public final class NkeySeed {
   }
 
   /**
-   * The key whose seed {@code text} is, {@code SU…}.
-   *
-   * @throws io.holdfast.kv.InvalidArgumentException when it is none
-   */
+ * Parses a seed.
+ * @param text the encoded seed, which starts with {@code SU}
+ * @return the private key
+ * @throws io.holdfast.kv.InvalidArgumentException if the text is not a user seed
+ */
   public static NkeySeed of(String text) {
     return new NkeySeed(keys(NkeyText.decodeSeed(text, SEED_BYTES)));
   }
 
-  /** The public part. */
+  /**
+ * {@return the matching public key}
+ */
   public Nkey publicKey() {
     EdECPoint point = ((EdECPublicKey) keys.getPublic()).getPoint();
     var little = new byte[SEED_BYTES];
@@ -45,7 +50,11 @@ public final class NkeySeed {
     return new Nkey(NkeyText.encode(little));
   }
 
-  /** Signs {@code content}. */
+  /**
+ * Signs data with this key.
+ * @param content the data to sign
+ * @return the Ed25519 signature
+ */
   public byte[] sign(byte[] content) {
     try {
       var signing = Signature.getInstance("Ed25519");
@@ -57,7 +66,9 @@ public final class NkeySeed {
     }
   }
 
-  /** The JDK makes a key pair out of 32 random bytes: the seed, here. */
+  /**
+ * Derives the key pair by giving the seed to the JDK's generator as its 32 random bytes.
+ */
   private static KeyPair keys(byte[] seed) {
     try {
       var generator = KeyPairGenerator.getInstance("Ed25519");
@@ -70,11 +81,13 @@ public final class NkeySeed {
     }
   }
 
-  /** Another JDK might use its random bytes in another way. */
+  /**
+ * Guards against a JDK whose generator uses the random bytes differently.
+ */
   private static void requireSame(KeyPair keys, byte[] seed) throws GeneralSecurityException {
     byte[] used = ((EdECPrivateKey) keys.getPrivate()).getBytes().orElse(new byte[0]);
     if (!Arrays.equals(used, seed)) {
-      throw new InvalidKeyException("the key is not the one of the seed");
+      throw new InvalidKeyException("the generated key does not match the seed");
     }
   }
 
@@ -95,7 +108,7 @@ public final class NkeySeed {
     public void nextBytes(byte[] bytes) {
       if (bytes.length != seed.length) {
         throw new IllegalStateException(
-            "a key is made of " + bytes.length + " bytes here, expected " + seed.length);
+            "the key generator requested " + bytes.length + " bytes, expected " + seed.length);
       }
       System.arraycopy(seed, 0, bytes, 0, seed.length);
       Arrays.fill(seed, (byte) 0);

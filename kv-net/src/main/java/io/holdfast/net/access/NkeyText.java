@@ -4,41 +4,50 @@ import io.holdfast.kv.InvalidArgumentException;
 import java.util.Arrays;
 
 /**
- * Keys as text (source: the NATS nkeys format): base32 without padding of a prefix, the key and a
- * CRC-16/XMODEM, little-endian.
+ * Encodes and decodes the NATS nkeys format: unpadded base32 of a prefix, the key and a little-endian CRC-16/XMODEM.
  */
 final class NkeyText {
-  /** What the prefix of a user's public key is: "U". */
+  /**
+ * The prefix of a public user key, which encodes as "U".
+ */
   static final int USER = 20 << 3;
 
-  /** What the prefix of a seed begins with: "S". */
+  /**
+ * The first five bits of a seed, which encode as "S".
+ */
   private static final int SEED = 18 << 3;
 
   private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
   private NkeyText() {}
 
-  /** The key in {@code text}, which must have that prefix. */
+  /**
+ * Decodes a key that must have the given prefix.
+ */
   static byte[] decode(String text, int prefix, int keyBytes) {
     byte[] raw = checked(text, keyBytes + 3);
     if ((raw[0] & 0xff) != prefix) {
-      throw wrong("it is no user's public key, which begins with U");
+      throw wrong("expected a public user key, which starts with U");
     }
     return Arrays.copyOfRange(raw, 1, raw.length - 2);
   }
 
-  /** The seed in {@code text}, which must be a user's. */
+  /**
+ * Decodes a user seed.
+ */
   static byte[] decodeSeed(String text, int seedBytes) {
     byte[] raw = checked(text, seedBytes + 4);
-    // The kind of key follows the five bits that say that it is a seed.
+    // The key type follows the five-bit seed prefix.
     int kind = ((raw[0] & 0x07) << 5) | ((raw[1] & 0xff) >> 3);
     if ((raw[0] & 0xf8) != SEED || kind != USER) {
-      throw wrong("it is no user's seed, which begins with SU");
+      throw wrong("expected a user seed, which starts with SU");
     }
     return Arrays.copyOfRange(raw, 2, raw.length - 2);
   }
 
-  /** The text of a user's public key. */
+  /**
+ * Encodes a public user key.
+ */
   static String encode(byte[] key) {
     var raw = new byte[key.length + 3];
     raw[0] = (byte) USER;
@@ -52,7 +61,7 @@ final class NkeyText {
   private static byte[] checked(String text, int length) {
     byte[] raw = fromBase32(text);
     if (text.length() != (length * 8 + 4) / 5) {
-      throw wrong("it has " + text.length() + " characters, which is not the length of one");
+      throw wrong("it has " + text.length() + " characters, which is the wrong length");
     }
     int crc = (raw[length - 2] & 0xff) | ((raw[length - 1] & 0xff) << 8);
     if (crc != crc(raw, length - 2)) {
@@ -61,9 +70,11 @@ final class NkeyText {
     return raw;
   }
 
-  /** Says nothing of the text itself, which may be a secret. */
+  /**
+ * The message omits the input, which may be a secret.
+ */
   private static InvalidArgumentException wrong(String what) {
-    return new InvalidArgumentException("an nkey cannot be read: " + what);
+    return new InvalidArgumentException("invalid nkey: " + what);
   }
 
   private static String base32(byte[] raw) {
@@ -92,7 +103,7 @@ final class NkeyText {
     for (int i = 0; i < text.length(); i++) {
       int value = ALPHABET.indexOf(text.charAt(i));
       if (value < 0) {
-        throw wrong("a character is none of A to Z and 2 to 7");
+        throw wrong("only the characters A to Z and 2 to 7 are allowed");
       }
       bits = (bits << 5) | value;
       held += 5;
@@ -104,7 +115,9 @@ final class NkeyText {
     return raw;
   }
 
-  /** CRC-16/XMODEM: polynomial 0x1021, beginning with 0. */
+  /**
+ * Computes CRC-16/XMODEM: polynomial 0x1021, initial value 0.
+ */
   private static int crc(byte[] bytes, int length) {
     int crc = 0;
     for (int i = 0; i < length; i++) {

@@ -6,42 +6,52 @@ import java.util.ArrayList;
 import java.util.Map;
 
 /**
- * What a user may do. Immutable.
- *
- * @param publish subjects it may publish to
- * @param subscribe subjects it may subscribe to
- * @param ownInboxes whether it may subscribe to inboxes, {@code _INBOX.<id>…}, but only when it
- *     names one: a wildcard in place of the id would show it what others are answered
+ * The subjects that a user may publish and subscribe to.
+ * @param publish the rules for publishing
+ * @param subscribe the rules for subscribing
+ * @param ownInboxes whether the user may also subscribe to {@code _INBOX.<id>…} with a literal id; a wildcard id would expose replies to other clients
  */
 public record Permissions(SubjectRules publish, SubjectRules subscribe, boolean ownInboxes) {
-  /** Everything. */
+  /**
+ * Permissions without restrictions.
+ */
   public static final Permissions ALL = new Permissions(SubjectRules.ALL, SubjectRules.ALL, false);
 
   private static final String INBOX = "_INBOX.";
   private static final String TRANSACTIONS = "$HOLDFAST.API.TXN.";
 
-  /** Rights in buckets, and nothing else; a bucket called {@code *} stands for all of them. */
+  /**
+ * Creates permissions that grant only access to buckets.
+ * @param rights the access level by bucket name; {@code *} means all buckets
+ * @return the permissions
+ */
   public static Permissions ofBuckets(Map<String, BucketRight> rights) {
     return new Permissions(SubjectRules.NONE, SubjectRules.NONE, false).and(rights);
   }
 
-  /** These and rights in buckets. */
+  /**
+ * Returns a copy that also grants access to buckets.
+ * @param rights the access level by bucket name; {@code *} means all buckets
+ * @return the combined permissions
+ */
   public Permissions and(Map<String, BucketRight> rights) {
     var subjects = new ArrayList<String>();
     rights.forEach((bucket, right) -> subjects.addAll(right.subjects(bucket)));
     return new Permissions(publish.and(subjects), subscribe, ownInboxes || !rights.isEmpty());
   }
 
-  /** Whether nothing is forbidden. */
+  /**
+ * {@return whether there are no restrictions}
+ */
   public boolean isAll() {
     return publish.isAll() && subscribe.isAll();
   }
 
   /**
-   * Whether it may publish to {@code subject}. A subject of the domain form ({@code
-   * $JS.<domain>.API.…}) must be permitted by its plain form, too, so that a denial cannot be gone
-   * round.
-   */
+ * Checks a publish. A subject with a domain ({@code $JS.<domain>.API.…}) must also be allowed without it, so that a domain cannot bypass a deny rule.
+ * @param subject a literal subject
+ * @return whether the user may publish to it
+ */
   public boolean mayPublish(String subject) {
     if (!publish.permit(subject)) {
       return false;
@@ -50,12 +60,20 @@ public record Permissions(SubjectRules publish, SubjectRules subscribe, boolean 
     return plain.equals(subject) || publish.permit(plain);
   }
 
-  /** Whether it may publish to everything that {@code pattern} matches. */
+  /**
+ * Checks publishing to a set of subjects.
+ * @param pattern a subject that may contain wildcards
+ * @return whether the user may publish to every matching subject
+ */
   public boolean mayPublishAll(String pattern) {
     return publish.permitPattern(pattern) && !publish.takesOutOf(pattern);
   }
 
-  /** Whether it may subscribe to {@code pattern}. */
+  /**
+ * Checks a subscription.
+ * @param pattern a subject that may contain wildcards
+ * @return whether the user may subscribe to it
+ */
   public boolean maySubscribe(String pattern) {
     return subscribe.permitPattern(pattern) || (ownInboxes && namesOneInbox(pattern));
   }
@@ -69,13 +87,21 @@ public record Permissions(SubjectRules publish, SubjectRules subscribe, boolean 
     return Subjects.isLiteral(id);
   }
 
-  /** Whether messages that {@code pattern} matches have to be asked for one by one. */
+  /**
+ * Determines whether a subscription may match denied messages.
+ * @param pattern the subscription's subject
+ * @return whether each message must be checked with {@link #mayReceive}
+ */
   public boolean filters(String pattern) {
     return !subscribe.deny().isEmpty()
         && (subscribe.takesOutOf(pattern) || Subjects.overlap(pattern, TRANSACTIONS + "*"));
   }
 
-  /** Whether a message to {@code subject} may reach it. */
+  /**
+ * Checks a delivery against the deny rules.
+ * @param subject the message's subject
+ * @return whether the user may receive the message
+ */
   public boolean mayReceive(String subject) {
     // The body of a transaction may carry a value for any key of its bucket.
     if (subject.startsWith(TRANSACTIONS)

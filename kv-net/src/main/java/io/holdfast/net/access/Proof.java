@@ -1,16 +1,28 @@
 package io.holdfast.net.access;
 
-/** What a client has to show to be a user. Immutable; compared by content; never prints itself. */
+/**
+ * The credential that authenticates a user. Immutable and compared by value. {@code toString} omits secrets.
+ */
 public sealed interface Proof {
-  /** Nothing. */
+  /**
+ * No credential.
+ */
   record None() implements Proof {}
 
-  /** A password or token. */
+  /**
+ * A password or token.
+ * @param secret the expected value
+ */
   record Password(Secret secret) implements Proof {}
 
-  /** A signature by the key of which this is the public part. */
+  /**
+ * A signature made with an nkey.
+ * @param key the public key that verifies it
+ */
   record Key(Nkey key) implements Proof {}
 
-  /** A TLS certificate that carries the user's name. */
+  /**
+ * A TLS client certificate that contains the user's name.
+ */
   record Certificate() implements Proof {}
 }

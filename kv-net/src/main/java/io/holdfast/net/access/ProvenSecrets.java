@@ -10,9 +10,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Recognises passwords that passed their slow check before, so that all clients of a restarted
- * application do not wait for one hash after another. What it keeps is a digest under a key that
- * exists only in this process. Thread-safe: a concurrent set; bounded.
+ * Caches passwords that passed a bcrypt check, so that the connections of a restarted application do not each wait for a hash. Stores only HMACs under a random in-memory key. Thread-safe and bounded.
  */
 final class ProvenSecrets {
   private static final int MOST = 1024;
@@ -50,7 +48,7 @@ final class ProvenSecrets {
       mac.update((byte) 0);
       return Bytes.wrap(mac.doFinal(presented.getBytes(StandardCharsets.UTF_8)));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM has no " + MAC, e);
+      throw new IllegalStateException("this JVM does not support " + MAC, e);
     }
   }
 }

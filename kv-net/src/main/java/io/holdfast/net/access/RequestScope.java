@@ -11,9 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a message to the server itself asks for beyond its subject: the subject that the answer goes
- * to, and what its body or headers name. So a right in one bucket never reaches what is in another
- * (guarantee G40). To be asked only about users to whom something is forbidden.
+ * Authorizes the parts of a server request other than its subject: the reply subject, and the subjects and streams named in its body or headers. This prevents access to one bucket from reaching another (guarantee G40). Only restricted users need this check.
  */
 public final class RequestScope {
   private static final String API = "$JS.API.";
@@ -23,14 +21,19 @@ public final class RequestScope {
 
   private RequestScope() {}
 
-  /** The {@code -ERR} text for what {@code user} may not ask; null: it may. */
+  /**
+ * Checks a request.
+ * @param user the sender's permissions
+ * @param message the request
+ * @return the {@code -ERR} text if the request is forbidden, otherwise null
+ */
   public static @Nullable String violation(Permissions user, Message message) {
     String subject = DomainSubject.withoutDomain(message.subject());
     String replyTo = message.replyTo();
     boolean ours =
         subject.startsWith(API) || subject.startsWith(KEYS) || subject.startsWith(EXTENSION);
     if (replyTo != null && (replyTo.startsWith(ACKS) || (ours && !user.maySubscribe(replyTo)))) {
-      // The server would be made to speak to others in its own name.
+      // Otherwise the user could make the server publish to other clients' subjects.
       return "Permissions Violation for Publish with Reply of \"" + replyTo + "\"";
     }
     return !ours || permits(user, subject, message)
@@ -52,13 +55,17 @@ public final class RequestScope {
     return true;
   }
 
-  /** The first two tokens of a key's subject. */
+  /**
+ * Returns the {@code $KV.<bucket>} part of a subject.
+ */
   private static String bucketOf(String subject) {
     int end = subject.indexOf('.', KEYS.length());
     return end < 0 ? subject : subject.substring(0, end);
   }
 
-  /** Such a message removes every other key. */
+  /**
+ * Returns whether the message would remove all other keys of the bucket.
+ */
   private static boolean rollsUpAll(Message message) {
     return !message.headers().isEmpty()
         && Headers.ofBlock(message.headers())
@@ -67,7 +74,9 @@ public final class RequestScope {
             .orElse(false);
   }
 
-  /** Entries go only where the user may listen. */
+  /**
+ * A consumer may deliver only to a subject that the user may subscribe to.
+ */
   private static boolean permitsDelivery(Permissions user, Map<String, Object> body) {
     return !(body.get("config") instanceof Map<?, ?> config)
         || !(config.get("deliver_subject") instanceof String target)
@@ -102,7 +111,9 @@ public final class RequestScope {
     return value instanceof List<?> list ? list : List.of();
   }
 
-  /** What cannot be read here cannot be read by who answers, either, and is refused there. */
+  /**
+ * Treats malformed JSON as empty, because the service that handles the request rejects it.
+ */
   private static Map<String, Object> body(Message message) {
     if (message.payload().isEmpty()) {
       return Map.of();

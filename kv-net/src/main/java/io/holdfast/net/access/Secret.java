@@ -9,11 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A password or token as a configuration has it: in clear, or as a bcrypt hash ({@code $2a$},
- * {@code $2b$} or {@code $2y$}). Immutable; compared by content; never printed.
+ * A configured password or token, in plain text or as a bcrypt hash ({@code $2a$}, {@code $2b$} or {@code $2y$}). Immutable and compared by value. {@code toString} omits the secret.
  */
 public final class Secret {
-  /** Of a longer password bcrypt looks only at the beginning; every implementation does. */
+  /**
+ * Bcrypt ignores input beyond this length.
+ */
   private static final int BCRYPT_BYTES = 72;
 
   private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");
@@ -30,14 +31,14 @@ public final class Secret {
   }
 
   /**
-   * The secret that {@code configured} stands for.
-   *
-   * @throws InvalidArgumentException when it is empty, or looks like a hash and is none that can be
-   *     checked in time
-   */
+ * Parses a configured secret.
+ * @param configured plain text, or a bcrypt hash if it starts with {@code $2}
+ * @return the secret
+ * @throws InvalidArgumentException if it is empty, a malformed hash, or a hash with a cost outside 4 to 16
+ */
   public static Secret of(String configured) {
     if (configured.isEmpty()) {
-      throw new InvalidArgumentException("a password or token is empty: give one, or remove it");
+      throw new InvalidArgumentException("a password or token is empty: set a value or remove the setting");
     }
     if (!configured.startsWith("$2")) {
       return new Secret(configured, 0);
@@ -45,8 +46,7 @@ public final class Secret {
     Matcher hash = BCRYPT.matcher(configured);
     if (!hash.matches()) {
       throw new InvalidArgumentException(
-          "a password begins with '$2' like a bcrypt hash, but is no complete one of the form"
-              + " $2a$, $2b$ or $2y$, cost, $ and 53 characters: copy the whole hash, in quotes");
+          "a password starts with '$2' but is not a complete bcrypt hash ($2a$, $2b$ or $2y$, the cost, $ and 53 characters): copy the whole hash, in quotes");
     }
     int cost = Integer.parseInt(hash.group(1));
     if (cost < 4 || cost > LARGEST_COST) {
@@ -55,17 +55,17 @@ public final class Secret {
               + cost
               + "; expected 4 to "
               + LARGEST_COST
-              + ", since a login must end within seconds: make a new hash with cost 11");
+              + " so that logins finish within seconds: create a new hash with cost 11");
     }
     return new Secret(configured, cost);
   }
 
   /**
-   * A hash of {@code password} to be configured in its place. Takes a tenth of a second or so.
-   *
-   * @throws InvalidArgumentException when it is empty, or longer than 72 bytes, since bcrypt looks
-   *     at no more
-   */
+ * Hashes a password for use in a configuration. Takes about 100 ms.
+ * @param password the plain-text password
+ * @return its bcrypt hash
+ * @throws InvalidArgumentException if the password is empty or exceeds bcrypt's limit of 72 bytes
+ */
   public static String hashOf(String password) {
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
     if (bytes.length == 0 || bytes.length > BCRYPT_BYTES) {
@@ -79,23 +79,31 @@ public final class Secret {
     return new String(BCrypt.withDefaults().hash(USUAL_COST, bytes), StandardCharsets.US_ASCII);
   }
 
-  /** One that nobody knows, and that takes as long to check as others of that cost. */
+  /**
+ * Returns a hash with no known password that takes as long to verify as a real one.
+ */
   static Secret decoy(int cost) {
     String digits = cost < 10 ? "0" + cost : Integer.toString(cost);
     return new Secret("$2a$" + digits + "$" + ".".repeat(SALT_AND_HASH), cost);
   }
 
-  /** Whether it takes long to check: then it must not be done on an event loop. */
+  /**
+ * Returns whether verification is too slow to run on an event loop.
+ */
   boolean isSlow() {
     return cost > 0;
   }
 
-  /** How slow: the work doubles with each; 0: not slow. */
+  /**
+ * Returns the bcrypt cost, or 0 for plain text.
+ */
   int cost() {
     return cost;
   }
 
-  /** Whether {@code presented} is it. Takes the same time whatever is wrong with it. */
+  /**
+ * Compares {@code presented} with this secret in constant time.
+ */
   boolean matches(String presented) {
     byte[] given = presented.getBytes(StandardCharsets.UTF_8);
     byte[] known = configured.getBytes(StandardCharsets.UTF_8);
@@ -106,7 +114,9 @@ public final class Secret {
     return BCrypt.verifyer().verify(looked, known).verified;
   }
 
-  /** What is configured, to derive other things from; not to be shown. */
+  /**
+ * Returns the configured text as input for a digest. Never log it.
+ */
   byte[] bytes() {
     return configured.getBytes(StandardCharsets.UTF_8);
   }
@@ -123,6 +133,6 @@ public final class Secret {
 
   @Override
   public String toString() {
-    return cost == 0 ? "Secret[in clear]" : "Secret[bcrypt, cost " + cost + "]";
+    return cost == 0 ? "Secret[plain text]" : "Secret[bcrypt, cost " + cost + "]";
   }
 }

@@ -13,11 +13,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs checks that take long on few threads, one from each address in turn; who has many waiting
- * waits for itself. Bounded. Guarded by its own monitor, which is never held while a check runs.
+ * Runs expensive login checks on a small thread pool, round-robin by client address. The queues are bounded and guarded by this object's monitor, which is not held while a check runs.
  */
 final class SlowChecks implements AutoCloseable {
-  /** What one address may have waiting: a pool of connections of one client logs in at once. */
+  /**
+ * Large enough for a client's whole connection pool to log in at once.
+ */
   static final int MOST_OF_ONE = 64;
 
   private static final int MOST_IN_ALL = 1024;
@@ -41,7 +42,9 @@ final class SlowChecks implements AutoCloseable {
     return thread;
   }
 
-  /** Runs {@code check} later; false when too many wait already, and then it does not. */
+  /**
+ * Queues a check. Returns false if the queue is full or the executor is closed.
+ */
   boolean offer(InetAddress from, Runnable check) {
     synchronized (this) {
       Queue<Runnable> own = waiting.computeIfAbsent(from, absent -> new ArrayDeque<>());
@@ -55,7 +58,7 @@ final class SlowChecks implements AutoCloseable {
       count++;
     }
     try {
-      // One turn for each check that waits: so the pool's own queue is bounded, too.
+      // One pool task per queued check keeps the pool's own queue bounded.
       threads.execute(this::takeTurn);
       return true;
     } catch (RejectedExecutionException closed) {
@@ -82,7 +85,7 @@ final class SlowChecks implements AutoCloseable {
     Runnable next = own.poll();
     count--;
     if (!own.isEmpty()) {
-      // Back to the end of the line.
+      // Reinserting moves this address behind the others.
       waiting.put(from, own);
     }
     return next;

@@ -6,21 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which subjects are allowed: those that a pattern of {@code allow} matches and none of {@code
- * deny} does. Immutable.
+ * Allow and deny lists for subjects. A subject is permitted if it matches an allow pattern and no deny pattern.
+ * @param allow the allowed patterns
+ * @param deny the denied patterns
  */
 public record SubjectRules(List<String> allow, List<String> deny) {
-  /** Everything. */
+  /**
+ * Rules that permit every subject.
+ */
   public static final SubjectRules ALL = new SubjectRules(List.of(">"), List.of());
 
-  /** Nothing. */
+  /**
+ * Rules that permit no subject.
+ */
   public static final SubjectRules NONE = new SubjectRules(List.of(), List.of());
 
   /**
-   * Checks the patterns.
-   *
-   * @throws InvalidArgumentException naming one that is none
-   */
+ * Copies and validates the patterns.
+ * @throws InvalidArgumentException if a pattern is malformed
+ */
   public SubjectRules {
     allow = List.copyOf(allow);
     deny = List.copyOf(deny);
@@ -33,24 +37,27 @@ public record SubjectRules(List<String> allow, List<String> deny) {
       throw new InvalidArgumentException(
           "permission '"
               + pattern
-              + "' is no subject: expected tokens joined by dots, '*' for one whole token, '>' for"
-              + " all that follow");
+              + "' is not a valid subject: expected tokens separated by dots, with '*' for one token or a final '>' for the rest");
     }
   }
 
-  /** These and {@code more}. */
+  /**
+ * Returns a copy with additional allow patterns.
+ */
   SubjectRules and(List<String> more) {
     var all = new ArrayList<>(allow);
     all.addAll(more);
     return new SubjectRules(all, deny);
   }
 
-  /** Whether nothing is forbidden. */
+  
   boolean isAll() {
     return deny.isEmpty() && allow.contains(">");
   }
 
-  /** Whether the literal {@code subject} is allowed. */
+  /**
+ * Returns whether a literal subject is permitted.
+ */
   boolean permit(String subject) {
     return anyMatches(allow, subject) && !anyMatches(deny, subject);
   }
@@ -65,10 +72,8 @@ public record SubjectRules(List<String> allow, List<String> deny) {
   }
 
   /**
-   * Whether {@code pattern} may be asked for: every subject that it matches is allowed, or is so
-   * but for some that {@code deny} takes out again, which then have to be kept back one by one
-   * ({@link #takesOutOf}).
-   */
+ * Returns whether an allow rule covers {@code pattern} and no deny rule covers all of it. If it is partly denied ({@link #takesOutOf}), the caller must filter individual messages.
+ */
   boolean permitPattern(String pattern) {
     for (String allowed : allow) {
       if (Subjects.covers(allowed, pattern)) {
@@ -78,7 +83,9 @@ public record SubjectRules(List<String> allow, List<String> deny) {
     return false;
   }
 
-  /** Whether some subject that {@code pattern} matches is denied. */
+  /**
+ * Returns whether any subject that matches {@code pattern} is denied.
+ */
   boolean takesOutOf(String pattern) {
     return deny.stream().anyMatch(denied -> Subjects.overlap(denied, pattern));
   }

@@ -2,17 +2,19 @@ package io.holdfast.net.access;
 
 import java.time.Duration;
 
-/** What became of a {@link Login}. */
+/**
+ * The result of authenticating a {@link Login}.
+ */
 public sealed interface Verdict {
-  /** The client is who it says. */
+  /**
+ * Authentication succeeded.
+ * @param identity the authenticated client
+ */
   record Admitted(Identity identity) implements Verdict {}
 
   /**
-   * It is not, or it is not known to be. All refusals look alike to the client, so that it cannot
-   * tell an unknown user from a wrong password (guarantee G39).
-   *
-   * @param toldAfter how long the client is kept waiting for it; grows with the failures of its
-   *     address and of the user it names
-   */
+ * Authentication failed. The client cannot distinguish an unknown user from a wrong password (guarantee G39).
+ * @param toldAfter how long to delay the response; grows with repeated failures of the address or user name
+ */
   record Refused(Duration toldAfter) implements Verdict {}
 }

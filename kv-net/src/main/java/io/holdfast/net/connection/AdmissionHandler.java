@@ -17,13 +17,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets no frame through before the client has shown who it is (guarantee G38). While that is looked
- * into nothing more is read; what came in together with {@code CONNECT} is held back. Confined to
- * the connection's event loop.
+ * Blocks all frames until the client has authenticated (guarantee G38). During the check, reading pauses and frames that arrived with {@code CONNECT} are buffered. Confined to the connection's event loop.
  */
 final class AdmissionHandler extends ChannelInboundHandlerAdapter {
   private enum State {
-    /** Nothing but {@code CONNECT} may come. */
+    /**
+ * Only {@code CONNECT} is accepted.
+ */
     AWAITED,
     CHECKING,
     ADMITTED,
@@ -43,7 +43,9 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
   private State state = State.AWAITED;
   private @Nullable Future<?> deadline;
 
-  /** {@code limit}: how long the client may take to be admitted. */
+  /**
+ * Creates a handler that disconnects the client unless it authenticates within {@code limit}.
+ */
   AdmissionHandler(
       Connection connection,
       Gate gate,
@@ -124,7 +126,9 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Until there is another {@code CONNECT} among them, which has to be looked into first. */
+  /**
+ * Forwards buffered frames, stopping at another {@code CONNECT}, which needs its own check.
+ */
   private void passHeld(ChannelHandlerContext ctx) {
     while (state == State.ADMITTED) {
       ClientFrame next = held.poll();

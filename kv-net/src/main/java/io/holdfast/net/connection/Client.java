@@ -3,11 +3,8 @@ package io.holdfast.net.connection;
 import java.net.InetAddress;
 
 /**
- * One connected client, and what it was told when it came. Immutable.
- *
- * @param connection the way to it
- * @param from where it comes from
- * @param loginRequired whether it has to show who it is
- * @param nonce it may sign to show that; empty: none
+ * A connected client and the authentication settings announced to it.
+ * @param from the client's address
+ * @param nonce the challenge for nkey authentication, or empty
  */
 record Client(Connection connection, InetAddress from, boolean loginRequired, String nonce) {}

@@ -13,8 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The clients of a server, and what all of them are told. Thread-safe: concurrent collections, and
- * one volatile reference to an immutable list; what concerns one client happens on its event loop.
+ * Tracks a server's clients and broadcasts {@code INFO} updates to them. Thread-safe; work for each client runs on its event loop.
  */
 public final class Clients {
   private static final String REFUSAL = "Authorization Violation";
@@ -24,7 +23,9 @@ public final class Clients {
   private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
   private volatile List<String> alternatives = List.of();
 
-  /** None yet; each is told what {@code greeting} says. */
+  /**
+ * Creates an empty registry that builds {@code INFO} frames with {@code greeting}.
+ */
   public Clients(Greeting greeting) {
     this.greeting = greeting;
   }
@@ -40,18 +41,24 @@ public final class Clients {
     }
   }
 
-  /** How many are connected now. */
+  /**
+ * Returns the number of connected clients.
+ */
   public int count() {
     return all.size();
   }
 
-  /** Whether {@code client}, which is counted already, is one too many. */
+  /**
+ * Returns whether a connection limit is exceeded. {@code client} must already be registered.
+ */
   boolean isTooMany(Client client, ConnectionLimits limits) {
     return all.size() > limits.maxConnections()
         || perAddress.getOrDefault(client.from(), 0) > limits.maxPerAddress();
   }
 
-  /** Tells {@code client} of the server. On its event loop only. */
+  /**
+ * Sends the initial {@code INFO}. Must run on the client's event loop.
+ */
   void greet(Client client) {
     tell(client, false);
     client.connection().flush();
@@ -71,7 +78,9 @@ public final class Clients {
                     lameDuck)));
   }
 
-  /** Tells everybody, now and later, where else the same is served, {@code host:port}. */
+  /**
+ * Advertises other servers ({@code host:port}) to current and future clients.
+ */
   public void alternatives(List<String> addresses) {
     alternatives = List.copyOf(addresses);
     for (Client client : all) {
@@ -79,21 +88,27 @@ public final class Clients {
     }
   }
 
-  /** Older clients do not expect a further {@code INFO}, and nobody does before it said CONNECT. */
+  /**
+ * Only clients that declared protocol 1 in {@code CONNECT} accept {@code INFO} updates.
+ */
   private void tellIfItListens(Client client, boolean lameDuck) {
     if (client.connection().options().protocol() >= 1) {
       tell(client, lameDuck);
     }
   }
 
-  /** Closes the connections of those whom {@code gate} would not let in any more. */
+  /**
+ * Disconnects the clients that the current rules of {@code gate} no longer accept.
+ */
   public void recheck(Gate gate) {
     for (Client client : all) {
       client.connection().execute(() -> recheck(client, gate));
     }
   }
 
-  /** Who is not known yet is looked at when that is decided. */
+  /**
+ * Skips a client that is still authenticating; it is checked when its login completes.
+ */
   private static void recheck(Client client, Gate gate) {
     Identity identity = client.connection().identity();
     if (identity != null && !gate.mayStay(identity)) {
@@ -101,7 +116,9 @@ public final class Clients {
     }
   }
 
-  /** Tells everybody to go elsewhere ({@code INFO} with {@code ldm}); nobody is sent away yet. */
+  /**
+ * Announces lame duck mode, which asks clients to reconnect elsewhere. Closes no connection.
+ */
   public void warnAll() {
     for (Client client : all) {
       client.connection().execute(() -> tellIfItListens(client, true));
@@ -109,9 +126,8 @@ public final class Clients {
   }
 
   /**
-   * Closes one connection after another, at an even pace. Blocks for about {@code spread}, less
-   * when everybody goes by itself.
-   */
+ * Closes the connections evenly over {@code spread}. Blocks until then, or until all clients have left.
+ */
   public void dismissGradually(Duration spread) throws InterruptedException {
     List<Client> going = new ArrayList<>(all);
     long began = System.nanoTime();
@@ -125,9 +141,8 @@ public final class Clients {
   }
 
   /**
-   * Tells every client to go elsewhere and closes its connection. Waits until all are told, but not
-   * longer than {@code atMost}.
-   */
+ * Announces lame duck mode and closes all connections. Waits up to {@code atMost} for the announcements to be sent.
+ */
   public void dismissAll(Duration atMost) {
     var farewells = new ArrayList<Future<?>>();
     for (Client client : all) {

@@ -8,15 +8,16 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 
-/** Reads what a {@code CONNECT} shows of who the client is. */
+/**
+ * Extracts the credentials from a {@code CONNECT} frame.
+ */
 final class ConnectLogin {
   private ConnectLogin() {}
 
   /**
-   * The login in {@code json}; of a field that is no text it has none.
-   *
-   * @throws IOException when it is not a JSON object
-   */
+ * Parses the credentials, ignoring fields that are not strings.
+ * @throws IOException if {@code json} is not a JSON object
+ */
   static Login read(Bytes json, String nonce, InetAddress from, List<String> certificateNames)
       throws IOException {
     Map<String, Object> fields = json.isEmpty() ? Map.of() : JSON.std.mapFrom(json.toArray());

@@ -7,8 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client asked for in {@code CONNECT}. Immutable. A field that is absent has the default of
- * an empty {@code CONNECT}: verbose, pedantic and echo are true, the rest is off.
+ * The options of a {@code CONNECT} frame. Verbose, pedantic and echo default to true; the others are off by default.
  */
 record ConnectOptions(
     boolean verbose,
@@ -17,21 +16,22 @@ record ConnectOptions(
     boolean headers,
     boolean noResponders,
     int protocol) {
-  /** Those of a client that has not said {@code CONNECT}. */
+  /**
+ * The options that apply before {@code CONNECT}.
+ */
   static final ConnectOptions DEFAULT = new ConnectOptions(true, true, true, false, false, 0);
 
   /**
-   * Reads the JSON of a {@code CONNECT}; unknown fields are ignored.
-   *
-   * @throws IOException when it is not a JSON object
-   */
+ * Parses the options, ignoring unknown fields.
+ * @throws IOException if {@code json} is not a JSON object
+ */
   static ConnectOptions parse(Bytes json) throws IOException {
     if (json.isEmpty()) {
       return DEFAULT;
     }
     @Nullable Map<String, Object> fields = JSON.std.mapFrom(json.toArray());
     if (fields == null) {
-      throw new IOException("CONNECT carries null instead of a JSON object");
+      throw new IOException("CONNECT contains null instead of a JSON object");
     }
     return new ConnectOptions(
         flag(fields, "verbose", true),

@@ -19,14 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way out to one client. Thread-safe: what comes from other threads goes through a mailbox to
- * the connection's event loop, in order, with one hand-over per burst; each burst is flushed once.
- *
- * <p>Bounded (guarantees G24, G35): a client whose backlog passes the limit is disconnected, and
- * nobody waits for it.
+ * The outbound side of a client connection. Thread-safe: calls from other threads reach the event loop in order through a mailbox, with one wake-up and one flush per batch. <p>Senders never block. A client whose backlog exceeds the limit is disconnected (guarantees G24, G35).
  */
-// Netty's futures of single writes are not looked at: a write that fails closes the channel, and
-// that is seen.
+// Write futures can be ignored because a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Connection {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
@@ -47,7 +42,9 @@ final class Connection {
   private volatile boolean gone;
   private boolean flushScheduled;
 
-  /** {@code whenSlow} runs on the event loop when the client is given up for its backlog. */
+  /**
+ * {@code whenSlow} runs on the event loop if the client is disconnected for reading too slowly.
+ */
   Connection(int id, Channel channel, long maxPendingBytes, Runnable whenSlow) {
     this.id = id;
     this.channel = channel;
@@ -78,7 +75,9 @@ final class Connection {
     options = agreed;
   }
 
-  /** Who the client is; null: not known yet. On the event loop only. */
+  /**
+ * Returns the client's identity, or null before authentication. Event loop only.
+ */
   @Nullable Identity identity() {
     return identity;
   }
@@ -87,7 +86,9 @@ final class Connection {
     identity = proved;
   }
 
-  /** Runs {@code task} on the event loop: at once when there already, else in the order given. */
+  /**
+ * Runs {@code task} inline on the event loop, or queues it in order from another thread.
+ */
   void execute(Runnable task) {
     if (loop.inEventLoop()) {
       task.run();
@@ -96,22 +97,23 @@ final class Connection {
     }
   }
 
-  /** Runs {@code task} on the event loop, after everything that was handed over before. */
+  /**
+ * Queues {@code task} on the event loop behind all earlier tasks.
+ */
   void later(Runnable task) {
     mailbox.execute(task);
   }
 
   /**
-   * Runs {@code task} after what other threads have handed over until now: at once when nothing
-   * waits. On the event loop only.
-   */
+ * Runs {@code task} after the tasks queued so far, or inline if there are none. Event loop only.
+ */
   void inOrder(Runnable task) {
     mailbox.run(task);
   }
 
   /**
-   * Delivers to one of this connection's subscriptions; false when that certainly reached nobody.
-   */
+ * Delivers a message to a subscription. Returns false if the message is known to be dropped.
+ */
   boolean deliver(Subscription subscription, Message message) {
     if (gone) {
       return false;
@@ -142,7 +144,9 @@ final class Connection {
     return true;
   }
 
-  /** Writes a frame; it leaves with the burst that it is part of. On the event loop only. */
+  /**
+ * Writes a frame and schedules a flush. Event loop only.
+ */
   void write(ServerFrame frame) {
     if (gone) {
       return;
@@ -156,51 +160,61 @@ final class Connection {
     }
   }
 
-  /** Sends what was written. On the event loop only. */
+  /**
+ * Flushes written frames. Event loop only.
+ */
   void flush() {
     flushScheduled = false;
     channel.flush();
   }
 
-  /** Whether the client can take more without a growing backlog. */
+  /**
+ * Returns whether the backlog is below the high-water mark or the connection is closed.
+ */
   boolean hasRoom() {
     return gone || (channel.isWritable() && queuedBytes.get() < NatsPipeline.HIGH_WATER_BYTES);
   }
 
   /**
-   * Runs {@code task} once, soon after the client {@link #hasRoom}, or is gone. It must not block.
-   * Asked again with the same task meanwhile, it still runs once: so who is woken for other reasons
-   * may ask each time, and a client that never reads gathers nothing.
-   */
+ * Runs the non-blocking {@code task} once {@link #hasRoom} is true. Repeated registrations of the same task are merged, so a client that never reads accumulates no callbacks.
+ */
   void whenRoom(Runnable task) {
     waitingForRoom.add(task);
-    // Asked again after adding: else room that came in between would be missed.
+    // The backlog may have drained just before the task was added.
     signalRoom();
   }
 
-  /** Like {@link #whenRoom}, but after the replies that were already handed over are written. */
+  /**
+ * Like {@link #whenRoom}, but first writes the replies that are already queued.
+ */
   void afterBacklog(Runnable task) {
     later(() -> whenRoom(task));
   }
 
-  /** Tells those who wait, if there is room. */
+  /**
+ * Runs the tasks registered with {@link #whenRoom} while the connection is writable.
+ */
   void signalRoom() {
     for (var each = waitingForRoom.iterator(); hasRoom() && each.hasNext(); ) {
       Runnable task = each.next();
-      // Whoever removes it runs it: another thread may go through them, too.
+      // Several threads may iterate at once; only the one that removes a task runs it.
       if (waitingForRoom.remove(task)) {
         task.run();
       }
     }
   }
 
-  /** Tells the client why, then closes. On the event loop only. */
+  /**
+ * Sends {@code -ERR} and closes the connection. Event loop only.
+ */
   void fail(String text) {
     write(new ServerFrame.Failure(text));
     closeAfterFlush();
   }
 
-  /** Sends what was written, then closes. On the event loop only. */
+  /**
+ * Flushes and closes the connection. Event loop only.
+ */
   void closeAfterFlush() {
     if (gone) {
       return;
@@ -211,9 +225,8 @@ final class Connection {
   }
 
   /**
-   * Closing with unread input would make the system reset the connection, and the client might miss
-   * the last words.
-   */
+ * Closes only the output. A full close with unread input sends a TCP reset, which can discard the final frames.
+ */
   private void linger() {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls == null) {
@@ -231,36 +244,44 @@ final class Connection {
     }
   }
 
-  /** Whether it is closed, or about to be: nothing more is done for the client. */
+  /**
+ * Returns whether the connection is closed or closing.
+ */
   boolean isGone() {
     return gone;
   }
 
-  /** Closes at once. Thread-safe. */
+  /**
+ * Closes the connection without flushing. Thread-safe.
+ */
   void close() {
     channel.close();
   }
 
-  /** The channel is closed; nothing more will be written. On the event loop only. */
+  /**
+ * Records that the channel has closed. Event loop only.
+ */
   void markGone() {
     gone = true;
     signalRoom();
   }
 
   private void dropSlowClient() {
-    giveUp("more than " + maxPendingBytes + " bytes wait for it");
+    giveUp("more than " + maxPendingBytes + " bytes are waiting to be sent");
   }
 
-  /** The client has taken nothing of its backlog for too long. On the event loop only. */
+  /**
+ * Disconnects a client that missed the write deadline. Event loop only.
+ */
   void giveUpStalled() {
-    giveUp("it has taken nothing of what waits for it for too long");
+    giveUp("the write deadline expired");
   }
 
   private void giveUp(String why) {
     if (!gone) {
       gone = true;
       log.warn(
-          "Closed connection {} from {}: {}; it reads too slowly",
+          "Closed connection {} from {}: {}; the client reads too slowly",
           id,
           channel.remoteAddress(),
           why);

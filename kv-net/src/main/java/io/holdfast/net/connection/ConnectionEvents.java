@@ -2,11 +2,17 @@ package io.holdfast.net.connection;
 
 import io.netty.channel.ChannelPipeline;
 
-/** Hears what becomes of connections. Thread-safe; called on event loops: it must be quick. */
+/**
+ * Receives connection events on the event loops. Implementations must be thread-safe and must not block.
+ */
 public interface ConnectionEvents {
-  /** A client's pipeline is built, up to its handler {@code session}. */
+  /**
+ * Called when a client's pipeline has been built. {@code session} names its last handler.
+ */
   default void accepted(ChannelPipeline pipeline, String session) {}
 
-  /** A client was disconnected because it reads too slowly. */
+  /**
+ * Called when a client is disconnected for reading too slowly.
+ */
   default void slowClient() {}
 }

@@ -3,18 +3,15 @@ package io.holdfast.net.connection;
 import java.time.Duration;
 
 /**
- * What one client may take of the server. Immutable; whoever makes it has checked the ranges.
- *
- * @param maxPayload largest headers and body of one message together, in bytes
- * @param maxControlLine longest control line, in bytes
- * @param maxConnections most clients at a time
- * @param maxPerAddress most of them from one address
- * @param maxSubscriptions most subscriptions of one client
- * @param maxPendingBytes backlog at which a slow client is disconnected, in bytes
- * @param writeDeadline how long a client with a backlog may take nothing of it before it is
- *     disconnected
- * @param pingInterval silence after which a client is pinged; after two unanswered pings it is
- *     disconnected
+ * Resource limits for client connections. The creator validates them.
+ * @param maxPayload the maximum size of a message's headers and body, in bytes
+ * @param maxControlLine the maximum length of a control line, in bytes
+ * @param maxConnections the maximum number of clients
+ * @param maxPerAddress the maximum number of clients from one address
+ * @param maxSubscriptions the maximum number of subscriptions per client
+ * @param maxPendingBytes the backlog at which a slow client is disconnected
+ * @param writeDeadline how long a client with a backlog may read nothing before it is disconnected
+ * @param pingInterval the idle time before a ping; two unanswered pings disconnect the client
  */
 public record ConnectionLimits(
     int maxPayload,

@@ -2,8 +2,12 @@ package io.holdfast.net.connection;
 
 import io.holdfast.net.protocol.ServerFrame;
 
-/** What clients are told about the server. Thread-safe. */
+/**
+ * Builds the {@code INFO} frames that describe the server. Thread-safe.
+ */
 public interface Greeting {
-  /** The {@code INFO} for one client. */
+  /**
+ * Returns the {@code INFO} frame for one client.
+ */
   ServerFrame.Info frame(Hello hello);
 }

@@ -3,8 +3,7 @@ package io.holdfast.net.connection;
 import io.holdfast.kv.Bytes;
 
 /**
- * The shape of a header block as it comes in: a version line, lines, an empty line; each ended by
- * CR LF.
+ * Validates header blocks: a version line, header lines and an empty line, each ending in CRLF.
  */
 final class HeaderBlock {
   private static final byte[] VERSION = {'N', 'A', 'T', 'S', '/', '1', '.', '0'};
@@ -12,9 +11,8 @@ final class HeaderBlock {
   private HeaderBlock() {}
 
   /**
-   * Whether {@code block} is empty or has that shape, without a NUL, a bare CR or a bare LF
-   * anywhere.
-   */
+ * Returns whether the block is empty, or well-formed with no NUL, bare CR or bare LF.
+ */
   static boolean isWellFormed(Bytes block) {
     int length = block.length();
     if (length == 0) {

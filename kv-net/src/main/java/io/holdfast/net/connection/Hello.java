@@ -3,14 +3,13 @@ package io.holdfast.net.connection;
 import java.util.List;
 
 /**
- * What of {@code INFO} differs from client to client, and from time to time.
- *
- * @param clientId of the connection
- * @param clientIp where it comes from, as the server sees it
- * @param loginRequired whether it has to show who it is
- * @param nonce it may sign to show that; empty: none
- * @param alternatives where else the same is served, {@code host:port}
- * @param lameDuck whether the server is about to close
+ * The {@code INFO} fields that vary by client or over time.
+ * @param clientId the connection id
+ * @param clientIp the client's address as seen by the server
+ * @param loginRequired whether the client must authenticate
+ * @param nonce the challenge for nkey authentication, or empty
+ * @param alternatives the other servers of the cluster, as {@code host:port}
+ * @param lameDuck whether the server is about to shut down
  */
 public record Hello(
     int clientId,

@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Who receives messages to one subject, as it was when asked for: every plain subscription and one
- * member per queue group. Immutable; to be used for one burst and asked for again.
+ * An immutable snapshot of a subject's receivers: all plain subscriptions and one member of each queue group. Take a new snapshot for each batch of messages.
  */
 public final class Interest {
   private final List<Subscription> receivers;
@@ -15,12 +14,16 @@ public final class Interest {
     this.receivers = receivers;
   }
 
-  /** Whether nobody receives. */
+  /**
+ * Returns whether there are no receivers.
+ */
   public boolean isEmpty() {
     return receivers.isEmpty();
   }
 
-  /** Whether every receiver can take more without a growing backlog. */
+  /**
+ * Returns whether every receiver's backlog is below the high-water mark.
+ */
   public boolean hasRoom() {
     for (Subscription receiver : receivers) {
       if (!receiver.connection().hasRoom()) {
@@ -31,9 +34,8 @@ public final class Interest {
   }
 
   /**
-   * Runs {@code task} soon after a receiver that has no room has some again, or is gone; it must
-   * not block. Asked again with the same task meanwhile, it still runs once.
-   */
+ * Runs the non-blocking {@code task} when the first backlogged receiver drains or disconnects, or immediately if there is none. Repeated registrations of the same task are merged.
+ */
   public void whenRoom(Runnable task) {
     for (Subscription receiver : receivers) {
       if (!receiver.connection().hasRoom()) {
@@ -45,16 +47,17 @@ public final class Interest {
   }
 
   /**
-   * Runs {@code task} on a receiver's event loop, after what was delivered to it before; it must
-   * not block.
-   */
+ * Runs the non-blocking {@code task} on a receiver's event loop, after earlier deliveries.
+ */
   public void later(Runnable task) {
     if (!receivers.isEmpty()) {
       receivers.get(0).connection().later(task);
     }
   }
 
-  /** Delivers to every receiver; {@code message} keeps its own subject. */
+  /**
+ * Delivers the message to every receiver without changing its subject.
+ */
   public void deliver(Message message) {
     for (Subscription receiver : receivers) {
       receiver.connection().deliver(receiver, message);
@@ -65,7 +68,9 @@ public final class Interest {
     return receivers;
   }
 
-  /** Of each queue group among {@code matches} one member, at random; plain subscriptions all. */
+  /**
+ * Selects all plain subscriptions and one random member of each queue group.
+ */
   static Interest among(List<Subscription> matches) {
     boolean queues = false;
     for (Subscription match : matches) {

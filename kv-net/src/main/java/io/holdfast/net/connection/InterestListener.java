@@ -1,10 +1,11 @@
 package io.holdfast.net.connection;
 
 /**
- * Hears of subscriptions that come and go. Called on event loops, after the change took effect;
- * must not block.
+ * Receives subscription changes on an event loop, after they take effect. Must not block.
  */
 public interface InterestListener {
-  /** Somebody subscribed to {@code pattern}, or ended a subscription to it. */
+  /**
+ * Called when a subscription to {@code pattern} is added or removed.
+ */
   void interestChanged(String pattern);
 }

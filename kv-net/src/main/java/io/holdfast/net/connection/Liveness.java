@@ -7,8 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pings a silent client and gives it up after two unanswered pings. Confined to the connection's
- * event loop.
+ * Pings an idle client and disconnects it after two unanswered pings. Confined to the connection's event loop.
  */
 final class Liveness {
   private static final int MAX_UNANSWERED = 2;
@@ -35,7 +34,9 @@ final class Liveness {
     }
   }
 
-  /** The client said something. */
+  /**
+ * Records that a frame was received.
+ */
   void heard() {
     heard = true;
   }

@@ -20,15 +20,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the pipeline of each accepted client: TLS, decoder, encoder, admission, session, each
- * where it is needed; and has the client greeted. Thread-safe: called by every event loop; what it
- * counts is atomic.
+ * Builds each client's pipeline (TLS, codec, authentication, session) and sends the initial {@code INFO}. Thread-safe.
  */
 public final class NatsPipeline extends ChannelInitializer<Channel> {
   /**
-   * Backlog of one client, in bytes, above which consumers wait for it and nothing more is read
-   * from it.
-   */
+ * The backlog above which consumers pause and the server stops reading from the client.
+ */
   static final int HIGH_WATER_BYTES = 512 * 1024;
 
   private static final String SESSION = "session";
@@ -46,10 +43,9 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
   private final AtomicInteger ids = new AtomicInteger();
 
   /**
-   * Clients within {@code limits}, let in by {@code gate}, whose messages go to {@code router}.
-   *
-   * @param tls what the next client is encrypted with; null: nothing
-   */
+ * Creates an initializer that authenticates with {@code gate} and publishes to {@code router}.
+ * @param tls supplies the current TLS context, or null for no TLS
+ */
   public NatsPipeline(
       ConnectionLimits limits,
       Router router,
@@ -80,7 +76,7 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
     addFrames(channel.pipeline(), client, encryption);
     clients.add(client);
     events.accepted(channel.pipeline(), SESSION);
-    // The channel becomes active after this method: what is written now would be written too early.
+    // Defer the first write, because the channel becomes active only after this method returns.
     connection.loop().execute(() -> begin(channel.pipeline(), client));
   }
 
@@ -137,7 +133,9 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
         : InetAddress.getLoopbackAddress();
   }
 
-  /** One client, as its TLS gate sees it. */
+  /**
+ * Connects the {@link TlsGate} callbacks to one client.
+ */
   private final class Entrance implements TlsGate.Connection {
     private final Client client;
 

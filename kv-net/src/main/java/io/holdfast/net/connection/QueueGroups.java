@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** Queue groups: of the members of one group that match, one gets the message. */
+/**
+ * Selects one random member of each matching queue group to receive a message.
+ */
 final class QueueGroups {
   private QueueGroups() {}
 

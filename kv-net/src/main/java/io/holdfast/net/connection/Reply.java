@@ -7,12 +7,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the answer to one {@link Request} goes. Thread-safe: an answer may come later and from any
- * thread, and none of these methods blocks. Answering a requester that has gone, or that named no
- * reply subject, does nothing.
+ * Sends the response to a {@link Request}. Thread-safe and non-blocking. A response is dropped if the requester has disconnected or gave no reply subject.
  */
 public interface Reply {
-  /** The request's reply subject; null when it named none. */
+  /**
+ * Returns the reply subject, or null if the request has none.
+ */
   @Nullable String subject();
 
   /** Sends one message to the request's reply subject. */
@@ -24,9 +24,8 @@ public interface Reply {
   }
 
   /**
-   * Tells the requester that nobody serves the subject (status 503), unless a plain subscriber got
-   * the request or the requester did not ask to be told.
-   */
+ * Sends status 503 (no responders), if the requester enabled it and no subscriber received the request.
+ */
   void noResponders();
 
   /**

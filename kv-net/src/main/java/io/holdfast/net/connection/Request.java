@@ -5,12 +5,11 @@ import io.holdfast.kv.Headers;
 import io.holdfast.net.access.Permissions;
 
 /**
- * A message that reached a {@link RequestService}. Immutable.
- *
- * @param subject it was published to
- * @param headers it carries; {@link Headers#NONE} when it has none
- * @param payload its body; may be empty
- * @param permissions of the sender, for a service whose requests name keys in their body
+ * A message received by a {@link RequestService}.
+ * @param subject the subject it was published to
+ * @param headers its headers, or {@link Headers#NONE}
+ * @param payload its body, possibly empty
+ * @param permissions the sender's permissions, for authorizing keys named in the body
  */
 public record Request(String subject, Headers headers, Bytes payload, Permissions permissions) {
   /** Creates a request from an unrestricted user. */

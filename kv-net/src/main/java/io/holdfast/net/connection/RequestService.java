@@ -1,23 +1,20 @@
 package io.holdfast.net.connection;
 
 /**
- * Answers requests on some subjects, in the server itself. Thread-safe: called by every event loop
- * of the server.
- *
- * <p>A service sees every message published to a subject that it {@link #handles}, with or without
- * a reply subject; plain subscribers get the message, too. The first service that handles a subject
- * is the only one.
+ * Handles requests inside the server. Implementations are called from all event loops and must be thread-safe. <p>Each message, with or without a reply subject, goes to the first service that {@link #handles} its subject. Ordinary subscribers receive it as well.
  */
 public interface RequestService {
   /**
-   * Whether messages to {@code subject} are this service's. Must be quick: it is asked for every
-   * publish.
-   */
+ * Selects the subjects of this service. Called for every publish, so it must be fast.
+ * @param subject the message's subject
+ * @return whether this service handles it
+ */
   boolean handles(String subject);
 
   /**
-   * Takes one message. Called on an event loop, in the order of the publisher's frames: it must not
-   * block, and a scan over many entries belongs on another thread.
-   */
+ * Handles a message on an event loop, in publish order. Must not block; run long scans on another thread.
+ * @param request the message
+ * @param reply sends the response
+ */
   void handle(Request request, Reply reply);
 }

@@ -8,8 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to one request, on its way back through the requester's event loop, which most answers
- * are for: so the thread that has the answer does no routing. Immutable.
+ * Routes a response on the requester's event loop. Most responses go to that connection, and the thread that produced the response is spared the routing.
  */
 record RoutedReply(Router router, Connection requester, Message request, boolean reachedSubscribers)
     implements Reply {

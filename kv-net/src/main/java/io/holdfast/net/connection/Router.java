@@ -13,9 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings messages to those who want them: subscriptions of any connection, and the one service
- * whose subject it is. Thread-safe: subscriptions are in a {@link SubjectIndex}, listeners and
- * services in copy-on-write lists.
+ * Routes published messages to matching subscriptions and to the service that handles the subject. Thread-safe.
  */
 public final class Router {
   private final SubjectIndex<Subscription> subscriptions = new SubjectIndex<>();
@@ -24,20 +22,28 @@ public final class Router {
   private final List<InterestListener> listeners = new CopyOnWriteArrayList<>();
   private final List<RequestService> services = new CopyOnWriteArrayList<>();
 
-  /** A router that knows nobody yet. */
+  /**
+ * Creates a router without subscriptions or services.
+ */
   public Router() {}
 
-  /** Adds a service; those added earlier are asked first. */
+  /**
+ * Adds a service. Earlier services take precedence.
+ */
   public void register(RequestService service) {
     services.add(service);
   }
 
-  /** Tells {@code listener} of every subscription that comes or goes from now on. */
+  /**
+ * Registers a listener for future subscription changes.
+ */
   public void addListener(InterestListener listener) {
     listeners.add(listener);
   }
 
-  /** How many subscriptions there are now. */
+  /**
+ * Returns the number of subscriptions.
+ */
   public int subscriptions() {
     return subscribed.get();
   }
@@ -58,17 +64,23 @@ public final class Router {
     listeners.forEach(listener -> listener.interestChanged(subscription.pattern()));
   }
 
-  /** Who receives messages to {@code subject} now. */
+  /**
+ * Returns the current receivers of {@code subject}.
+ */
   public Interest interest(String subject) {
     return Interest.among(matches(subject, null));
   }
 
-  /** Sends a message of the server itself to its subscribers. */
+  /**
+ * Delivers a server-generated message to its subscribers.
+ */
   public void send(Message message) {
     interest(message.subject()).deliver(message);
   }
 
-  /** Routes what {@code from} published. On its event loop only. */
+  /**
+ * Routes a client's message. Must run on that client's event loop.
+ */
   void publish(Connection from, Message message, Permissions permissions) {
     Connection silent = from.options().echo() ? null : from;
     Interest interest = Interest.among(matches(message.subject(), silent));
@@ -88,9 +100,8 @@ public final class Router {
   }
 
   /**
-   * Tells the publisher that nobody serves its request, on its own plain subscription, if it wants
-   * to know.
-   */
+ * Sends status 503 to the publisher's own non-queue subscription, if it enabled {@code no_responders}.
+ */
   void noResponders(Connection from, Message request) {
     String replyTo = request.replyTo();
     if (replyTo == null || !from.options().noResponders()) {

@@ -12,8 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What one client may do and has done so far: its agreed options and its subscriptions. Confined to
- * the connection's event loop.
+ * Executes one client's frames and owns its subscriptions. Confined to the connection's event loop.
  */
 final class Session {
   private static final Permissions NOTHING = Permissions.ofBuckets(Map.of());
@@ -29,7 +28,7 @@ final class Session {
     this.maxSubscriptions = maxSubscriptions;
   }
 
-  /** Carries out one frame. */
+  
   void accept(ClientFrame frame) {
     if (frame instanceof ClientFrame.Publish publish) {
       publish(publish);
@@ -50,7 +49,9 @@ final class Session {
     }
   }
 
-  /** Ends every subscription. */
+  /**
+ * Removes all subscriptions.
+ */
   void close() {
     subscriptions.values().forEach(router::unsubscribe);
     subscriptions.clear();
@@ -103,7 +104,9 @@ final class Session {
     return subscribe.queue() == null ? text : text + " using queue \"" + subscribe.queue() + "\"";
   }
 
-  /** Of a client that is not known yet: none; the admission lets none of its frames through. */
+  /**
+ * Denies everything before authentication, although no frame should get this far.
+ */
   private Permissions permissions() {
     Identity identity = connection.identity();
     return identity == null ? NOTHING : identity.permissions();

@@ -10,9 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last inbound handler of a client's pipeline: frames go to the {@link Session}, the channel's
- * life to the {@link Connection}. Frames hold no buffers, so there is nothing to release. Confined
- * to the event loop.
+ * The last inbound handler. Passes frames to the {@link Session} and channel events to the {@link Connection}. Frames hold no buffers that need releasing. Confined to the event loop.
  */
 final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
   private static final Logger log = LoggerFactory.getLogger(SessionHandler.class);
@@ -47,7 +45,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, ClientFrame frame) {
     if (connection.isGone()) {
-      // Nothing is carried out after an error, whatever came in with it (guarantee G37).
+      // Ignore frames that arrived behind a fatal error (guarantee G37).
       return;
     }
     liveness.heard();
@@ -88,13 +86,13 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    // A handshake that fails is the client's doing, too, or an attacker's.
+    // I/O errors and failed handshakes are caused by the peer, so they are not server errors.
     if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
       log.debug(
-          "Connection {} from {} broke", connection.id(), ctx.channel().remoteAddress(), cause);
+          "Connection {} from {} failed", connection.id(), ctx.channel().remoteAddress(), cause);
     } else {
       log.error(
-          "Closed connection {} from {} after an error that should not happen; please report it",
+          "Closed connection {} from {} after an unexpected error; please report it",
           connection.id(),
           ctx.channel().remoteAddress(),
           cause);

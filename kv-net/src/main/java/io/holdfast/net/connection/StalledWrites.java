@@ -9,8 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives up a client that takes nothing of its backlog for too long. Stands in the pipeline only
- * while there is a backlog, since it looks at every write. Confined to the event loop.
+ * Detects a client that stops reading its backlog. Installed only while there is a backlog, because it intercepts every write. Confined to the event loop.
  */
 final class StalledWrites extends IdleStateHandler {
   private static final String NAME = "stalled-writes";
@@ -22,14 +21,18 @@ final class StalledWrites extends IdleStateHandler {
     this.whenStalled = whenStalled;
   }
 
-  /** There is a backlog from now on: watches it. */
+  /**
+ * Adds the handler if it is absent.
+ */
   static void watch(ChannelPipeline pipeline, Duration limit, Runnable whenStalled) {
     if (pipeline.get(NAME) == null) {
       pipeline.addFirst(NAME, new StalledWrites(limit, whenStalled));
     }
   }
 
-  /** There is none any more. */
+  /**
+ * Removes the handler if it is present.
+ */
   static void rest(ChannelPipeline pipeline) {
     if (pipeline.get(NAME) != null) {
       pipeline.remove(NAME);

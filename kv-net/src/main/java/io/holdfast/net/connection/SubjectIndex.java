@@ -8,12 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the values registered under the patterns that match a literal subject: a trie by token.
- *
- * <p>Thread-safe. Registrations and removals take one lock and never wait for look-ups; look-ups
- * take none. A look-up that begins after {@link #add} or {@link #remove} returned sees its effect;
- * one that runs beside it may or may not. The edge is each node's concurrent map and its volatile
- * list of values, which is replaced and never changed.
+ * A trie of subject patterns that finds the values matching a literal subject. <p>Thread-safe. Updates share a lock; lookups are lock-free. A lookup sees every update that completed before it started, because nodes use a concurrent map and a volatile copy-on-write list.
  */
 final class SubjectIndex<T> {
   private static final String ANY_TOKEN = "*";
@@ -46,7 +41,9 @@ final class SubjectIndex<T> {
     }
   }
 
-  /** Takes one registration back; does nothing when there is none. */
+  /**
+ * Removes one registration, if present.
+ */
   void remove(String pattern, T value) {
     synchronized (writing) {
       remove(root, tokens(pattern), 0, value);
@@ -69,7 +66,9 @@ final class SubjectIndex<T> {
     }
   }
 
-  /** Hands every value under a pattern that matches {@code subject} to {@code action}. */
+  /**
+ * Calls {@code action} for each value whose pattern matches {@code subject}.
+ */
   void forEachMatch(String subject, Consumer<? super T> action) {
     match(root, subject, 0, action);
   }
@@ -86,8 +85,7 @@ final class SubjectIndex<T> {
     if (rest != null && !token.isEmpty()) {
       rest.values.forEach(action);
     }
-    // A literal wildcard in a published subject is only text: it must not be taken for the branch
-    // of that name.
+    // In a published subject, * and > are plain text and must not select the wildcard branch.
     if (!token.equals(ANY_TOKEN) && !token.equals(ANY_REST)) {
       descend(node.children.get(token), subject, dot, last, action);
     }

@@ -4,8 +4,7 @@ import io.holdfast.net.access.Permissions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code SUB} of one connection. The identity is immutable and shared; what was delivered is
- * confined to the connection's event loop.
+ * A client subscription. Its delivery count is confined to the connection's event loop; the other properties are immutable.
  */
 final class Subscription {
   private final Connection connection;
@@ -48,14 +47,15 @@ final class Subscription {
   }
 
   /**
-   * Whether a message to {@code subject}, which the pattern matches, may reach the client
-   * (guarantee G40).
-   */
+ * Returns whether the client's permissions allow a matching message (guarantee G40).
+ */
   boolean accepts(String subject) {
     return filter == null || filter.mayReceive(subject);
   }
 
-  /** Counts one delivery; false when the limit was reached before. */
+  /**
+ * Counts a delivery. Returns false if the limit was already reached.
+ */
   boolean countDelivery() {
     if (delivered >= max) {
       return false;
@@ -67,17 +67,21 @@ final class Subscription {
     return true;
   }
 
-  /** Runs {@code action} with the last delivery. */
+  /**
+ * Sets the action to run when the delivery limit is reached.
+ */
   void whenExhausted(Runnable action) {
     whenExhausted = action;
   }
 
-  /** Ends it after {@code total} deliveries since it began. */
+  /**
+ * Limits the total number of deliveries, including past ones.
+ */
   void limit(long total) {
     max = total;
   }
 
-  /** Whether it will not deliver any more. */
+  
   boolean isExhausted() {
     return delivered >= max;
   }

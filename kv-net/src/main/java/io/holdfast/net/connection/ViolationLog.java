@@ -9,9 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names clients that break the protocol, once a second at most, so that a hostile one cannot fill a
- * disk with log; what was left out is counted. Says nothing that a client sent. Thread-safe and
- * lock-free: whoever moves {@link #nextNanos} on may speak.
+ * Logs protocol violations at most once per second, so that a hostile client cannot fill the disk, and counts the suppressed ones. Never logs client input. Thread-safe and lock-free.
  */
 final class ViolationLog {
   private static final Logger log = LoggerFactory.getLogger(ViolationLog.class);
@@ -20,12 +18,13 @@ final class ViolationLog {
   private final AtomicLong nextNanos = new AtomicLong(System.nanoTime());
   private final AtomicInteger leftOut = new AtomicInteger();
 
-  /** {@code text} is what the client is told; null: nothing. */
+  /**
+ * Reports a violation. {@code text} is the error sent to the client, or null if none was.
+ */
   void report(int connection, SocketAddress address, @Nullable String text) {
     if (maySpeak()) {
       log.info(
-          "Closed connection {} from {}, which broke the protocol: {}; {} like it were not named"
-              + " since the last one",
+          "Closed connection {} from {} after a protocol violation: {} ({} similar messages suppressed)",
           connection,
           address,
           text == null ? "a malformed frame" : text,
@@ -33,7 +32,9 @@ final class ViolationLog {
     }
   }
 
-  /** One of those who ask within a second; the others are counted. */
+  /**
+ * Returns true for one caller per second and counts the other calls as suppressed.
+ */
   boolean maySpeak() {
     long next = nextNanos.get();
     long now = System.nanoTime();
@@ -44,7 +45,9 @@ final class ViolationLog {
     return first;
   }
 
-  /** How many were left out since this was last asked. */
+  /**
+ * Returns and resets the number of suppressed reports.
+ */
   int takeLeftOut() {
     return leftOut.getAndSet(0);
   }

@@ -8,7 +8,9 @@ import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 import java.util.Locale;
 
-/** The replies of {@link ClusterService} as JSON. Stateless. */
+/**
+ * Encodes and decodes the JSON replies of {@link ClusterService}.
+ */
 public final class ClusterReply {
   private ClusterReply() {}
 
@@ -33,7 +35,9 @@ public final class ClusterReply {
                             .text("clients", each.clients())));
   }
 
-  /** Reads a status that carries no error. */
+  /**
+ * Decodes a successful status reply.
+ */
   public static ClusterStatus status(JsonFields fields) {
     return new ClusterStatus(
         fields.text("cluster"),
@@ -55,7 +59,9 @@ public final class ClusterReply {
         node.text("clients"));
   }
 
-  /** A newer server may tell of more. */
+  /**
+ * A newer server may send roles that this version does not know.
+ */
   private static Role role(String text) {
     for (Role role : Role.values()) {
       if (role.name().toLowerCase(Locale.ROOT).equals(text)) {
@@ -69,7 +75,9 @@ public final class ClusterReply {
     return JsonBody.of(body -> body.text("token", token));
   }
 
-  /** Reads the reply that has a join token. */
+  /**
+ * Returns the join token from a successful reply.
+ */
   public static String token(JsonFields fields) {
     return fields.text("token");
   }

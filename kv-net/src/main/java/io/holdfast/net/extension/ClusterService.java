@@ -18,18 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers what clients ask of the cluster that this server is one node of; to be registered before
- * {@link ExtensionService}. Thread-safe: it holds no state of its own, and blocks nobody.
- *
- * <p>A user with any restriction needs an explicit grant under {@code $HOLDFAST.API.CLUSTER.} to
- * change the cluster (guarantee G40). Changes are logged.
+ * Handles cluster status and membership requests. Must be registered before {@link ExtensionService}. Thread-safe and non-blocking. <p>A user with any restriction needs an explicit grant under {@code $HOLDFAST.API.CLUSTER.} to change the cluster (guarantee G40). Changes are logged.
  */
 public final class ClusterService implements RequestService {
   private static final Logger log = LoggerFactory.getLogger(ClusterService.class);
 
   private final ClusterControl cluster;
 
-  /** A service over {@code cluster}. */
+  /**
+ * Creates a service that delegates to {@code cluster}.
+ */
   public ClusterService(ClusterControl cluster) {
     this.cluster = cluster;
   }
@@ -63,13 +61,13 @@ public final class ClusterService implements RequestService {
         return cluster.status().thenApply(ClusterReply::of);
       }
       String node = fields.text("node");
-      log.info("A client asks to {} node {} of the cluster", verb, node);
+      log.info("A client requested cluster operation {} for node {}", verb, node);
       return switch (verb) {
         case ADD -> cluster.add(node, fields.text("address")).thenApply(ClusterReply::token);
         case HEAL -> cluster.heal(node).thenApply(ClusterReply::token);
         case REMOVE -> cluster.remove(node).thenApply(done -> ClusterReply.done());
         case TRANSFER -> cluster.transfer(node).thenApply(done -> ClusterReply.done());
-        case STATUS -> throw new IllegalStateException("answered above");
+        case STATUS -> throw new IllegalStateException("STATUS is not a cluster change");
       };
     } catch (MalformedJsonException | InvalidArgumentException | UnauthorisedException e) {
       return CompletableFuture.failedFuture(e);
@@ -91,7 +89,7 @@ public final class ClusterService implements RequestService {
   private static Bytes refusal(String subject, Throwable failure) {
     Throwable cause = Waiting.causeOf(failure);
     if (!(cause instanceof HoldfastException || cause instanceof MalformedJsonException)) {
-      log.error("Request to {} failed in the server", subject, cause);
+      log.error("Request to {} failed with an internal error", subject, cause);
     }
     return Refusals.of(cause).toReply();
   }

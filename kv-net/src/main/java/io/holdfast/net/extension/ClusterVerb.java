@@ -3,28 +3,42 @@ package io.holdfast.net.extension;
 import java.util.Optional;
 
 /**
- * What can be asked of a server that is one node of a cluster, at {@code $HOLDFAST.API.CLUSTER.*}.
+ * The cluster operations under {@code $HOLDFAST.API.CLUSTER.*}.
  */
 public enum ClusterVerb {
-  /** How the nodes are. */
+  /**
+ * Returns the status of all nodes.
+ */
   STATUS,
-  /** Add a node. */
+  /**
+ * Adds a node.
+ */
   ADD,
-  /** Remove a node. */
+  /**
+ * Removes a node.
+ */
   REMOVE,
-  /** Have another node lead. */
+  /**
+ * Transfers leadership to another node.
+ */
   TRANSFER,
-  /** Replace a node that is lost. */
+  /**
+ * Replaces a lost node.
+ */
   HEAL;
 
   static final String PREFIX = ExtensionSubject.PREFIX + "CLUSTER.";
 
-  /** Where it is asked. */
+  /**
+ * Returns the request subject.
+ */
   public String subject() {
     return PREFIX + this;
   }
 
-  /** Reads a subject; empty when it names none. */
+  /**
+ * Returns the operation for a subject, or empty if there is none.
+ */
   static Optional<ClusterVerb> parse(String subject) {
     for (ClusterVerb verb : values()) {
       if (verb.subject().equals(subject)) {

@@ -6,8 +6,7 @@ import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 
 /**
- * The JSON form of a {@link Condition}; its {@code type} names are part of the wire. The store
- * checks what it names.
+ * Encodes and decodes a {@link Condition}. The {@code type} names are part of the wire format. Keys are validated later, by the store.
  */
 final class ConditionJson {
   private ConditionJson() {}
@@ -44,7 +43,7 @@ final class ConditionJson {
     } else if (condition instanceof Condition.LastMessageId last) {
       body.text("type", "last_message_id").text("id", last.id());
     } else {
-      throw new IllegalArgumentException("no JSON form for " + condition);
+      throw new IllegalArgumentException("cannot encode condition " + condition);
     }
   }
 
@@ -64,7 +63,7 @@ final class ConditionJson {
           new Condition.NewestMatching(fields.text("filter"), fields.number("revision"));
       case "bucket_at" -> new Condition.BucketAt(fields.number("revision"));
       case "last_message_id" -> new Condition.LastMessageId(fields.text("id"));
-      default -> throw fields.wrong("type", "a condition that this server knows");
+      default -> throw fields.wrong("type", "a supported condition type");
     };
   }
 }

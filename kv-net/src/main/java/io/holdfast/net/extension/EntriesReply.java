@@ -8,19 +8,22 @@ import io.holdfast.net.json.JsonFields;
 import java.util.List;
 
 /**
- * The reply to {@code GET} (none or one entry) and {@code LIST}. Immutable.
- *
- * @param incarnation of the bucket
- * @param revision the bucket's last revision when it was taken
- * @param entries in revision order
+ * The reply to {@code GET} (at most one entry) and {@code LIST}.
+ * @param incarnation the bucket's incarnation
+ * @param revision the bucket's last revision at the time of the read
+ * @param entries the entries, in revision order
  */
 public record EntriesReply(long incarnation, long revision, List<Entry> entries) {
-  /** Copies the list. */
+  /**
+ * Creates a reply with a copy of the entries.
+ */
   public EntriesReply {
     entries = List.copyOf(entries);
   }
 
-  /** The JSON reply. */
+  /**
+ * Encodes this reply as JSON.
+ */
   public Bytes toReply(boolean withValues) {
     return JsonBody.of(body -> write(body, withValues));
   }
@@ -31,7 +34,9 @@ public record EntriesReply(long incarnation, long revision, List<Entry> entries)
         .objects("entries", entries, (each, entry) -> EntryJson.write(each, entry, withValues));
   }
 
-  /** About how many bytes {@link #toReply} gives, so that a reply too large need not be made. */
+  /**
+ * Estimates the encoded size, so that an oversized reply can be rejected without encoding it.
+ */
   long size(boolean withValues) {
     long size = 80;
     for (Entry entry : entries) {
@@ -40,7 +45,9 @@ public record EntriesReply(long incarnation, long revision, List<Entry> entries)
     return size;
   }
 
-  /** Reads a reply that carries no error. */
+  /**
+ * Decodes a successful reply.
+ */
   public static EntriesReply read(JsonFields fields, String bucket) {
     var id = new BucketId(bucket, fields.number("incarnation"));
     return new EntriesReply(

@@ -9,7 +9,9 @@ import io.holdfast.kv.MarkerReason;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 
-/** The JSON form of an {@link Entry}; what has its usual value is left out. */
+/**
+ * Encodes and decodes an {@link Entry}. Fields with default values are omitted.
+ */
 final class EntryJson {
   private EntryJson() {}
 
@@ -58,7 +60,9 @@ final class EntryJson {
         fields.optionalText("lease").map(LeaseRef::parse).orElse(null));
   }
 
-  /** About how many bytes the entry takes in a reply, never less than its parts in base64. */
+  /**
+ * Estimates the encoded size of an entry, including base64 overhead.
+ */
   static long size(Entry entry, boolean withValue) {
     long parts = (long) entry.headers().block().length() + (withValue ? entry.value().length() : 0);
     return 160 + entry.key().length() * 3L + parts * 4 / 3;

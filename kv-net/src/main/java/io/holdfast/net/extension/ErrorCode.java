@@ -3,33 +3,56 @@ package io.holdfast.net.extension;
 import java.util.Optional;
 
 /**
- * The extension's own range of error codes. The numbers are part of the wire: never change or reuse
- * one.
+ * The error codes of the extension. The numbers are part of the wire format: never change or reuse one.
  */
 public enum ErrorCode {
-  /** Malformed request; the description says where. */
+  /**
+ * The request is malformed; the description names the field.
+ */
   MALFORMED(20001, 400),
-  /** No such bucket. */
+  /**
+ * The bucket does not exist.
+ */
   BUCKET_NOT_FOUND(20002, 404),
-  /** An owner lease is not alive. */
+  /**
+ * The lease that should own the key has ended.
+ */
   LEASE_GONE(20003, 409),
-  /** The key is live. */
+  /**
+ * The key already exists.
+ */
   KEY_LIVE(20004, 409),
-  /** Applied too late; nothing was written. */
+  /**
+ * The request timed out before it was applied; nothing was written.
+ */
   TOO_LATE(20005, 408),
-  /** Request number reused for other content, or already forgotten. */
+  /**
+ * The request number was used for a different request, or its result is no longer retained.
+ */
   REQUEST_REUSED(20006, 409),
-  /** Value too large, bucket full or the quota of the store used up. */
+  /**
+ * The value size limit, bucket size limit or store quota was exceeded.
+ */
   TOO_LARGE(20007, 413),
-  /** No leader or shutting down; nothing was written. */
+  /**
+ * The server has no leader or is shutting down; nothing was written.
+ */
   UNAVAILABLE(20008, 503),
-  /** The outcome is not known: it may have happened. */
+  /**
+ * The outcome is unknown; the write may have been applied.
+ */
   INDETERMINATE(20009, 504),
-  /** Overloaded; nothing was written. */
+  /**
+ * The server is overloaded; nothing was written.
+ */
   OVERLOADED(20010, 429),
-  /** Not allowed by the bucket's configuration. */
+  /**
+ * The bucket's configuration forbids the operation.
+ */
   NOT_ALLOWED(20011, 400),
-  /** Unknown version of the body. */
+  /**
+ * The request version is not supported.
+ */
   UNKNOWN_VERSION(20012, 426),
   /** The reply would be larger than {@code max_payload}. */
   REPLY_TOO_LARGE(20013, 413),
@@ -44,17 +67,23 @@ public enum ErrorCode {
     this.status = status;
   }
 
-  /** The {@code err_code}. */
+  /**
+ * Returns the value of the {@code err_code} field.
+ */
   public int number() {
     return number;
   }
 
-  /** The {@code code}, after HTTP. */
+  /**
+ * Returns the HTTP-style status for the {@code code} field.
+ */
   public int status() {
     return status;
   }
 
-  /** The code with that {@code err_code}; empty when it is none of ours. */
+  /**
+ * Returns the constant for an {@code err_code}, or empty if it is not an extension code.
+ */
   public static Optional<ErrorCode> of(long number) {
     for (ErrorCode code : values()) {
       if (code.number == number) {

@@ -22,11 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the requests of the wire extension from a store in this process. Thread-safe: it holds no
- * state of its own.
- *
- * <p>It blocks nobody: bodies are read on the event loop, transactions are answered by the thread
- * that applied them, and reads are looked up and written on {@code readers}.
+ * Serves the wire extension from a local store. Thread-safe and non-blocking. <p>Requests are parsed on the event loop, which also serves single-key reads. Transaction replies are built on the apply thread. Listings and large replies are encoded on {@code readers}.
  */
 public final class ExtensionService implements RequestService {
   private static final Logger log = LoggerFactory.getLogger(ExtensionService.class);
@@ -37,20 +33,19 @@ public final class ExtensionService implements RequestService {
   private final Supplier<String> leader;
 
   /**
-   * A service over {@code store}.
-   *
-   * @param readers runs look-ups and makes their replies
-   * @param maxReplyBytes the server's {@code max_payload}
-   */
+ * Creates the service for a standalone server.
+ * @param store the store to serve
+ * @param readers encodes listings and large replies
+ * @param maxReplyBytes the server's {@code max_payload}
+ */
   public ExtensionService(LocalStore store, Executor readers, int maxReplyBytes) {
     this(store, readers, maxReplyBytes, () -> "");
   }
 
   /**
-   * The same for one node of a cluster.
-   *
-   * @param leader tells where the node that leads serves clients, see {@link InfoReply#leader}
-   */
+ * Creates the service for a cluster node.
+ * @param leader supplies the leader's client address; see {@link InfoReply#leader}
+ */
   public ExtensionService(
       LocalStore store, Executor readers, int maxReplyBytes, Supplier<String> leader) {
     this.leader = leader;
@@ -138,7 +133,7 @@ public final class ExtensionService implements RequestService {
   private static Bytes refusal(Request request, Throwable failure) {
     Throwable cause = Waiting.causeOf(failure);
     if (!(cause instanceof HoldfastException || cause instanceof MalformedJsonException)) {
-      log.error("Request to {} failed in the server", request.subject(), cause);
+      log.error("Request to {} failed with an internal error", request.subject(), cause);
     }
     return Refusals.of(cause).toReply();
   }

@@ -3,40 +3,59 @@ package io.holdfast.net.extension;
 import java.util.Optional;
 
 /**
- * What a request subject names: {@code $HOLDFAST.API.<verb>.<bucket>}. Immutable.
- *
- * @param verb what is asked
- * @param bucket which bucket is meant; empty for {@link Verb#INFO}, which concerns the server
+ * A parsed request subject: {@code $HOLDFAST.API.<verb>.<bucket>}.
+ * @param verb the operation
+ * @param bucket the bucket name, or empty for {@link Verb#INFO}
  */
 public record ExtensionSubject(Verb verb, String bucket) {
-  /** What every subject of the extension begins with. */
+  /**
+ * The prefix of all extension subjects.
+ */
   public static final String PREFIX = "$HOLDFAST.API.";
 
-  /** The requests there are. */
+  /**
+ * The operations of the extension.
+ */
   public enum Verb {
-    /** The server: which version of the extension it speaks and what its store gives. */
+    /**
+ * Returns the server's extension version and capabilities.
+ */
     INFO,
-    /** A transaction. */
+    /**
+ * Commits a transaction.
+ */
     TXN,
-    /** A bucket as it stands. */
+    /**
+ * Returns a bucket's incarnation and revisions.
+ */
     STATUS,
-    /** Entries at one revision. */
+    /**
+ * Lists entries at one revision.
+ */
     LIST,
-    /** One entry. */
+    /**
+ * Reads one entry.
+ */
     GET
   }
 
-  /** The subject of a request that concerns {@code bucket}. */
+  /**
+ * Returns the subject for an operation on {@code bucket}.
+ */
   public static String of(Verb verb, String bucket) {
     return PREFIX + verb + "." + bucket;
   }
 
-  /** The subject that asks about the server. */
+  /**
+ * Returns the subject of the {@code INFO} request.
+ */
   public static String info() {
     return PREFIX + Verb.INFO;
   }
 
-  /** Reads a subject; empty when it names no request. */
+  /**
+ * Parses a subject, or returns empty if it is not an extension request.
+ */
   public static Optional<ExtensionSubject> parse(String subject) {
     if (!subject.startsWith(PREFIX)) {
       return Optional.empty();

@@ -7,15 +7,15 @@ import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 
 /**
- * The body of a {@code GET} request: the newest entry of a key, marker or not, or the one at a
- * revision. Immutable.
- *
- * @param key which key
- * @param revision the exact revision; 0: the newest
- * @param consistency how fresh the answer must be
+ * A {@code GET} request for one entry, which may be a delete or purge marker.
+ * @param key the key to read
+ * @param revision the exact revision, or 0 for the latest
+ * @param consistency the required read consistency
  */
 public record GetRequest(String key, long revision, Consistency consistency) {
-  /** The JSON body. */
+  /**
+ * Encodes this request as JSON.
+ */
   public Bytes toBody() {
     return JsonBody.of(
         body -> {
@@ -29,7 +29,9 @@ public record GetRequest(String key, long revision, Consistency consistency) {
         });
   }
 
-  /** Reads a body whose version has been checked. */
+  /**
+ * Decodes a request whose version has already been checked.
+ */
   public static GetRequest read(JsonFields fields) {
     Consistency consistency = Consistency.LINEARIZABLE;
     if (fields.flag("local")) {

@@ -7,18 +7,18 @@ import io.holdfast.net.json.JsonFields;
 import java.util.Locale;
 
 /**
- * The reply to {@code INFO}: what the server is. Immutable.
- *
- * @param version of the extension
- * @param durability what an acknowledgement means there
- * @param description of its store, for people
- * @param ready whether it takes writes; a node that finds no leader does not, but others may
- * @param leader where the node that leads serves clients, {@code HOST:PORT}; empty when it is this
- *     one, or none is known
+ * The reply to {@code INFO}, which describes the server.
+ * @param version the extension version
+ * @param durability the durability of acknowledged writes
+ * @param description a human-readable description of the store
+ * @param ready whether this node accepts writes; false if it cannot reach a leader
+ * @param leader the leader's client address as {@code HOST:PORT}, or empty if this node is the leader or knows none
  */
 public record InfoReply(
     int version, Durability durability, String description, boolean ready, String leader) {
-  /** The JSON reply. */
+  /**
+ * Encodes this reply as JSON.
+ */
   public Bytes toReply() {
     return JsonBody.of(
         body ->
@@ -29,7 +29,9 @@ public record InfoReply(
                 .optionalText("leader", leader));
   }
 
-  /** Reads a reply that carries no error; a durability unknown to this version reads as such. */
+  /**
+ * Decodes a successful reply. An unrecognized durability becomes {@code UNKNOWN}.
+ */
   public static InfoReply read(JsonFields fields) {
     String named = fields.optionalText("durability").orElse("").toUpperCase(Locale.ROOT);
     var durability = Durability.UNKNOWN;

@@ -9,21 +9,23 @@ import io.holdfast.net.json.JsonFields;
 import java.util.List;
 
 /**
- * The body of a {@code LIST} request. Immutable.
- *
- * @param filters keys or patterns of keys; at least one
- * @param values whether values are wanted
- * @param history whether everything kept is wanted, markers included; else only the newest live
- *     entries
+ * A {@code LIST} request.
+ * @param filters the keys or key patterns to list
+ * @param values whether to include values
+ * @param history whether to return all retained entries and markers instead of only current values
  */
 public record ListRequest(List<String> filters, boolean values, boolean history) {
-  /** Copies and checks the filters; none given means every key. */
+  /**
+ * Copies and validates the filters. An empty list selects all keys.
+ */
   public ListRequest {
     filters = filters.isEmpty() ? List.of(">") : List.copyOf(filters);
     filters.forEach(Names::checkFilter);
   }
 
-  /** The JSON body. */
+  /**
+ * Encodes this request as JSON.
+ */
   public Bytes toBody() {
     return JsonBody.of(this::write);
   }
@@ -41,7 +43,9 @@ public record ListRequest(List<String> filters, boolean values, boolean history)
         .optionalFlag("history", history);
   }
 
-  /** Reads a body whose version has been checked. */
+  /**
+ * Decodes a request whose version has already been checked.
+ */
   public static ListRequest read(JsonFields fields) {
     return new ListRequest(fields.texts("filters"), fields.flag("values"), fields.flag("history"));
   }

@@ -7,7 +7,9 @@ import io.holdfast.kv.Operation.Rollup;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 
-/** The JSON form of an {@link Operation}; its {@code op} names are part of the wire. */
+/**
+ * Encodes and decodes an {@link Operation}. The {@code op} names are part of the wire format.
+ */
 final class OperationJson {
   private OperationJson() {}
 

@@ -21,9 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Reads of the extension: past the fence, out of the lock-free view. Thread-safe: without state.
- * Everything after the fence runs on {@code readers}, so that neither the apply thread nor an event
- * loop copies values.
+ * Serves extension reads from the store's lock-free view, after the read barrier. Listings and large replies are encoded on {@code readers} to keep the event loops and the apply thread free. Thread-safe.
  */
 final class Reads {
   /** Larger replies count against a {@linkplain Reply#large budget}. */
@@ -62,7 +60,7 @@ final class Reads {
             fenced -> {
               BucketView view = bucket(bucket);
               checkFresh(view, request.consistency());
-              // The revision first: what is found may be newer than it, never older.
+              // Read the revision first, so that the entry is at least as recent as it.
               long revision = view.lastRevision();
               Entry found =
                   request.revision() == 0
@@ -70,7 +68,7 @@ final class Reads {
                       : view.at(request.revision());
               boolean wanted = found != null && found.key().equals(request.key());
               List<Entry> entries = wanted && found != null ? List.of(found) : List.of();
-              // One entry was small enough to be written, so it is small enough to be read.
+              // No size check: an entry that could be written can be read.
               var result = new EntriesReply(view.id().incarnation(), revision, entries);
               return encode(result.size(true), reply, () -> result.toReply(true));
             },
@@ -167,9 +165,9 @@ final class Reads {
               + view.id().name()
               + "' is at revision "
               + view.lastRevision()
-              + ", asked for at least "
+              + ", but the read requires at least "
               + atLeast.revision()
-              + ": that revision has not been given yet");
+              + ": that revision does not exist yet");
     }
   }
 

@@ -11,7 +11,9 @@ import io.holdfast.kv.command.Refusal;
 import io.holdfast.net.json.MalformedJsonException;
 import java.util.Locale;
 
-/** What the store refused or failed at, as errors of the wire. */
+/**
+ * Translates store failures and rejected writes into extension errors.
+ */
 final class Refusals {
   private Refusals() {}
 
@@ -44,7 +46,7 @@ final class Refusals {
     if (failure instanceof UnavailableException) {
       return ErrorCode.UNAVAILABLE;
     }
-    // Also whatever nobody foresaw: claiming less would be a guess (G6).
+    // After an unexpected failure the write may have been applied (guarantee G6).
     return ErrorCode.INDETERMINATE;
   }
 
@@ -70,31 +72,31 @@ final class Refusals {
                   + bucket
                   + "'");
       case MEMBERS_CHANGED ->
-          throw new IllegalStateException("no request of a client sets members, got " + refusal);
+          throw new IllegalStateException("unexpected membership error for a client request: " + refusal);
       case TOO_LATE ->
           WireError.of(
               ErrorCode.TOO_LATE,
               "the request for bucket '"
                   + bucket
-                  + "' came up after its timeout_ms; nothing was written");
+                  + "' timed out (timeout_ms) before it was applied; nothing was written");
       case REQUEST_ID_REUSED ->
           WireError.of(
               ErrorCode.REQUEST_REUSED,
               "request number '"
                   + subject
-                  + "' was used for other content, or its outcome is already forgotten");
+                  + "' was used for a different request, or its result is no longer retained");
       case QUOTA_EXCEEDED ->
           WireError.of(
                   ErrorCode.TOO_LARGE,
-                  "no room for key '"
+                  "cannot write key '"
                       + subject
                       + "' in bucket '"
                       + bucket
-                      + "': the state of the store would take "
+                      + "': the store would use "
                       + refusal.actual()
                       + " bytes, its quota is "
                       + refusal.expected()
-                      + ": delete or purge something, or raise the quota")
+                      + ": delete or purge keys, or raise the quota")
               .of(refusal.expected(), refusal.actual());
       case VALUE_TOO_LARGE ->
           WireError.of(
@@ -110,13 +112,13 @@ final class Refusals {
       case BUCKET_FULL ->
           WireError.of(
                   ErrorCode.TOO_LARGE,
-                  "the bucket would take "
+                  "the bucket would use "
                       + refusal.actual()
                       + " bytes with '"
                       + subject
-                      + "', it allows "
+                      + "', but its limit is "
                       + refusal.expected()
-                      + ": delete something or raise its max bytes")
+                      + ": delete keys or raise its max bytes")
               .of(refusal.expected(), refusal.actual());
       default ->
           WireError.of(

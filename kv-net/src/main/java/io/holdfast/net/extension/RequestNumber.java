@@ -3,20 +3,23 @@ package io.holdfast.net.extension;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.command.MessageId;
 
-/** The text of a request number: {@code <client>/<sequence>/<settled below>}. */
+/**
+ * Formats and parses request numbers: {@code <client>/<sequence>/<settled below>}.
+ */
 public final class RequestNumber {
   private RequestNumber() {}
 
-  /** The text for {@code request}. */
+  /**
+ * Formats a request number.
+ */
   public static String format(MessageId.Request request) {
     return request.client() + "/" + request.sequence() + "/" + request.settledBelow();
   }
 
   /**
-   * Reads what {@link #format} writes.
-   *
-   * @throws InvalidArgumentException when it is not of that form
-   */
+ * Parses the output of {@link #format}.
+ * @throws InvalidArgumentException if the text is malformed
+ */
   public static MessageId.Request parse(String text) {
     int last = text.lastIndexOf('/');
     int first = text.lastIndexOf('/', last - 1);

@@ -5,16 +5,17 @@ import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 
 /**
- * The reply to {@code STATUS}: a bucket as it stands. Immutable.
- *
- * @param incarnation of this life of the bucket
- * @param lastRevision the greatest ever given
- * @param traceFloor a watch that has seen less must list again
- * @param leaseNowMillis an estimate of lease time
+ * The reply to {@code STATUS}.
+ * @param incarnation distinguishes the bucket from earlier buckets of the same name
+ * @param lastRevision the highest revision assigned so far
+ * @param traceFloor the revision below which a watch cannot resume and must resync
+ * @param leaseNowMillis an estimate of the store's lease clock
  */
 public record StatusReply(
     long incarnation, long lastRevision, long traceFloor, long leaseNowMillis) {
-  /** The JSON reply. */
+  /**
+ * Encodes this reply as JSON.
+ */
   public Bytes toReply() {
     return JsonBody.of(
         body ->
@@ -24,7 +25,9 @@ public record StatusReply(
                 .number("lease_now_ms", leaseNowMillis));
   }
 
-  /** Reads a reply that carries no error. */
+  /**
+ * Decodes a successful reply.
+ */
   public static StatusReply read(JsonFields fields) {
     return new StatusReply(
         fields.number("incarnation"),

@@ -3,18 +3,24 @@ package io.holdfast.net.extension;
 import io.holdfast.kv.Ttl;
 import io.holdfast.net.json.JsonFields;
 
-/** A time to live in milliseconds, as it crosses the wire: 0 none, -1 never. */
+/**
+ * Converts TTLs to and from milliseconds on the wire, where 0 means unset and -1 means never expire.
+ */
 public final class TtlMillis {
   private static final long NANOS = 1_000_000;
 
   private TtlMillis() {}
 
-  /** The number for {@code ttl}, rounded up, so that nothing expires early (guarantee G25). */
+  /**
+ * Converts a TTL to milliseconds, rounding up so that nothing expires early (guarantee G25).
+ */
   public static long of(Ttl ttl) {
     return ttl.isFinite() ? (ttl.nanos() - 1) / NANOS + 1 : ttl.nanos();
   }
 
-  /** The time to live of {@code millis}. */
+  /**
+ * Converts a wire value to a TTL.
+ */
   public static Ttl toTtl(long millis) {
     if (millis <= 0) {
       return new Ttl(millis);

@@ -4,19 +4,22 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 
-/** The result in a reply to {@code TXN}. Immutable. */
+/**
+ * The reply to {@code TXN}. Immutable.
+ */
 public sealed interface TxnReply {
-  /** The JSON reply. */
+  /**
+ * Encodes this reply as JSON.
+ */
   Bytes toReply();
 
   /**
-   * It happened.
-   *
-   * @param incarnation of the bucket
-   * @param firstRevision of the first operation; the others follow
-   * @param operations how many there were
-   * @param duplicate whether this repeats the outcome of an earlier request with the same number
-   */
+ * The transaction was committed.
+ * @param incarnation the bucket's incarnation
+ * @param firstRevision the revision of the first operation; the others are consecutive
+ * @param operations the number of operations
+ * @param duplicate whether this is the saved result of an earlier request with the same number
+ */
   record Committed(long incarnation, long firstRevision, int operations, boolean duplicate)
       implements TxnReply {
     @Override
@@ -32,11 +35,10 @@ public sealed interface TxnReply {
   }
 
   /**
-   * A condition did not hold.
-   *
-   * @param condition which one, from 0; -1: an owner lease is gone
-   * @param actual the revision found, where the condition named one; else 0
-   */
+ * The transaction was rejected because a condition failed.
+ * @param condition the zero-based index of the condition, or -1 if an owner lease has ended
+ * @param actual the actual revision if the condition compared one, otherwise 0
+ */
   record Refused(int condition, long actual) implements TxnReply {
     @Override
     public Bytes toReply() {
@@ -48,7 +50,9 @@ public sealed interface TxnReply {
     }
   }
 
-  /** Reads a reply that carries no error. */
+  /**
+ * Decodes a reply that has no {@code error} field.
+ */
   static TxnReply read(JsonFields fields) {
     if (fields.flag("committed")) {
       return new Committed(

@@ -10,15 +10,15 @@ import io.holdfast.net.json.JsonFields;
 import java.util.List;
 
 /**
- * The body of a {@code TXN} request. Immutable.
- *
- * @param transaction conditions and operations
- * @param id a request number, or none
- * @param timeoutMillis applied only within this time from when the server received it; 0: no such
- *     limit
+ * A {@code TXN} request.
+ * @param transaction the conditions and operations
+ * @param id the request number for deduplication, or {@link MessageId#NONE}
+ * @param timeoutMillis how long after receipt the server may still apply it, or 0 for no limit
  */
 public record TxnRequest(Transaction transaction, MessageId id, long timeoutMillis) {
-  /** The JSON body. */
+  /**
+ * Encodes this request as JSON.
+ */
   public Bytes toBody() {
     return JsonBody.of(
         body -> {
@@ -34,7 +34,9 @@ public record TxnRequest(Transaction transaction, MessageId id, long timeoutMill
         });
   }
 
-  /** Reads a body whose version has been checked. */
+  /**
+ * Decodes a request whose version has already been checked.
+ */
   public static TxnRequest read(JsonFields fields) {
     List<Condition> conditions =
         fields.objects("conditions").stream().map(ConditionJson::read).toList();

@@ -2,22 +2,30 @@ package io.holdfast.net.extension;
 
 import io.holdfast.net.json.JsonFields;
 
-/** The version of the extension's bodies. */
+/**
+ * The version number in extension requests.
+ */
 public final class Version {
-  /** The only version so far. */
+  /**
+ * The version that this release sends and accepts.
+ */
   public static final int CURRENT = 1;
 
   private Version() {}
 
-  /** Whether this code understands a body; one without a number is malformed. */
+  /**
+ * Returns whether the request's version is supported. Throws if the version is missing.
+ */
   static boolean understands(JsonFields fields) {
     return fields.number("v") == CURRENT;
   }
 
-  /** The answer to a body that is not understood. */
+  /**
+ * Returns the error for an unsupported version.
+ */
   static WireError refusal(JsonFields fields) {
     return WireError.of(
         ErrorCode.UNKNOWN_VERSION,
-        "body has version " + fields.number("v") + ", this server knows " + CURRENT);
+        "unsupported request version " + fields.number("v") + "; this server supports version " + CURRENT);
   }
 }

@@ -7,31 +7,38 @@ import io.holdfast.net.json.WireText;
 import java.util.Optional;
 
 /**
- * The {@code error} of a reply, in JetStream's shape. Immutable.
- *
- * @param code the status, after HTTP
- * @param errCode the number that clients decide by
- * @param description for people: what failed, on which thing, and what to do
- * @param limit what a limit allows, mostly in bytes; -1 where none is concerned or told
- * @param found what the write would have come to; -1 where {@code limit} is
+ * The {@code error} object of a reply, in JetStream's format.
+ * @param code the HTTP-style status
+ * @param errCode the stable number that clients match on
+ * @param description a human-readable explanation
+ * @param limit the exceeded limit, usually in bytes, or -1 if none is reported
+ * @param found the size that exceeded the limit, or -1 if none is reported
  */
 public record WireError(int code, int errCode, String description, long limit, long found) {
-  /** An error that concerns no limit. */
+  /**
+ * Creates an error without limit details.
+ */
   public WireError(int code, int errCode, String description) {
     this(code, errCode, description, -1, -1);
   }
 
-  /** An error of the extension's own range. */
+  /**
+ * Creates an error with an extension error code.
+ */
   public static WireError of(ErrorCode code, String description) {
     return new WireError(code.status(), code.number(), WireText.writable(description));
   }
 
-  /** The same of a limit. */
+  /**
+ * Returns a copy with limit details.
+ */
   WireError of(long allowed, long wanted) {
     return new WireError(code, errCode, description, allowed, wanted);
   }
 
-  /** The reply that carries only this error. */
+  /**
+ * Encodes a JSON reply that contains only this error.
+ */
   public Bytes toReply() {
     return JsonBody.of(
         body ->
@@ -46,7 +53,9 @@ public record WireError(int code, int errCode, String description, long limit, l
                         .optionalNumber("found", found, -1)));
   }
 
-  /** The error of a reply; empty when it carries a result. */
+  /**
+ * Returns the error in a reply, or empty if the request succeeded.
+ */
   public static Optional<WireError> in(JsonFields reply) {
     return reply
         .optionalObject("error")

@@ -9,7 +9,9 @@ import io.holdfast.kv.command.Refusal;
 import io.holdfast.kv.store.LocalStore;
 import java.util.concurrent.CompletionStage;
 
-/** Transactions of the extension as commands of the store. Thread-safe: without state. */
+/**
+ * Submits extension transactions to the store. Thread-safe.
+ */
 final class Writes {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -19,7 +21,9 @@ final class Writes {
     this.store = store;
   }
 
-  /** Makes the write; refuses the headers that applications may not set. */
+  /**
+ * Submits a transaction, rejecting reserved headers.
+ */
   CompletionStage<Bytes> transact(String bucket, TxnRequest request) {
     var write =
         new Command.Write(
@@ -56,6 +60,6 @@ final class Writes {
         default -> Refusals.of(bucket, refusal).toReply();
       };
     }
-    throw new IllegalStateException("a write to bucket '" + bucket + "' came to " + outcome);
+    throw new IllegalStateException("a write to bucket '" + bucket + "' had an unexpected outcome: " + outcome);
   }
 }

@@ -1,12 +1,9 @@
 /**
- * The Holdfast extension of the wire ({@code docs/wire-extension.md}): the messages, their one JSON
- * form, which server and client share, and the service that answers them from a {@link
- * io.holdfast.kv.store.LocalStore}.
- *
- * <p>The path of a request: {@link io.holdfast.net.extension.ExtensionService} (subject, body) → a
- * message record → the store → a reply record → JSON.
+ * The Holdfast wire extension ({@code docs/wire-extension.md}): its messages, the JSON codecs shared by client and server, and the services that handle them.
  */
+@Internal
 @NullMarked
 package io.holdfast.net.extension;
 
+import io.holdfast.kv.Internal;
 import org.jspecify.annotations.NullMarked;

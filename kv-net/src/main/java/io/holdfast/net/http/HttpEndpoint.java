@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves pages over HTTP: only {@code GET} and {@code HEAD}, one request per connection, everything
- * bounded, nothing that changes anything (guarantee G44). Thread-safe. One thread of its own, so
- * that a large page holds up no client.
+ * A read-only HTTP server with bounded resources (guarantee G44). It accepts one {@code GET} or {@code HEAD} request per connection. It has its own thread, so large responses do not delay NATS clients. Thread-safe.
  */
 public final class HttpEndpoint implements AutoCloseable {
-  /** Most connections at a time; another one is told so and closed. */
+  /**
+ * The connection limit. Further connections receive status 503 and are closed.
+ */
   public static final int MAX_CONNECTIONS = 64;
 
   private static final Logger log = LoggerFactory.getLogger(HttpEndpoint.class);
@@ -42,14 +42,14 @@ public final class HttpEndpoint implements AutoCloseable {
   }
 
   /**
-   * Starts to serve {@code pages} by their paths.
-   *
-   * @param host whether it may be other than loopback is for the caller to check
-   * @param port 0: any free one
-   * @param lifetime after which a connection is closed, however far it is
-   * @throws io.holdfast.kv.UnavailableException when the address cannot be listened on, such as a
-   *     port in use
-   */
+ * Starts the server.
+ * @param host the address to bind; the caller decides whether a non-loopback address is allowed
+ * @param port the port, or 0 for any free port
+ * @param lifetime the time after which a connection is closed, even in mid-request
+ * @param pages the handlers by path
+ * @return the running server
+ * @throws io.holdfast.kv.UnavailableException if the address cannot be bound
+ */
   public static HttpEndpoint start(
       InetAddress host, int port, Duration lifetime, Map<String, Page> pages) {
     ListenAddress address = listenAddress(host, port);
@@ -79,17 +79,23 @@ public final class HttpEndpoint implements AutoCloseable {
     return endpoint;
   }
 
-  /** What {@link #start} with this host and port is going to listen on. */
+  /**
+ * Returns the address that {@link #start} would bind.
+ */
   public static ListenAddress listenAddress(InetAddress host, int port) {
     return new ListenAddress(" for HTTP", host.getHostAddress(), new InetSocketAddress(host, port));
   }
 
-  /** Where it listens, with the real port. */
+  /**
+ * Returns the bound address, including the actual port.
+ */
   public InetSocketAddress address() {
     return (InetSocketAddress) listener.localAddress();
   }
 
-  /** Stops; connections are closed. Idempotent; takes at most a few seconds. */
+  /**
+ * Stops the server and closes its connections within a few seconds. Idempotent.
+ */
   @Override
   public void close() {
     listener.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
@@ -101,7 +107,9 @@ public final class HttpEndpoint implements AutoCloseable {
         .awaitUninterruptibly(2 * CLOSE_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Thread-safe: what it counts is atomic. */
+  /**
+ * Sets up each connection and enforces the connection limit.
+ */
   private static final class Pipeline extends ChannelInitializer<Channel> {
     private final Map<String, Page> pages;
     private final long lifetimeMillis;

@@ -2,12 +2,13 @@ package io.holdfast.net.http;
 
 import java.util.concurrent.CompletionStage;
 
-/** Something to read at one path. Thread-safe. */
+/**
+ * Produces the response for one HTTP path. Thread-safe.
+ */
 @FunctionalInterface
 public interface Page {
   /**
-   * What it says now. Called on the endpoint's one thread, so it must not wait; it may complete on
-   * any thread, and a failure is answered with 500.
-   */
+ * Returns the response. Runs on the server's only thread and must not block. The stage may complete on any thread; a failure results in status 500.
+ */
   CompletionStage<Answer> answer();
 }

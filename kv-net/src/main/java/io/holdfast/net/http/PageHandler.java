@@ -17,11 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the one request of a connection, then ends it. The whole life of a connection is bounded,
- * so neither a slow sender nor a slow reader keeps it (guarantee G35). Confined to the event loop,
- * but for pages that answer from elsewhere. Heads hold no buffers.
+ * Responds to one request and closes the connection. The connection's lifetime is limited, so a slow client cannot hold it open (guarantee G35). Runs on the event loop, except that a page may complete on another thread.
  */
-// A write that fails closes the channel, and that is the end of it either way.
+// Write futures can be ignored because a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PageHandler extends SimpleChannelInboundHandler<RequestHead> {
   private static final Logger log = LoggerFactory.getLogger(PageHandler.class);
@@ -43,10 +41,9 @@ final class PageHandler extends SimpleChannelInboundHandler<RequestHead> {
   private final boolean tooMany;
 
   /**
-   * {@code tooMany}: says so at once instead of serving.
-   *
-   * @param lifetimeMillis after which the connection is closed, however far it is
-   */
+ * Creates the handler of one connection.
+ * @param tooMany whether to respond with 503 immediately
+ */
   PageHandler(Map<String, Page> pages, long lifetimeMillis, boolean tooMany) {
     this.pages = pages;
     this.lifetimeMillis = lifetimeMillis;
@@ -57,7 +54,7 @@ final class PageHandler extends SimpleChannelInboundHandler<RequestHead> {
   public void channelActive(ChannelHandlerContext ctx) {
     ctx.executor().schedule(() -> ctx.close(), lifetimeMillis, TimeUnit.MILLISECONDS);
     if (tooMany) {
-      send(ctx, Answer.text(503, "too many connections at once: try again later"), true);
+      send(ctx, Answer.text(503, "too many connections: retry later"), true);
     }
     ctx.fireChannelActive();
   }
@@ -80,11 +77,11 @@ final class PageHandler extends SimpleChannelInboundHandler<RequestHead> {
     Page page = pages.get(wanted.path());
     if (!METHODS.contains(wanted.method())) {
       return CompletableFuture.completedFuture(
-          Answer.text(405, "only GET and HEAD are served here"));
+          Answer.text(405, "only GET and HEAD are supported"));
     }
     if (page == null) {
       return CompletableFuture.completedFuture(
-          Answer.text(404, "nothing here; there are " + String.join(", ", pages.keySet())));
+          Answer.text(404, "not found; available paths: " + String.join(", ", pages.keySet())));
     }
     try {
       return page.answer();
@@ -98,8 +95,8 @@ final class PageHandler extends SimpleChannelInboundHandler<RequestHead> {
     if (answer != null) {
       return answer;
     }
-    log.error("The page {} failed", wanted.path(), failure);
-    return Answer.text(500, "the page failed; the server's log says why");
+    log.error("HTTP request for {} failed", wanted.path(), failure);
+    return Answer.text(500, "internal error; see the server log");
   }
 
   private static void send(ChannelHandlerContext ctx, Answer answer, boolean withBody) {
@@ -114,8 +111,7 @@ final class PageHandler extends SimpleChannelInboundHandler<RequestHead> {
             + "\r\nContent-Length: "
             + answer.body().length()
             + (answer.status() == 405 ? "\r\nAllow: GET, HEAD" : "")
-            + "\r\nCache-Control: no-store\r\nX-Content-Type-Options: nosniff"
-            + "\r\nConnection: close\r\n\r\n",
+            + "\r\nCache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\nConnection: close\r\n\r\n",
         StandardCharsets.US_ASCII);
     if (withBody) {
       out.writeBytes(answer.body().asByteBuffer());
@@ -124,9 +120,8 @@ final class PageHandler extends SimpleChannelInboundHandler<RequestHead> {
   }
 
   /**
-   * Closing with unread input would make the system reset the connection, and the client might miss
-   * the answer.
-   */
+ * Closes the output first. A full close with unread input sends a TCP reset, which can discard the response.
+ */
   private static void linger(Channel channel) {
     if (channel instanceof DuplexChannel duplex && channel.isActive()) {
       duplex.shutdownOutput();
@@ -139,7 +134,7 @@ final class PageHandler extends SimpleChannelInboundHandler<RequestHead> {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (!(cause instanceof IOException)) {
-      log.error("Closed an HTTP connection after an error that should not happen", cause);
+      log.error("Closed an HTTP connection after an unexpected error", cause);
     }
     ctx.close();
   }

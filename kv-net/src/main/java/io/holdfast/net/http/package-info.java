@@ -1,8 +1,9 @@
 /**
- * Pages about a node over HTTP: read-only, on a port of their own, for people and their monitoring.
- * Bytes become a {@code RequestHead}, which becomes an {@link io.holdfast.net.http.Answer}.
+ * The read-only HTTP server for health checks, status and metrics.
  */
+@Internal
 @NullMarked
 package io.holdfast.net.http;
 
+import io.holdfast.kv.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -7,9 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long nobody has wanted anything of a consumer: after a second it is to rest, so that writes
- * to the stream cost nothing for it, and after its threshold it is to end. Confined to the
- * consumer's thread; one timer while it lasts, none otherwise.
+ * Tracks how long a consumer has been unused. After one second it suspends the consumer, so that writes no longer notify it; after the inactivity threshold it closes the consumer. Confined to the consumer's thread.
  */
 final class Absence {
   private static final long REST_AFTER_NANOS = Duration.ofSeconds(1).toNanos();
@@ -28,7 +26,9 @@ final class Absence {
     this.end = end;
   }
 
-  /** It began; does nothing when it lasts already. */
+  /**
+ * Starts the timer unless it is running.
+ */
   void begin() {
     if (timer == null) {
       long nanos = Math.min(REST_AFTER_NANOS, endAfterNanos);
@@ -45,7 +45,9 @@ final class Absence {
     timer = home.schedule(end, endAfterNanos - REST_AFTER_NANOS, TimeUnit.NANOSECONDS);
   }
 
-  /** It is over; does nothing when there was none. */
+  /**
+ * Cancels the timer if it is running.
+ */
   void over() {
     if (timer != null) {
       timer.cancel(false);

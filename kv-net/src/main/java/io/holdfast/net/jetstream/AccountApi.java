@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** The {@code INFO} verb: what JetStream is like here. Thread-safe: immutable. */
+/**
+ * Handles {@code $JS.API.INFO}, which reports usage and limits. Thread-safe.
+ */
 final class AccountApi {
   private static final List<String> LIMITS =
       List.of(
@@ -41,7 +43,7 @@ final class AccountApi {
     limits.put("max_storage", usage.quota());
     limits.put("max_bytes_required", false);
     Map<String, Object> json = new LinkedHashMap<>();
-    // All buckets count as storage, whatever they asked for, since they share one quota.
+    // Memory buckets count as storage too, because all buckets share one quota.
     json.put("memory", 0);
     json.put("storage", usage.bytes());
     json.put("reserved_memory", 0);
@@ -57,7 +59,9 @@ final class AccountApi {
     return json;
   }
 
-  /** What the buckets with a limit of their own may take in all. */
+  /**
+ * Returns the sum of all bucket size limits.
+ */
   private long reserved(List<String> buckets) {
     long reserved = 0;
     for (String bucket : buckets) {

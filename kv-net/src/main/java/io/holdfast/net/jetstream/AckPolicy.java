@@ -3,16 +3,26 @@ package io.holdfast.net.jetstream;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a consumer expects back for what it delivers. */
+/**
+ * How a consumer's messages must be acknowledged.
+ */
 enum AckPolicy {
-  /** Nothing. */
+  /**
+ * No acknowledgements are expected.
+ */
   NONE,
-  /** An acknowledgement of each message. */
+  /**
+ * Each message is acknowledged individually.
+ */
   EXPLICIT,
-  /** An acknowledgement of one message, which stands for all before it. */
+  /**
+ * An acknowledgement also covers all earlier messages.
+ */
   ALL;
 
-  /** The policy by its name on the wire; null when there is none. */
+  /**
+ * Returns the policy with this wire name, or null.
+ */
   static @Nullable AckPolicy named(String name) {
     for (AckPolicy policy : values()) {
       if (policy.wireName().equals(name)) {

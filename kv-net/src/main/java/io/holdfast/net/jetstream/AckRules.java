@@ -5,25 +5,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What becomes of messages that are not acknowledged. Immutable.
- *
- * @param policy what is expected back
- * @param ackWait after this long without an acknowledgement a message is delivered again
- * @param backoff the same after the first, second, … delivery, the last one for all that follow;
- *     empty: always {@code ackWait}
- * @param maxDeliver most deliveries of one message; -1: no limit
- * @param maxPending most messages that are delivered and not acknowledged; from then on nothing new
- *     is delivered
+ * A consumer's acknowledgement and redelivery settings.
+ * @param ackWait the time after which an unacknowledged message is redelivered
+ * @param backoff if not empty, replaces {@code ackWait} for each successive delivery; the last value repeats
+ * @param maxDeliver the maximum number of deliveries per message, or -1 for no limit
+ * @param maxPending the number of unacknowledged messages at which new deliveries pause
  */
 record AckRules(
     AckPolicy policy, Duration ackWait, List<Duration> backoff, long maxDeliver, int maxPending) {
-  /** No consumer holds more than this, whatever it asks for, since each costs memory here. */
+  /**
+ * Caps the requested limit, because each pending message uses server memory.
+ */
   static final int MOST_PENDING = 65_536;
 
   static final int DEFAULT_PENDING = 1_000;
   private static final Duration DEFAULT_WAIT = Duration.ofSeconds(30);
 
-  /** Reads the fields of a consumer's configuration. */
+  /**
+ * Parses the settings from a consumer configuration.
+ */
   static AckRules read(RequestBody config) {
     String name = config.text("ack_policy");
     AckPolicy policy = name.isEmpty() ? AckPolicy.NONE : AckPolicy.named(name);
@@ -69,14 +69,18 @@ record AckRules(
     return List.copyOf(backoff);
   }
 
-  /** How long the acknowledgement of the n-th delivery of a message is waited for. */
+  /**
+ * Returns the acknowledgement timeout for the given delivery, counted from 1.
+ */
   long waitNanos(int delivery) {
     return backoff.isEmpty()
         ? ackWait.toNanos()
         : backoff.get(Math.min(delivery, backoff.size()) - 1).toNanos();
   }
 
-  /** Whether a message that was delivered so often may be delivered again. */
+  /**
+ * Returns whether a message may be redelivered after this many deliveries.
+ */
   boolean allowsMoreThan(int deliveries) {
     return maxDeliver < 0 || deliveries < maxDeliver;
   }

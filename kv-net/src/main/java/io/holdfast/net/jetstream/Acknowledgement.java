@@ -5,31 +5,43 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client says about a delivered message. Immutable.
- *
- * @param streamSequence of the message
- * @param delayNanos how long to wait with the next delivery, for {@link Kind#AGAIN}
- * @param request the body of the request for more that comes with it; empty: one message
+ * A client's positive or negative acknowledgement of a message.
+ * @param delayNanos the redelivery delay for {@code -NAK}
+ * @param request the pull request attached to {@code +NXT}; empty requests one message
  */
 record Acknowledgement(Kind kind, long streamSequence, long delayNanos, Bytes request) {
-  /** Far beyond any use; a longer one could run over where it is added to a time. */
+  /**
+ * Caps the delay so that adding it to a timestamp cannot overflow.
+ */
   private static final long LONGEST_DELAY_NANOS = TimeUnit.DAYS.toNanos(365);
 
-  /** What it says. */
+  
   enum Kind {
-    /** Processed. */
+    /**
+ * The message was processed.
+ */
     DONE,
-    /** Processed, and the next is asked for. */
+    /**
+ * The message was processed, and the client requests more.
+ */
     DONE_AND_NEXT,
-    /** Not processed: deliver it again. */
+    /**
+ * The message was not processed and should be redelivered.
+ */
     AGAIN,
-    /** Being worked on: wait longer. */
+    /**
+ * The message is still being processed; restart its timeout.
+ */
     IN_PROGRESS,
-    /** Never deliver it again. */
+    /**
+ * The message must not be redelivered.
+ */
     TERMINATED
   }
 
-  /** Reads the body of an acknowledgement; null when it says nothing that is known. */
+  /**
+ * Parses an acknowledgement, or returns null if its type is unknown.
+ */
   static @Nullable Acknowledgement read(long streamSequence, Bytes body) {
     String text = body.utf8();
     if (text.isEmpty() || text.equals("+ACK") || text.equals("+OK")) {
@@ -55,7 +67,9 @@ record Acknowledgement(Kind kind, long streamSequence, long delayNanos, Bytes re
     return new Acknowledgement(kind, streamSequence, 0, Bytes.EMPTY);
   }
 
-  /** The delay behind {@code -NAK}: {@code {"delay": nanoseconds}}; what is none counts as zero. */
+  /**
+ * Parses the JSON delay after {@code -NAK}, in nanoseconds. A missing or malformed delay is zero.
+ */
   private static long delay(String text) {
     String json = text.substring("-NAK".length()).trim();
     try {

@@ -3,8 +3,7 @@ package io.holdfast.net.jetstream;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How many API requests there were since the server started, and how many were answered with an
- * error. Thread-safe: two counters that say nothing of each other.
+ * Counts JetStream API requests and errors since startup. Thread-safe, but the two counters are not read atomically.
  */
 final class ApiCounts {
   private final LongAdder requests = new LongAdder();

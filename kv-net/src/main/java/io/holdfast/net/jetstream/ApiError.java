@@ -12,14 +12,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * An error as JetStream reports it (source: the NATS error table; the 20000 range is the wire
- * extension's). Immutable; carries no stack trace, because it tells of the client's mistake and not
- * of ours.
+ * A JetStream error, with codes from the NATS error table or the extension's 20000 range. It has no stack trace, because it reports a failed request and not a bug.
  */
 final class ApiError extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** Longest description, in characters. */
+  /**
+ * The maximum description length, in characters.
+ */
   private static final int MAX_DESCRIPTION = 600;
 
   private final int code;
@@ -31,7 +31,9 @@ final class ApiError extends RuntimeException {
     this.errCode = errCode;
   }
 
-  /** What a client sent is quoted, but no more of it than a person would read. */
+  /**
+ * Truncates the description, which may quote long client input.
+ */
   private static String bounded(String description) {
     return description.length() > MAX_DESCRIPTION
         ? description.substring(0, MAX_DESCRIPTION) + "…"
@@ -50,7 +52,9 @@ final class ApiError extends RuntimeException {
     return String.valueOf(getMessage());
   }
 
-  /** The {@code error} object of a response. */
+  /**
+ * Returns the {@code error} object of a response.
+ */
   Map<String, Object> json() {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("code", code);
@@ -59,7 +63,9 @@ final class ApiError extends RuntimeException {
     return json;
   }
 
-  /** Translates whatever the write of a publish failed with. */
+  /**
+ * Translates the failure of a publish.
+ */
   static ApiError ofPublish(Throwable failure) {
     Throwable cause = Waiting.causeOf(failure);
     return cause instanceof InvalidArgumentException
@@ -67,7 +73,9 @@ final class ApiError extends RuntimeException {
         : of(cause);
   }
 
-  /** Translates whatever a store's future failed with. */
+  /**
+ * Translates the failure of a store operation.
+ */
   static ApiError of(Throwable failure) {
     Throwable cause = Waiting.causeOf(failure);
     if (cause instanceof ApiError error) {
@@ -88,7 +96,7 @@ final class ApiError extends RuntimeException {
       return new ApiError(429, 10167, "too many requests: " + text);
     }
     if (cause instanceof IndeterminateException) {
-      return new ApiError(504, 20009, "the outcome is not known, it may have happened: " + text);
+      return new ApiError(504, 20009, "outcome unknown, the write may have been applied: " + text);
     }
     return new ApiError(503, 10008, "JetStream system temporarily unavailable: " + text);
   }

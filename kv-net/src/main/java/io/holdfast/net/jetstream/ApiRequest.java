@@ -4,19 +4,19 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.net.connection.Reply;
 
 /**
- * One request to the JetStream API.
- *
- * @param arguments what follows the verb in the subject; empty: nothing
- * @param payload the body as sent
- * @param reply the connection's side of the request, whose budget bulk work uses
+ * A JetStream API request.
+ * @param arguments the subject tokens after the verb, possibly empty
+ * @param reply sends the response and limits the connection's bulk reads
  */
 record ApiRequest(String arguments, Bytes payload, Reply reply) {
-  /** The body as JSON. */
+  
   RequestBody body() {
     return RequestBody.parse(payload);
   }
 
-  /** The stream named by the first argument; error 10059 when no bucket can have that name. */
+  /**
+ * Returns the stream named by the first argument. Throws error 10059 if it is not a valid bucket stream name.
+ */
   StreamName stream() {
     StreamName stream = StreamName.ofStream(firstArgument());
     if (stream == null) {
@@ -25,7 +25,9 @@ record ApiRequest(String arguments, Bytes payload, Reply reply) {
     return stream;
   }
 
-  /** The same where nothing may follow it; error 10003 when something does. */
+  /**
+ * Like {@link #stream}, but throws error 10003 if there are more arguments.
+ */
   StreamName onlyStream() {
     if (!furtherArguments().isEmpty()) {
       throw ApiError.badRequest(
@@ -39,7 +41,9 @@ record ApiRequest(String arguments, Bytes payload, Reply reply) {
     return dot < 0 ? arguments : arguments.substring(0, dot);
   }
 
-  /** The arguments after the first; empty: none. */
+  /**
+ * Returns the arguments after the first, or an empty string.
+ */
   String furtherArguments() {
     int dot = arguments.indexOf('.');
     return dot < 0 ? "" : arguments.substring(dot + 1);

@@ -19,11 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers {@code $JS.API} requests with JSON; each gets an answer, an error at worst. Thread-safe:
- * the table of verbs does not change after it is built.
+ * Dispatches {@code $JS.API} requests. Every request receives a JSON result or error. Thread-safe once the routes are registered.
  */
 final class ApiService implements RequestService {
-  /** The JetStream API level whose behaviour we provide. */
+  /**
+ * The JetStream API level that this server implements.
+ */
   static final int API_LEVEL = 2;
 
   private static final Logger log = LoggerFactory.getLogger(ApiService.class);
@@ -50,9 +51,8 @@ final class ApiService implements RequestService {
   }
 
   /**
-   * Adds a verb, such as {@code STREAM.INFO}, and the name of its responses; done before the first
-   * request.
-   */
+ * Registers a verb, such as {@code STREAM.INFO}, and its response type. Call before serving requests.
+ */
   ApiService route(String verb, String type, ApiVerb action) {
     routes.add(new Route(verb, type, action));
     return this;
@@ -93,8 +93,8 @@ final class ApiService implements RequestService {
           try {
             reply.send(response(route.type(), fields));
           } catch (RuntimeException e) {
-            // Nobody hears of what is thrown here, and the requester would wait for nothing.
-            log.error("API request {} was carried out but cannot be answered", route.verb(), e);
+            // The future would swallow this exception and leave the requester waiting.
+            log.error("API request {} succeeded, but its response could not be sent", route.verb(), e);
             fail(route, reply, e);
           }
         });
@@ -118,7 +118,9 @@ final class ApiService implements RequestService {
     reply.send(error(route.type(), error));
   }
 
-  /** Whether a request asks for an API level above ours, or for one that is no number. */
+  /**
+ * Returns whether the required API level is too high or not a number.
+ */
   static boolean wantsHigherLevel(Headers headers) {
     if (headers.isEmpty()) {
       return false;

@@ -3,9 +3,13 @@ package io.holdfast.net.jetstream;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Answers one verb of the JetStream API. Called on event loops: must not block. */
+/**
+ * Handles one JetStream API verb. Runs on an event loop and must not block.
+ */
 @FunctionalInterface
 interface ApiVerb {
-  /** The fields of a successful response; fails with, or throws, an {@link ApiError}. */
+  /**
+ * Returns the fields of the response. May throw or fail with an {@link ApiError}.
+ */
   CompletionStage<Map<String, Object>> answer(ApiRequest request);
 }

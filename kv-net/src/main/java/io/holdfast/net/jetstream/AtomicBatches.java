@@ -12,10 +12,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes that take effect together or not at all (source: NATS ADR-50): messages that name a
- * batch are staged, and the one that commits it makes them one write, at consecutive revisions, all
- * of their conditions checked against what was before. Thread-safe: what is staged is in {@link
- * StagedBatches}.
+ * Implements atomic batch publishing (NATS ADR-50). Messages are staged until one commits the batch. They are then applied as one write at consecutive revisions, with all conditions checked against the state before the batch. Thread-safe.
  */
 final class AtomicBatches {
   static final String ID = "Nats-Batch-Id";
@@ -34,17 +31,17 @@ final class AtomicBatches {
     this.staged = staged;
   }
 
-  /** Whether a message with these headers belongs to a batch. */
+  /**
+ * Returns whether the headers contain a batch id.
+ */
   static boolean concerns(PublishHeaders headers) {
     String id = headers.get(ID);
     return id != null && !id.isEmpty();
   }
 
   /**
-   * Takes one message of a batch and answers it: an empty message says that it is staged.
-   *
-   * @param message what it would do on its own
-   */
+ * Handles one message of a batch. An empty reply confirms that it was staged.
+ */
   void take(StreamName name, PublishHeaders headers, StagedBatches.Staged message, Reply reply) {
     BucketView bucket = store.view().bucket(name.bucket());
     if (bucket == null) {
@@ -63,7 +60,9 @@ final class AtomicBatches {
     }
   }
 
-  /** Stages a message; returns the write of its batch if it commits it. */
+  /**
+ * Stages a message. Returns the batch's write if the message commits it, otherwise null.
+ */
   private Command.@Nullable Write next(
       StreamName name, BucketConfig config, PublishHeaders headers, StagedBatches.Staged message) {
     if (!config.flags().atomicBatches()) {
@@ -116,7 +115,7 @@ final class AtomicBatches {
     } else if (outcome instanceof Outcome.Refused refused) {
       PublishService.refuse(name, refused.refusal(), whole.conditions(), reply);
     } else {
-      throw new IllegalStateException("a batch came to " + outcome);
+      throw new IllegalStateException("unexpected outcome of a batch: " + outcome);
     }
   }
 }

@@ -9,12 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer of several messages under way to one reply subject: a slice whenever the requester has
- * room, then an empty message that says where it ended. Nothing is queued for a requester that does
- * not read (guarantee G24).
- *
- * <p>Its steps follow one another, on whatever thread noticed that there is room, and each begins
- * after the one before has ended; so its fields need no lock.
+ * Streams a multi-message direct get response in slices, followed by an end-of-batch marker. Sending pauses while the requester has a backlog (guarantee G24). <p>Slices may run on different threads but never overlap, so no lock is needed.
  */
 final class BatchAnswer {
   private static final int SLICE_ENTRIES = 64;
@@ -33,11 +28,10 @@ final class BatchAnswer {
   private long lastSequence;
 
   /**
-   * An answer with what {@code source} gives, until it gives null.
-   *
-   * @param pending how many it will give
-   * @param endLines further headers of the last message, each begun by CR LF
-   */
+ * Creates a response that sends entries from {@code source} until it returns null.
+ * @param pending the expected number of entries
+ * @param endLines extra headers for the end marker, each preceded by CRLF
+ */
   BatchAnswer(
       Router router,
       StreamName stream,
@@ -58,15 +52,16 @@ final class BatchAnswer {
   }
 
   /**
-   * Where an answer ends at the latest.
-   *
-   * @param messages most messages
-   * @param bytes the message that reaches it is the last
-   * @param bare whether the stored headers are left out
-   */
+ * The limits and format of a response.
+ * @param messages the maximum number of messages
+ * @param bytes the size limit; the message that reaches it is the last
+ * @param bare whether to omit stored headers
+ */
   record Limits(long messages, long bytes, boolean bare) {}
 
-  /** Sends as much as there is room for; goes on by itself when there is more. */
+  /**
+ * Sends one slice and schedules the next.
+ */
   void send() {
     Interest interest = router.interest(replyTo);
     if (interest.isEmpty()) {
@@ -89,7 +84,7 @@ final class BatchAnswer {
       bytesLeft -= message.size();
       sliceBytes -= message.size();
     }
-    // Others have their turn in between.
+    // Yield the event loop between slices.
     interest.later(this::send);
   }
 

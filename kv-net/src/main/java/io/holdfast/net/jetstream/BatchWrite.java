@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The messages of a batch as one write. Since conditions are checked against the state before it,
- * none may ask about what an earlier message of the batch has changed.
+ * Combines the messages of an atomic batch into one write. Conditions see the state before the batch, so they must not depend on an earlier message in it.
  */
 final class BatchWrite {
   private final List<Condition> conditions = new ArrayList<>();
@@ -24,11 +23,9 @@ final class BatchWrite {
   private BatchWrite() {}
 
   /**
-   * One write of all {@code messages}, each of which has one operation.
-   *
-   * @throws ApiError 10164, 10177 or 10111 for a message that cannot be a part of a batch, or not
-   *     at its place
-   */
+ * Combines single-operation writes.
+ * @throws ApiError 10164, 10177 or 10111 if a message is not allowed in a batch or at its position
+ */
   static Command.Write of(List<Command.Write> messages) {
     var batch = new BatchWrite();
     Command.Write last = messages.get(messages.size() - 1);
@@ -41,7 +38,9 @@ final class BatchWrite {
         last.bucket(), batch.conditions, batch.operations, last.id(), last.notAfter());
   }
 
-  /** A write has one id and one time limit: those of the message that commits it. */
+  /**
+ * Only the last message may set an id or timeout, because the combined write has one of each.
+ */
   private static void refuseOfTheLastAlone(Command.Write message) {
     if (message.id() instanceof MessageId.Foreign) {
       throw unsupported("Nats-Msg-Id");
@@ -74,7 +73,7 @@ final class BatchWrite {
     } else if (condition instanceof Condition.NewestMatching matching) {
       changed = keys.stream().anyMatch(key -> Subjects.matches(matching.filter(), key));
     } else {
-      throw new IllegalStateException("a publish had the condition " + condition);
+      throw new IllegalStateException("unexpected condition in a publish: " + condition);
     }
     if (changed) {
       throw new ApiError(400, 10164, "wrong last sequence");

@@ -17,7 +17,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** The {@code CONSUMER} verbs. Thread-safe: immutable. */
+/**
+ * Handles the {@code CONSUMER} requests of the JetStream API. Thread-safe.
+ */
 final class ConsumerApi {
   private static final int NAMES_PAGE = 1024;
   private static final int LIST_PAGE = 256;
@@ -127,7 +129,7 @@ final class ConsumerApi {
                     c -> c <= ' ' || c == '.' || c == '*' || c == '>' || c == '/' || c == '\\');
     if (!legal) {
       throw ApiError.invalidConfig(
-          "consumer name '" + chosen + "' must have no blank and none of . * > / \\");
+          "consumer name '" + chosen + "' must not contain whitespace or any of . * > / \\");
     }
     return chosen;
   }
@@ -160,7 +162,9 @@ final class ConsumerApi {
         .thenApply(ConsumerState::json);
   }
 
-  /** Opens the feed at the consumer's home; the state is that before anything is delivered. */
+  /**
+ * Starts the consumer on its thread and returns its state before the first delivery.
+ */
   private static ConsumerState open(ServedConsumer consumer, BucketView bucket) {
     consumer.start(feed(consumer, bucket));
     return consumer.state();
@@ -258,7 +262,9 @@ final class ConsumerApi {
     return reads.bucket(stream, bucket -> consumers.of(stream)).thenCompose(all -> page(body, all));
   }
 
-  /** Only those that are shown are asked, since each has to count what is pending. */
+  /**
+ * Queries only the consumers on the requested page, because counting pending messages is expensive.
+ */
   private CompletableFuture<Map<String, Object>> page(RequestBody body, List<ServedConsumer> all) {
     var asked = new ArrayList<CompletableFuture<ConsumerState>>();
     Map<String, Object> page =

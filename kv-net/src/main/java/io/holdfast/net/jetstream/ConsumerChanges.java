@@ -7,10 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Which consumers went on or ended since somebody looked. Thread-safe: whatever is noted is found
- * by a look that begins later, and one is asked for if none is.
- *
- * @param <C> the consumers, told apart by their identity
+ * Collects the consumers that advanced or closed since the last {@link #take}. Thread-safe. Every change is either seen by a pending call of that method or asks the caller to schedule one.
+ * @param <C> the consumer type, compared by identity
  */
 final class ConsumerChanges<C> {
   private final Map<C, Change> changes = new ConcurrentHashMap<>();
@@ -21,15 +19,21 @@ final class ConsumerChanges<C> {
     ENDED
   }
 
-  /** What changed; no consumer is in both. */
+  /**
+ * The collected changes. The two lists are disjoint.
+ */
   record Taken<C>(List<C> progressed, List<C> ended) {}
 
-  /** Notes that a consumer began or went on; true: {@link #take} is to be called some time. */
+  /**
+ * Records progress. Returns true if the caller must schedule {@link #take}.
+ */
   boolean progressed(C consumer) {
     return changes.putIfAbsent(consumer, Change.PROGRESSED) == null && awaitLook();
   }
 
-  /** Notes that a consumer ended; true: {@link #take} is to be called some time. */
+  /**
+ * Records that a consumer closed. Returns true if the caller must schedule {@link #take}.
+ */
   boolean ended(C consumer) {
     changes.put(consumer, Change.ENDED);
     return awaitLook();
@@ -39,9 +43,11 @@ final class ConsumerChanges<C> {
     return lookAwaited.compareAndSet(false, true);
   }
 
-  /** Takes what changed. */
+  /**
+ * Removes and returns the collected changes.
+ */
   Taken<C> take() {
-    // Before the look, so that what comes during it asks for the next.
+    // Clear the flag first, so that a concurrent change schedules another call.
     lookAwaited.set(false);
     var taken = new Taken<C>(new ArrayList<>(), new ArrayList<>());
     for (C consumer : List.copyOf(changes.keySet())) {

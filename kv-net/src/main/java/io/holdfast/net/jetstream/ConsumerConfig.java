@@ -10,22 +10,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a consumer is to be like. Immutable; made by {@link #read}.
- *
- * @param name its name
- * @param deliverSubject where messages go; a literal subject; empty: to those who ask for them
- * @param deliverPolicy where it starts, in JetStream's words
- * @param startSequence for {@code by_start_sequence}; 0: none
- * @param startTime for {@code by_start_time}; empty: none
- * @param filters subjects or patterns; empty: everything
- * @param headersOnly whether bodies are left out
- * @param flowControl whether the client confirms what it has processed
- * @param heartbeat silence after which a heartbeat is sent; zero: none are
- * @param inactiveThreshold how long it lives without interest
- * @param acks what is expected back
- * @param pull what may be asked for, where nothing is pushed
- * @param inMemory whether it ends with the server
- * @param echo the filled-in configuration, as responses carry it
+ * A validated consumer configuration.
+ * @param deliverSubject the literal push subject, or empty for a pull consumer
+ * @param deliverPolicy the JetStream name of the start position
+ * @param startSequence the start for {@code by_start_sequence}, otherwise 0
+ * @param startTime the start for {@code by_start_time}, otherwise empty
+ * @param filters the subject filters; empty selects all
+ * @param headersOnly whether to omit message bodies
+ * @param heartbeat the idle heartbeat interval, or zero for none
+ * @param inactiveThreshold how long the consumer survives without a subscriber
+ * @param inMemory whether the consumer is discarded on restart
+ * @param echo the configuration with defaults applied, for responses
  */
 record ConsumerConfig(
     String name,
@@ -46,7 +41,9 @@ record ConsumerConfig(
   static final String BY_START_SEQUENCE = "by_start_sequence";
   static final String BY_START_TIME = "by_start_time";
 
-  /** Each is compared with each other one, on an event loop. */
+  /**
+ * Bounds the quadratic overlap check, which runs on an event loop.
+ */
   private static final int MOST_FILTERS = 512;
 
   private static final Duration DEFAULT_INACTIVITY = Duration.ofSeconds(5);
@@ -67,11 +64,9 @@ record ConsumerConfig(
       List.of("all", "last", "new", LAST_PER_SUBJECT, BY_START_SEQUENCE, BY_START_TIME);
 
   /**
-   * Reads the {@code config} of a create request.
-   *
-   * @param name from subject or body, or generated
-   * @throws ApiError when there can be no such consumer here
-   */
+ * Parses the {@code config} object of a create request.
+ * @throws ApiError if the configuration is invalid or unsupported
+ */
   static ConsumerConfig read(StreamName stream, String name, RequestBody config) {
     refuseUnsupported(config);
     checkTypes(config);
@@ -114,25 +109,26 @@ record ConsumerConfig(
   private static void refuseUnsupported(RequestBody config) {
     if (!config.text("durable_name").isEmpty()) {
       throw ApiError.consumerRefused(
-          "durable consumers are not supported here, since a consumer ends with the server it was"
-              + " made on; leave durable_name out, and name it by 'name'");
+          "durable consumers are not supported because consumers are not replicated; use 'name' instead of 'durable_name'");
     }
     if (!config.text("deliver_group").isEmpty()) {
       throw ApiError.consumerRefused(
-          "deliver groups are not supported here; leave deliver_group out");
+          "deliver groups are not supported; remove deliver_group");
     }
     String replay = config.text("replay_policy");
     if (!replay.isEmpty() && !replay.equals("instant")) {
       throw ApiError.consumerRefused(
-          "replay policy '" + replay + "' is not supported here, only 'instant' is");
+          "replay policy '" + replay + "' is not supported; use 'instant'");
     }
     if (config.raw("priority_groups") instanceof List<?> groups && !groups.isEmpty()) {
       throw ApiError.consumerRefused(
-          "priority groups are not supported here; leave priority_groups out");
+          "priority groups are not supported; remove priority_groups");
     }
   }
 
-  /** What is only echoed must be of its type, too: an answer of any shape might not be readable. */
+  /**
+ * Validates fields that are only echoed, because clients may be unable to parse other types.
+ */
   private static void checkTypes(RequestBody config) {
     config.text("description");
     config.flag("mem_storage");
@@ -257,12 +253,14 @@ record ConsumerConfig(
     }
   }
 
-  /** Whether messages go to those who ask for them. */
+  
   boolean isPull() {
     return deliverSubject.isEmpty();
   }
 
-  /** The filters as filters of keys; empty when no key can match. */
+  /**
+ * Converts the subject filters to key filters. Returns an empty list if no key can match.
+ */
   List<String> keyFilters(StreamName stream) {
     if (filters.isEmpty()) {
       return List.of(">");
@@ -277,7 +275,9 @@ record ConsumerConfig(
     return keys;
   }
 
-  /** A filter that no key can match, by its length say, is as good as none. */
+  /**
+ * An invalid filter, such as an overlong one, cannot match any key.
+ */
   private static boolean isKeyFilter(String filter) {
     try {
       Names.checkFilter(filter);

@@ -7,8 +7,7 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 
 /**
- * A consumer's filled-in configuration as responses carry it. Kept as JSON, a third of the size of
- * a map, since there may be thousands of consumers that nobody ever asks about. Immutable.
+ * A consumer's configuration as returned in responses. Stored as JSON, a third of the size of a map, because there may be thousands of consumers. Immutable.
  */
 final class ConsumerEcho {
   private final Bytes json;
@@ -25,17 +24,19 @@ final class ConsumerEcho {
     }
   }
 
-  /** As a JSON object. */
+  
   Bytes json() {
     return json;
   }
 
-  /** Its fields. */
+  
   Map<String, Object> fields() {
     return RequestBody.parse(json).fields();
   }
 
-  /** Whether both say the same. */
+  /**
+ * Compares the configurations, ignoring field order.
+ */
   boolean equalTo(ConsumerEcho other) {
     return json.equals(other.json) || fields().equals(other.fields());
   }

@@ -5,51 +5,56 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of one consumer, in revision order. Confined to the consumer's thread.
- *
- * <p>A JetStream consumer is never told that history was lost: it skips what is gone. So where the
- * store's cursor would say COMPACTED, a feed goes on with what is still retained.
+ * Supplies a consumer's entries in revision order. Confined to the consumer's thread. <p>JetStream consumers silently skip lost history. Where a store cursor would report compaction, a feed continues with the retained entries.
  */
 interface ConsumerFeed extends AutoCloseable {
   /**
-   * Reads forward.
-   *
-   * @return the next entries, possibly none; null when the bucket is gone
-   */
+ * Returns the next entries, possibly none, or null if the bucket was deleted.
+ */
   @Nullable Slice read(int maxEntries, long maxBytes);
 
-  /** Retained matching entries that are not read yet. */
+  /**
+ * Returns the number of unread matching entries.
+ */
   long pending();
 
-  /** Everything up to this revision has been considered. */
+  /**
+ * Returns the last revision scanned.
+ */
   long position();
 
-  /** Of the bucket that it reads. */
+  /**
+ * Returns the bucket's incarnation.
+ */
   long incarnation();
 
-  /** Up to this revision only the newest entry of a key is read; 0: all are. */
+  /**
+ * Returns the revision up to which only each key's latest entry is read, or 0.
+ */
   long newestOnlyUpTo();
 
-  /** The entry at a revision that was read before; null when it is not retained any more. */
+  /**
+ * Returns a previously read entry, or null if it is no longer retained.
+ */
   @Nullable Entry at(long revision);
 
   /**
-   * Has the store forget this feed until it is read again: nothing is signalled, and writes cost
-   * nothing for it.
-   */
+ * Unregisters from the store until the next read, so that writes do not notify this feed.
+ */
   void rest();
 
   @Override
   void close();
 
   /**
-   * What one read found.
-   *
-   * @param pending entries left after it
-   */
+ * The result of one read.
+ * @param pending the number of entries that remain unread
+ */
   record Slice(List<Entry> entries, long pending) {}
 
-  /** A feed that never has anything: no key can match. */
+  /**
+ * Returns an empty feed, for filters that cannot match any key.
+ */
   static ConsumerFeed empty(long incarnation, long position) {
     return new ConsumerFeed() {
       @Override

@@ -22,9 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that remembers consumers: lines of JSON, each after its checksum, that are appended and
- * now and then written anew. Nothing is forced to the disk, since all that a power cut costs is
- * that clients make some consumers again. Confined to one thread at a time.
+ * The file of consumer checkpoints: checksummed JSON lines that are appended and occasionally compacted. It is never fsynced, because after a power failure clients can recreate their consumers. Used by one thread at a time.
  */
 final class ConsumerFile {
   private static final Logger log = LoggerFactory.getLogger(ConsumerFile.class);
@@ -40,7 +38,9 @@ final class ConsumerFile {
     this.path = path;
   }
 
-  /** What the file says; a line that is cut or damaged counts as not written. */
+  /**
+ * Reads all checkpoints, skipping truncated or corrupt lines.
+ */
   Collection<RememberedConsumer> read() throws IOException {
     Map<RememberedConsumer.Id, RememberedConsumer> consumers = new LinkedHashMap<>();
     if (!Files.exists(path)) {
@@ -56,8 +56,7 @@ final class ConsumerFile {
     }
     if (unreadable > 0) {
       log.warn(
-          "{} lines of {} were cut or damaged: their consumers start from further back, or are made"
-              + " anew by their clients",
+          "Skipped {} truncated or corrupt lines in {}; affected consumers resume earlier or must be recreated by their clients",
           unreadable,
           path);
     }
@@ -84,12 +83,14 @@ final class ConsumerFile {
     }
   }
 
-  /** Whether most of the file says what has changed since. */
+  /**
+ * Returns whether the file has grown enough to be compacted.
+ */
   boolean isGrown() {
     return size > SMALLEST_TO_REWRITE && size > GROWTH_TO_REWRITE * sizeWhenWritten;
   }
 
-  /** Appends lines. */
+  
   void append(List<Map<String, Object>> lines) throws IOException {
     byte[] bytes = bytes(lines);
     Path folder = path.getParent();
@@ -100,7 +101,9 @@ final class ConsumerFile {
     size += bytes.length;
   }
 
-  /** Puts {@code lines} in the place of all there is. */
+  /**
+ * Atomically replaces the file's contents.
+ */
   void rewrite(List<Map<String, Object>> lines) throws IOException {
     byte[] bytes = bytes(lines);
     Path fresh = path.resolveSibling(path.getFileName() + ".new");
@@ -127,7 +130,7 @@ final class ConsumerFile {
 
   private static byte[] bytes(List<Map<String, Object>> lines) throws IOException {
     var out = new ByteArrayOutputStream();
-    // Whatever was cut before ends here.
+    // Terminate any truncated line left by an earlier write.
     out.write('\n');
     for (Map<String, Object> line : lines) {
       String json = JSON.std.asString(line);

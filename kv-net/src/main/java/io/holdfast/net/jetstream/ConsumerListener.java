@@ -1,15 +1,23 @@
 package io.holdfast.net.jetstream;
 
-/** Hears of what happens to a consumer, at the consumer's home; must not block. */
+/**
+ * Receives consumer lifecycle events on the consumer's thread. Must not block.
+ */
 interface ConsumerListener {
-  /** It ended, and is not to be found any more. */
+  /**
+ * Called when the consumer has closed and must be unregistered.
+ */
   void ended(ServedConsumer consumer);
 
-  /** Whether it is still to be found by its name. Thread-safe. */
+  /**
+ * Returns whether the consumer is still registered under its name. Thread-safe.
+ */
   default boolean finds(ServedConsumer consumer) {
     return true;
   }
 
-  /** It began, or delivered something, or something was acknowledged. */
+  /**
+ * Called when the consumer starts, delivers a message or receives an acknowledgement.
+ */
   default void progressed(ServedConsumer consumer) {}
 }

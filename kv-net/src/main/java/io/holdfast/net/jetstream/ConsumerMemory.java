@@ -21,29 +21,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers consumers over a restart, those with {@code mem_storage} excepted. What changed is
- * written within a second, all at once, so that a delivery costs one look into a map, and a
- * consumer that lives shorter than that nothing more. A kill loses at most that second: what was
- * delivered in it comes once more, under the number it had before.
- *
- * <p>Thread-safe: changes are noted in {@link ConsumerChanges}; the file and what was written to it
- * are the writing thread's alone.
+ * Persists consumers across restarts, except those with {@code mem_storage}. Changes are batched for one second, so a delivery costs one map lookup and short-lived consumers are never written. After a crash, up to one second of messages is redelivered with the same sequence numbers. <p>Thread-safe. Only the writer thread updates the file.
  */
 final class ConsumerMemory {
   private static final Logger log = LoggerFactory.getLogger(ConsumerMemory.class);
   private static final Duration DELAY = Duration.ofSeconds(1);
 
-  /** An event loop answers within milliseconds, unless it is about to stop. */
+  /**
+ * An event loop responds within milliseconds unless it is shutting down.
+ */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private final ConsumerFile file;
   private final ScheduledThreadPoolExecutor writer;
   private final ConsumerChanges<ServedConsumer> changes = new ConsumerChanges<>();
 
-  /** Which consumers the file knows, by when they were made. The writing thread's alone. */
+  /**
+ * The creation time of each consumer in the file. Writer thread only.
+ */
   private final Map<RememberedConsumer.Id, Instant> written = new HashMap<>();
 
-  /** The writing thread's alone. */
+  /**
+ * Whether the last write failed. Writer thread only.
+ */
   private boolean failing;
 
   private volatile boolean closed;
@@ -57,34 +57,39 @@ final class ConsumerMemory {
     writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
-  /** What was remembered; to be asked once, before anything is noted. */
+  /**
+ * Loads the saved consumers. Call once, before recording any change.
+ */
   Collection<RememberedConsumer> recall() {
     try {
       Collection<RememberedConsumer> remembered = file.read();
       remembered.forEach(consumer -> written.put(consumer.id(), consumer.created()));
       return remembered;
     } catch (IOException e) {
-      log.warn("Consumers of before are not known, clients have to make them anew", e);
+      log.warn("Cannot load saved consumers; clients must recreate them", e);
       return List.of();
     }
   }
 
   /**
-   * Says that everything recalled is served again or given up, so that the file may be written anew
-   * from {@code consumers}.
-   */
+ * Marks recovery as complete, which allows the file to be compacted from {@code consumers}.
+ */
   void recalled(Supplier<List<ServedConsumer>> consumers) {
     toRewrite = consumers;
   }
 
-  /** Notes that a consumer began or went on. */
+  /**
+ * Records that a consumer started or advanced.
+ */
   void progressed(ServedConsumer consumer) {
     if (!consumer.config().inMemory() && changes.progressed(consumer)) {
       writeSoon();
     }
   }
 
-  /** Notes that a consumer ended, which is not to be found by its name any more. */
+  /**
+ * Records that a consumer closed. It must already be unregistered.
+ */
   void ended(ServedConsumer consumer) {
     if (!consumer.config().inMemory() && !closed && changes.ended(consumer)) {
       writeSoon();
@@ -105,7 +110,7 @@ final class ConsumerMemory {
       failing = false;
     } catch (IOException | TimeoutException e) {
       if (!failing) {
-        log.warn("Consumers are not remembered for now; clients make them anew after a restart", e);
+        log.warn("Cannot save consumers; clients may have to recreate them after a restart", e);
       }
       failing = true;
     } catch (InterruptedException e) {
@@ -147,7 +152,9 @@ final class ConsumerMemory {
     written.putAll(kept);
   }
 
-  /** Has each say where it is, at its home, and end there if this is the end. */
+  /**
+ * Takes a checkpoint on each consumer's thread and optionally closes the consumer there.
+ */
   private static List<RememberedConsumer> ask(List<ServedConsumer> consumers, boolean end)
       throws InterruptedException, TimeoutException {
     var asked = new ArrayList<CompletableFuture<@Nullable RememberedConsumer>>();
@@ -156,7 +163,7 @@ final class ConsumerMemory {
         try {
           asked.add(CompletableFuture.supplyAsync(() -> answer(consumer, end), consumer.home()));
         } catch (RejectedExecutionException stopped) {
-          log.debug("Consumer {} stopped before", consumer.config().name());
+          log.debug("Cannot save consumer {}: its thread has stopped", consumer.config().name());
         }
       }
     }
@@ -170,7 +177,7 @@ final class ConsumerMemory {
           answers.add(known);
         }
       } catch (ExecutionException e) {
-        log.warn("A consumer does not say where it is", e.getCause());
+        log.warn("Cannot read the position of a consumer", e.getCause());
       }
     }
     return answers;
@@ -185,9 +192,8 @@ final class ConsumerMemory {
   }
 
   /**
-   * Writes where {@code consumers} are, and ends them, to be recalled by the next server. Blocks
-   * for a few seconds at most. Idempotent.
-   */
+ * Writes final checkpoints and closes the consumers. Blocks for at most a few seconds. Idempotent.
+ */
   void close(List<ServedConsumer> consumers) {
     if (closed) {
       return;
@@ -197,7 +203,7 @@ final class ConsumerMemory {
     writer.shutdown();
     try {
       if (!writer.awaitTermination(3 * PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-        log.warn("Consumers were not remembered in time; clients make them anew");
+        log.warn("Timed out saving consumers at shutdown; clients may have to recreate them");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -213,7 +219,7 @@ final class ConsumerMemory {
       }
       file.append(lines);
     } catch (IOException | TimeoutException e) {
-      log.warn("Consumers were not remembered; clients make them anew", e);
+      log.warn("Cannot save consumers at shutdown; clients may have to recreate them", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

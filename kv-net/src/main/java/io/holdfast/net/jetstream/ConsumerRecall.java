@@ -16,8 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves remembered consumers again. Those of a bucket begin when the bucket is as new as it was
- * when they stopped, which in a cluster may take a while. Thread-safe: immutable.
+ * Restores saved consumers after a restart. Each bucket's consumers start once the bucket has caught up, which may take a while in a cluster. Thread-safe.
  */
 record ConsumerRecall(
     StoreReads reads,
@@ -27,7 +26,9 @@ record ConsumerRecall(
   private static final Logger log = LoggerFactory.getLogger(ConsumerRecall.class);
   private static final long RETRY_MILLIS = 500;
 
-  /** Completes when each is served again or given up. */
+  /**
+ * Restores the consumers. Completes when each has been restored or discarded.
+ */
   CompletableFuture<Void> serve(Collection<RememberedConsumer> remembered) {
     Map<String, List<RememberedConsumer>> byBucket = new HashMap<>();
     for (RememberedConsumer consumer : remembered) {
@@ -55,10 +56,10 @@ record ConsumerRecall(
                     those.forEach(consumer -> begin(stream, bucket, consumer));
                     done.complete(null);
                   } else if (Waiting.causeOf(failure) instanceof ApiError gone) {
-                    log.debug("{}: {}", stream.stream(), gone.description());
+                    log.debug("Discarding the saved consumers of {}: {}", stream.stream(), gone.description());
                     done.complete(null);
                   } else {
-                    // Without a leader, say; it ends with the event loops.
+                    // There may be no leader yet. Retries stop when the event loops shut down.
                     var unusedRetry =
                         homes
                             .get()
@@ -80,10 +81,10 @@ record ConsumerRecall(
           ConsumerConfig.read(stream, from.id().name(), RequestBody.parse(from.config()));
       consumer = ServedConsumer.of(stream, config, from.created(), router, homes.get(), consumers);
     } catch (ApiError e) {
-      log.warn("Consumer {} cannot go on: {}", from.id(), e.description());
+      log.warn("Cannot restore consumer {}: {}", from.id(), e.description());
       return;
     }
-    // A client that was quicker has made its own of the name.
+    // A client may already have recreated a consumer with this name.
     if (consumers.add(consumer) == null) {
       consumer.home().execute(() -> consumer.resume(from, feed(consumer, bucket, from)));
     }

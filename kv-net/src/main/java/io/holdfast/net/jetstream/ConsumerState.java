@@ -6,17 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer at one instant. Immutable.
- *
- * @param consumerSequence messages delivered
- * @param streamSequence of the last one delivered, or the one before the start
- * @param lastActive when the last one was delivered; null: none was
- * @param acknowledged how far it is acknowledged
- * @param ackPending messages that are delivered and not acknowledged
- * @param redelivered those of them that were delivered more than once
- * @param waiting requests for messages that wait
- * @param pending matching messages not delivered
- * @param bound whether somebody subscribes to the deliver subject
+ * A snapshot of a consumer's state.
+ * @param consumerSequence the number of deliveries
+ * @param streamSequence the last revision delivered, or the one before the start position
+ * @param lastActive the time of the last delivery, or null
+ * @param acknowledged the position up to which all messages are acknowledged
+ * @param ackPending the number of unacknowledged messages
+ * @param redelivered how many of those were delivered more than once
+ * @param waiting the number of waiting pull requests
+ * @param pending the number of matching messages not yet delivered
+ * @param bound whether the deliver subject has a subscriber
  */
 record ConsumerState(
     StreamName stream,
@@ -32,13 +31,7 @@ record ConsumerState(
     long pending,
     boolean bound) {
 
-  /**
-   * The state of a consumer with these deliveries.
-   *
-   * @param pending matching messages not delivered
-   * @param waiting requests for messages that wait
-   * @param bound whether somebody subscribes to the deliver subject
-   */
+  
   static ConsumerState of(
       ServedConsumer consumer,
       Instant created,
@@ -62,7 +55,9 @@ record ConsumerState(
         bound);
   }
 
-  /** The consumer info object of the JetStream API. */
+  /**
+ * Returns the consumer info object of the JetStream API.
+ */
   Map<String, Object> json() {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("stream_name", stream.stream());

@@ -11,12 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers of this node, by name and by deliver subject. Thread-safe: concurrent maps; a
- * consumer is added before it starts and removed when it ends.
- *
- * <p>An abandoned consumer costs its entry here and one timer. A change of interest in a literal
- * subject is one look-up; one in a pattern, which clients make about once per connection, looks at
- * every deliver subject.
+ * Indexes this node's consumers by name and deliver subject. A consumer is added before it starts and removed when it closes. Thread-safe. <p>An abandoned consumer costs one entry and one timer. A literal subscription change needs one lookup. A wildcard change, about one per connection, scans all deliver subjects.
  */
 final class Consumers implements InterestListener, ConsumerListener {
   private record Id(StreamName stream, String name) {}
@@ -27,10 +22,9 @@ final class Consumers implements InterestListener, ConsumerListener {
   private final @Nullable ConsumerMemory memory;
 
   /**
-   * None yet.
-   *
-   * @param memory what remembers them; null: they end with the server
-   */
+ * Creates an empty registry.
+ * @param memory persists the consumers, or null to keep them only in memory
+ */
   Consumers(@Nullable ConsumerMemory memory) {
     this.memory = memory;
   }
@@ -52,9 +46,11 @@ final class Consumers implements InterestListener, ConsumerListener {
     }
   }
 
-  /** Adds a consumer unless one of its name exists, which is then returned. */
+  /**
+ * Adds a consumer and returns null, or returns the existing consumer with that name.
+ */
   @Nullable ServedConsumer add(ServedConsumer consumer) {
-    // Its name comes last: whoever finds it by that takes it out of both.
+    // Index by name last, so that a concurrent removal finds the consumer in both maps.
     if (!consumer.config().isPull()) {
       deliver(consumer);
     }
@@ -78,7 +74,9 @@ final class Consumers implements InterestListener, ConsumerListener {
         });
   }
 
-  /** Takes a consumer out; does nothing when it is not here. */
+  /**
+ * Removes a consumer if it is registered.
+ */
   void remove(ServedConsumer consumer) {
     if (byName.remove(id(consumer), consumer)) {
       deliverNoMore(consumer);
@@ -106,12 +104,14 @@ final class Consumers implements InterestListener, ConsumerListener {
     return byName.get(new Id(stream, name));
   }
 
-  /** The consumers that deliver to {@code subject}. */
+  
   Set<ServedConsumer> deliveringTo(String subject) {
     return byDeliverSubject.getOrDefault(subject, Set.of());
   }
 
-  /** The consumers of a stream, sorted by name. */
+  /**
+ * Returns a stream's consumers, sorted by name.
+ */
   List<ServedConsumer> of(StreamName stream) {
     var found = new ArrayList<ServedConsumer>();
     byName.forEach(
@@ -124,7 +124,7 @@ final class Consumers implements InterestListener, ConsumerListener {
     return found;
   }
 
-  /** All of them. */
+  
   List<ServedConsumer> all() {
     return List.copyOf(byName.values());
   }
@@ -141,12 +141,14 @@ final class Consumers implements InterestListener, ConsumerListener {
     return byName.size();
   }
 
-  /** Ends every consumer of a stream that is gone. */
+  /**
+ * Closes the consumers of a deleted stream.
+ */
   void endAll(StreamName stream) {
     of(stream).forEach(ServedConsumer::end);
   }
 
-  /** Ends every consumer. */
+  
   void endAll() {
     all().forEach(ServedConsumer::end);
   }

@@ -4,16 +4,22 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.net.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
-/** Messages about deliveries, in the words that clients look for. */
+/**
+ * Builds consumer status messages. Clients match on their exact text.
+ */
 final class ControlMessages {
   private ControlMessages() {}
 
-  /** A message without body whose headers begin with a status, such as {@code 404 No Messages}. */
+  /**
+ * Creates an empty message with a status such as {@code 404 No Messages}.
+ */
   static Message status(String subject, String status) {
     return message(subject, null, status + "\r\n");
   }
 
-  /** The end of a request for messages, and what of it was not used. */
+  /**
+ * Creates the status that ends a pull request and reports its unused messages and bytes.
+ */
   static Message ended(String subject, String status, long messages, long bytes) {
     return message(
         subject,
@@ -26,16 +32,17 @@ final class ControlMessages {
             + "\r\n");
   }
 
-  /** Asks the receiver to answer to {@code answerTo} once it has processed everything before. */
+  /**
+ * Creates a flow control request, which the client answers after processing all earlier messages.
+ */
   static Message flowControl(String subject, String answerTo) {
     return message(subject, answerTo, "100 FlowControl Request\r\n");
   }
 
   /**
-   * Says that the consumer lives, and how far it is.
-   *
-   * @param stalled the flow control request that is not answered; null: none is open
-   */
+ * Creates an idle heartbeat with the consumer's position.
+ * @param stalled the subject of the unanswered flow control request, or null
+ */
   static Message heartbeat(
       String subject, long consumerSequence, long streamSequence, @Nullable String stalled) {
     return message(

@@ -7,14 +7,15 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what clients send back to consumers: answers to flow control, and acknowledgements. Those
- * for consumers that are gone or expect none are swallowed. Thread-safe: immutable.
+ * Routes acknowledgements and flow control replies to consumers. Ignores those for unknown consumers or consumers that expect none. Thread-safe.
  */
 final class ControlService implements RequestService {
   private static final String FLOW = "$JS.FC.";
   private static final String ACK = "$JS.ACK.";
 
-  /** Stream, consumer, deliveries, stream sequence, consumer sequence, time, pending. */
+  /**
+ * The tokens are stream, consumer, delivery count, stream sequence, consumer sequence, time and pending count.
+ */
   private static final int ACK_TOKENS = 7;
 
   private final Consumers consumers;

@@ -16,9 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an entry of a source becomes in the bucket that copies it (source: nats-server): the same
- * value and headers, but for those that were meant for the first write, and one more that tells
- * where it is from. Immutable.
+ * Converts a source bucket's entry into a write to the target bucket. Like nats-server, it keeps the value and headers, drops the original write's control headers and adds {@code Nats-Stream-Source}. Immutable.
  */
 final class CopiedEntry {
   static final String SOURCE = "Nats-Stream-Source";
@@ -42,9 +40,8 @@ final class CopiedEntry {
   }
 
   /**
-   * The write that copies {@code entry}; null when no mapping fits. What {@code flags} of the
-   * copying bucket do not allow is left out: lives, and roll-ups, where the marker alone is copied.
-   */
+ * Returns the write that copies {@code entry}, or null if no mapping matches. Drops TTLs and turns purges into deletes if the target's {@code flags} do not allow them.
+ */
   @Nullable Operation of(Entry entry, StreamFlags flags) {
     String subject = source.prefix() + entry.key();
     for (SubjectTransform mapping : mappings) {
@@ -69,7 +66,7 @@ final class CopiedEntry {
   }
 
   private Headers headers(Entry entry) {
-    // One byte is one character, so that what is kept has the very bytes it had.
+    // ISO-8859-1 preserves the header bytes exactly.
     String block =
         new String(EntryMessage.headers(entry).block().toArray(), StandardCharsets.ISO_8859_1);
     var kept = new StringBuilder(block.length() + 128).append("NATS/1.0").append(LINE_END);

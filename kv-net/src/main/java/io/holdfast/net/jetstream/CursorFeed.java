@@ -9,9 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A feed from a bucket's cursor. When the cursor was overtaken by lost history, the feed opens a
- * new one for what is to come and first reads what is retained of the gap by itself. While it rests
- * it has no cursor. Confined to the consumer's thread.
+ * A feed backed by a bucket cursor. If the cursor falls behind compaction, the feed opens a new one at the current revision and first reads the retained entries in between. Confined to the consumer's thread.
  */
 final class CursorFeed implements ConsumerFeed {
   private final BucketView bucket;
@@ -19,7 +17,9 @@ final class CursorFeed implements ConsumerFeed {
   private final Runnable ready;
   private final long newestOnlyUpTo;
 
-  /** Null while it rests. */
+  /**
+ * Null while the feed is suspended.
+ */
   private @Nullable Cursor cursor;
 
   private long position;
@@ -44,7 +44,9 @@ final class CursorFeed implements ConsumerFeed {
     this.newestOnlyUpTo = newestOnlyUpTo;
   }
 
-  /** A feed that goes on after {@code position}, and rests until it is read. */
+  /**
+ * Creates a suspended feed that resumes after {@code position} on its first read.
+ */
   static CursorFeed resting(
       BucketView bucket, List<String> filters, long position, long newestOnlyUpTo, Runnable ready) {
     return new CursorFeed(bucket, filters, position, newestOnlyUpTo, ready);
@@ -81,8 +83,7 @@ final class CursorFeed implements ConsumerFeed {
     if (current != null) {
       return current;
     }
-    // A cursor that starts at a revision shows everything from there on, so what a listing skips
-    // has to be skipped here, if there can be any.
+    // A cursor opened at a revision returns superseded entries too, which an unfinished listing must skip.
     if (position < newestOnlyUpTo && bucket.config().history() > 1) {
       return overGap();
     }
@@ -91,7 +92,9 @@ final class CursorFeed implements ConsumerFeed {
     return current;
   }
 
-  /** A cursor for what is to come; what is retained up to there is read as a gap before it. */
+  /**
+ * Opens a cursor for new entries and a reader for the retained entries before it.
+ */
   private Cursor overGap() {
     Cursor next = open(Start.UPDATES);
     cursor = next;

@@ -8,8 +8,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one consumer has delivered: its counts, what is not acknowledged, and the form of its
- * messages. Confined to the consumer's thread; times are those of {@link System#nanoTime}.
+ * Tracks a consumer's sequence numbers and pending acknowledgements, and builds its messages. Confined to the consumer's thread. Times are {@link System#nanoTime} values.
  */
 final class Deliveries {
   private final StreamName stream;
@@ -30,59 +29,71 @@ final class Deliveries {
     this.pendingAcks = rules.policy() == AckPolicy.NONE ? null : new PendingAcks(rules);
   }
 
-  /** Everything up to {@code position} counts as delivered. */
+  /**
+ * Treats all revisions up to {@code position} as delivered.
+ */
   void startAfter(long position) {
     streamSequence = position;
     startedAfter = position;
   }
 
-  /** The same after so many messages, before a restart. */
+  /**
+ * Restores the delivery count and position after a restart.
+ */
   void resumeAfter(long delivered, long position) {
     startAfter(position);
     consumerSequence = delivered;
   }
 
   /**
-   * From where it would have to go on after a restart: behind what is delivered, or acknowledged
-   * where that is expected, so that what is not comes again.
-   */
+ * Returns the position to resume from after a restart. Unacknowledged messages lie after it, so they are redelivered.
+ */
   PendingAcks.Floor resumption() {
     PendingAcks.Floor floor = floor();
     return new PendingAcks.Floor(
         floor.consumerSequence(), Math.max(floor.streamSequence(), startedAfter));
   }
 
-  /** Messages delivered, repetitions included. */
+  /**
+ * Returns the number of deliveries, including redeliveries.
+ */
   long consumerSequence() {
     return consumerSequence;
   }
 
-  /** The last new message delivered, or the one before the start. */
+  /**
+ * Returns the highest revision delivered, or the one before the start position.
+ */
   long streamSequence() {
     return streamSequence;
   }
 
-  /** When the last one was delivered; null: none was. */
+  /**
+ * Returns the time of the last delivery, or null.
+ */
   @Nullable Instant lastActive() {
     return lastActive;
   }
 
-  /** What is not acknowledged; null when nothing needs to be. */
+  /**
+ * Returns the unacknowledged messages, or null if the ack policy is {@code none}.
+ */
   @Nullable PendingAcks pendingAcks() {
     return pendingAcks;
   }
 
-  /** How many more may be delivered. */
+  /**
+ * Returns how many more messages may be delivered before an acknowledgement is needed.
+ */
   int room() {
     return pendingAcks == null ? Integer.MAX_VALUE : pendingAcks.room();
   }
 
   /**
-   * The message that the next delivery would be.
-   *
-   * @param delivery how often this entry is delivered with it
-   * @param pending matching entries that are not delivered after it
-   */
+ * Builds the next message without recording its delivery.
+ * @param delivery the entry's delivery count, including this one
+ * @param pending the number of matching entries that remain after it
+ */
   Message message(Entry entry, int delivery, long pending) {
     Headers headers = EntryMessage.headers(entry);
     Bytes body = entry.value();
@@ -104,7 +115,7 @@ final class Deliveries {
     return new Message(stream.prefix() + entry.key(), ack, headers.block(), body);
   }
 
-  /** Counts the first delivery of {@code entry}. */
+  
   void first(Entry entry, long now) {
     consumerSequence++;
     streamSequence = entry.revision();
@@ -113,7 +124,7 @@ final class Deliveries {
     }
   }
 
-  /** Counts one more delivery of what was not acknowledged. */
+  
   void again(PendingAcks.Pending pending, long now) {
     consumerSequence++;
     if (pendingAcks != null) {
@@ -121,12 +132,14 @@ final class Deliveries {
     }
   }
 
-  /** Notes that something was delivered now. */
+  /**
+ * Sets the time of the last delivery to now.
+ */
   void active() {
     lastActive = Instant.now();
   }
 
-  /** Takes what a client says about a message. */
+  
   void take(Acknowledgement acknowledgement, long now) {
     if (pendingAcks == null) {
       return;
@@ -140,7 +153,9 @@ final class Deliveries {
     }
   }
 
-  /** How far it is acknowledged; without acknowledgements it follows what was delivered. */
+  /**
+ * Returns the acknowledgement floor, or the delivered position if no acknowledgements are expected.
+ */
   PendingAcks.Floor floor() {
     if (consumerSequence == 0) {
       return new PendingAcks.Floor(0, 0);

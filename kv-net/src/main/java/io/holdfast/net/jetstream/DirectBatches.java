@@ -13,14 +13,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The direct gets that are answered with several messages. Thread-safe: immutable.
- *
- * @param scans where a bucket is walked through, so that no event loop waits for that
+ * Handles direct gets that return several messages. Thread-safe.
+ * @param scans runs bucket scans off the event loops
  */
 record DirectBatches(NewestOfMany newest, Router router, Executor scans) {
   private static final String NO_RESULTS = "404 No Results";
 
-  /** Answers {@code wanted}, which is not for one message only; a failure is told by a 503. */
+  /**
+ * Responds to a multi-message request. Failures are reported as status 503.
+ */
   void answer(StreamName name, BucketView bucket, DirectRequest wanted, Reply reply) {
     String replyTo = reply.subject();
     if (replyTo == null) {
@@ -117,7 +118,9 @@ record DirectBatches(NewestOfMany newest, Router router, Executor scans) {
     return wanted.upToSequence() == 0 ? Long.MAX_VALUE : wanted.upToSequence();
   }
 
-  /** What matches from a revision on, as it is when asked for. Confined to one answer's steps. */
+  /**
+ * Iterates over matching entries from a revision, reading the live bucket at each step. Not thread-safe.
+ */
   private static final class Forward implements Supplier<@Nullable Entry> {
     private final BucketView bucket;
     private final String filter;

@@ -10,9 +10,7 @@ import io.holdfast.net.connection.RequestService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@code $JS.API.DIRECT.GET.<stream>[.<subject>]} with the message itself. Unlike official
- * servers, a direct get here passes the read fence, so it sees every write acknowledged before
- * (guarantee G1). Thread-safe: immutable.
+ * Handles {@code $JS.API.DIRECT.GET.<stream>[.<subject>]}. Unlike nats-server, it waits for the read barrier, so it sees every acknowledged write (guarantee G1). Thread-safe.
  */
 final class DirectGet implements RequestService {
   private static final String PREFIX = "$JS.API.DIRECT.GET.";
@@ -59,7 +57,9 @@ final class DirectGet implements RequestService {
             });
   }
 
-  /** An error without a number is a status line already. */
+  /**
+ * Converts an error to a status line. Errors with {@code err_code} 0 already have that form.
+ */
   private static String refusal(ApiError error) {
     if (error.errCode() == 0) {
       return error.code() + " " + error.description();
@@ -90,7 +90,9 @@ final class DirectGet implements RequestService {
     return true;
   }
 
-  /** Answers with a status line and nothing else. */
+  /**
+ * Sends a reply that contains only a status line.
+ */
   static void status(Reply reply, String line) {
     reply.send(Headers.ofBlock(Bytes.utf8("NATS/1.0 " + line + "\r\n\r\n")), Bytes.EMPTY);
   }

@@ -4,43 +4,45 @@ import io.holdfast.net.protocol.Subjects;
 import java.util.List;
 
 /**
- * What a direct get asks for. Immutable; made by {@link #parse}, which knows what contradicts what
- * (source: the request's fields as JetStream documents them).
+ * A validated direct get request, with the fields documented for JetStream. Immutable.
  */
 sealed interface DirectRequest {
-  /** What an answer of several messages may weigh when the request does not say, in bytes. */
+  /**
+ * The size limit of a multi-message response if the request sets none.
+ */
   long DEFAULT_MAX_BYTES = 64L * 1024 * 1024;
 
   /**
-   * Most subjects and patterns of one request: as many as it may have results, since each pattern
-   * is a walk through the bucket.
-   */
+ * The maximum number of subjects per request. Each wildcard costs a scan of the bucket.
+ */
   int MOST_SUBJECTS = io.holdfast.net.jetstream.NewestOfMany.MAX_KEYS;
 
-  /** Whether the stored headers are left out. */
+  /**
+ * Returns whether to omit stored headers.
+ */
   boolean bare();
 
-  /** One message. */
+  /**
+ * A request for one message.
+ */
   record One(MessageSelector selector, boolean bare) implements DirectRequest {}
 
   /**
-   * Several messages in the order of the stream.
-   *
-   * @param from where they begin, and of which subjects they are
-   * @param batch most messages
-   * @param maxBytes the message that reaches it is the last
-   */
+ * A request for several messages in stream order.
+ * @param from the start position and subject filter
+ * @param batch the maximum number of messages
+ * @param maxBytes the size limit; the message that reaches it is the last
+ */
   record Batch(MessageSelector from, long batch, long maxBytes, boolean bare)
       implements DirectRequest {}
 
   /**
-   * The newest message of each of several subjects.
-   *
-   * @param subjects subjects or patterns
-   * @param sequence only those at or above
-   * @param upToSequence as it was at this one; 0: not given
-   * @param upToTime as it was before this time; empty: not given
-   */
+ * A request for the latest message of each matching subject.
+ * @param subjects the subjects or patterns
+ * @param sequence the lowest sequence to return
+ * @param upToSequence the sequence to read as of, or 0
+ * @param upToTime the exclusive time to read as of, or empty
+ */
   record NewestOfMany(
       List<String> subjects,
       long sequence,
@@ -52,11 +54,9 @@ sealed interface DirectRequest {
       implements DirectRequest {}
 
   /**
-   * Reads a request.
-   *
-   * @throws ApiError 10025 when the body is no JSON of that form; 408 or 413 with the words of the
-   *     status line when it makes no sense or asks for too much
-   */
+ * Parses a request.
+ * @throws ApiError 10025 for malformed JSON, status 408 for empty or conflicting fields, or status 413 for too many subjects
+ */
   static DirectRequest parse(ApiRequest call) {
     String subject = call.furtherArguments();
     RequestBody body = RequestBody.parse(call.payload());

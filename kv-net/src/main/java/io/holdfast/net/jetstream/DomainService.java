@@ -7,10 +7,8 @@ import io.holdfast.net.protocol.DomainSubject;
 import java.util.List;
 
 /**
- * Brings requests that name a JetStream domain to the service they are for. There is one JetStream
- * here, which answers to every domain. Thread-safe: immutable.
- *
- * @param services those that know subjects without a domain
+ * Strips the JetStream domain from a subject and dispatches the request. Every domain name is accepted. Thread-safe.
+ * @param services the services for subjects without a domain
  */
 record DomainService(List<RequestService> services) implements RequestService {
   @Override

@@ -11,9 +11,7 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * An entry as a stream message. Entries that came over the wire keep the headers they were stored
- * with, byte for byte; markers that were written otherwise get the headers that tell NATS clients
- * the same.
+ * Builds the NATS headers of an entry. Stored headers are preserved byte for byte. Markers written through other APIs get the headers that NATS clients expect.
  */
 final class EntryMessage {
   static final String OPERATION = "KV-Operation";
@@ -25,7 +23,9 @@ final class EntryMessage {
 
   private EntryMessage() {}
 
-  /** The headers of {@code entry} as clients see them. */
+  /**
+ * Returns the headers that clients receive with {@code entry}.
+ */
   static Headers headers(Entry entry) {
     Headers told = kindAndOwner(entry);
     if (entry.ttl().equals(Ttl.NONE) || told.first(TTL).isPresent()) {
@@ -59,19 +59,20 @@ final class EntryMessage {
         : purge.plus(OUR_REASON, "lease_ended");
   }
 
-  /** The headers of a direct get's answer: the stored ones, then where the message is from. */
+  /**
+ * Returns the headers of a direct get response: the entry's own, then stream, subject, sequence and time.
+ */
   static Headers directHeaders(StreamName stream, Entry entry) {
     return directHeaders(stream, entry, headers(entry).block(), "");
   }
 
   /**
-   * The same for one of several in an answer.
-   *
-   * @param stored the block of headers to begin with; empty: none
-   * @param lines further lines, each begun by CR LF
-   */
+ * Returns direct get headers with extra lines.
+ * @param stored the header block to start with, possibly empty
+ * @param lines the extra header lines, each preceded by CRLF
+ */
   static Headers directHeaders(StreamName stream, Entry entry, Bytes stored, String lines) {
-    // In one go, since every get pays for it; none of these values can break a line.
+    // Built in one pass because every get runs this. No value can contain a line break.
     var text = new StringBuilder(192);
     if (stored.isEmpty()) {
       text.append("NATS/1.0\r\n");

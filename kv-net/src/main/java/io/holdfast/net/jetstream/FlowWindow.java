@@ -4,11 +4,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much may be under way to a client that confirms what it has processed (source: JetStream flow
- * control). Confined to one consumer's thread.
- *
- * <p>The window starts at 2 MiB. Past half of it the client is asked to confirm; its answer frees
- * what had been sent when it was asked, and doubles the window up to 32 MiB.
+ * The JetStream flow control window of a push consumer. Confined to the consumer's thread. <p>The window starts at 2 MiB. When it is half full, the server sends a flow control request. The reply releases the bytes sent before the request and doubles the window, up to 32 MiB.
  */
 final class FlowWindow {
   private static final long FIRST_WINDOW = 2L * 1024 * 1024;
@@ -25,21 +21,25 @@ final class FlowWindow {
   private long outstandingWhenAsked;
   private @Nullable String openRequest;
 
-  /** A window for one consumer; when not {@code active}, everything may always go. */
+  /**
+ * Creates a window, which is unlimited unless {@code active}.
+ */
   FlowWindow(boolean active, String stream, String consumer) {
     this.active = active;
     this.stream = stream;
     this.consumer = consumer;
   }
 
-  /** Bytes that may still be sent; not positive: none. */
+  /**
+ * Returns the number of bytes that may still be sent; may be negative.
+ */
   long room() {
     return active ? window - outstanding : Long.MAX_VALUE;
   }
 
   /**
-   * Counts what was sent; returns the subject to ask for a confirmation on, if it is time to ask.
-   */
+ * Records sent bytes. Returns the reply subject of a new flow control request if one is due, otherwise null.
+ */
   @Nullable String sent(long bytes) {
     if (!active) {
       return null;
@@ -53,12 +53,16 @@ final class FlowWindow {
     return openRequest;
   }
 
-  /** The subject of the request that is not answered; null when none is open. */
+  /**
+ * Returns the reply subject of the unanswered request, or null.
+ */
   @Nullable String openRequest() {
     return openRequest;
   }
 
-  /** Takes an answer; false when it is not to the latest request. */
+  /**
+ * Handles a flow control reply. Returns false if it does not match the open request.
+ */
   boolean answered(String subject) {
     if (!subject.equals(openRequest)) {
       return false;

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Durations in Go's text form, such as {@code 1h30m} or {@code 1.5s}, which NATS uses in headers.
+ * Parses and formats Go durations, such as {@code 1h30m} or {@code 1.5s}, which NATS uses in headers.
  */
 final class GoDuration {
   private static final Pattern PART =
@@ -34,7 +34,9 @@ final class GoDuration {
         : OptionalLong.of((long) (seconds + 1e-9));
   }
 
-  /** Whole seconds in the form Go prints: {@code 5s}, {@code 1m30s}, {@code 1h0m0s}. */
+  /**
+ * Formats whole seconds as Go does: {@code 5s}, {@code 1m30s}, {@code 1h0m0s}.
+ */
   static String format(Duration duration) {
     long seconds = duration.toSeconds();
     var text = new StringBuilder();

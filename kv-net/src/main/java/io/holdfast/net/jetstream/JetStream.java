@@ -16,8 +16,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JetStream over one store: the services that a server registers, and the consumers behind them.
- * Thread-safe: immutable after {@link #start}.
+ * Creates and owns the JetStream services and consumers for one store. Thread-safe.
  */
 public final class JetStream implements AutoCloseable {
   private static final int MAX_WAITING_SCANS = 64;
@@ -46,12 +45,10 @@ public final class JetStream implements AutoCloseable {
   }
 
   /**
-   * JetStream for {@code store}; its consumers live on {@code loops} and deliver through {@code
-   * router}.
-   *
-   * @param maxReplicas most replicas a bucket may ask for: the size of the cluster
-   * @param consumerFile where consumers are remembered over a restart; null: nowhere
-   */
+ * Starts JetStream. Consumers run on {@code loops} and deliver through {@code router}.
+ * @param maxReplicas the highest replica count that a bucket may request
+ * @param consumerFile the file that persists consumers, or null for none
+ */
   public static JetStream start(
       LocalStore store,
       Router router,
@@ -73,8 +70,7 @@ public final class JetStream implements AutoCloseable {
     var consumers = new Consumers(memory);
     router.addListener(consumers);
     var reads = new StoreReads(store, loops);
-    // Answers that look at every entry of a bucket are made here, one at a time, so that no event
-    // loop waits for them.
+    // Full bucket scans run here, one at a time, to keep them off the event loops.
     var scans =
         new ThreadPoolExecutor(
             1,
@@ -147,20 +143,23 @@ public final class JetStream implements AutoCloseable {
         });
   }
 
-  /** The services, to be asked in this order. */
+  /**
+ * Returns the services in the order in which they must be registered.
+ */
   public List<RequestService> services() {
     return services;
   }
 
-  /** How many consumers there are now. */
+  /**
+ * Returns the number of consumers.
+ */
   public int consumers() {
     return consumers.count();
   }
 
   /**
-   * Ends every consumer, to go on in the next server where they are remembered, and follows no
-   * bucket any more. Idempotent.
-   */
+ * Saves and closes all consumers, and stops republishing and sourcing. Idempotent.
+ */
   @Override
   public void close() {
     endFollowing.run();
@@ -173,9 +172,8 @@ public final class JetStream implements AutoCloseable {
   }
 
   /**
-   * The loop that is running, since whoever asks for a consumer mostly receives on the same
-   * connection, and what is delivered there needs no other thread; else any.
-   */
+ * Prefers the current event loop. A client usually receives on the connection that created the consumer, so deliveries need no thread switch.
+ */
   private static EventExecutor home(EventLoopGroup loops) {
     for (EventExecutor loop : loops) {
       if (loop.inEventLoop()) {

@@ -10,7 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** The {@code STREAM.MSG} verbs: single messages by the API. Thread-safe: immutable. */
+/**
+ * Handles the {@code STREAM.MSG} requests, which get or delete one message. Thread-safe.
+ */
 final class MessageApi {
   private final LocalStore store;
   private final StoreReads reads;

@@ -6,13 +6,11 @@ import io.holdfast.net.protocol.Subjects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which one message a {@code MSG.GET} or direct get asks for. Immutable; made by {@link #parse}.
- *
- * @param sequence exactly this one, or with {@code nextBySubject} the first at or above; 0: not
- *     given
- * @param lastBySubject the newest of this subject, or pattern; empty: not given
- * @param nextBySubject the first of this subject or pattern; empty: not given
- * @param startTime the first at or after this text; empty: not given
+ * Selects the message for {@code MSG.GET} or a direct get. Unset fields are 0 or empty.
+ * @param sequence the exact sequence, or the lowest one if {@code nextBySubject} is set
+ * @param lastBySubject selects the latest message that matches this filter
+ * @param nextBySubject selects the first message that matches this filter
+ * @param startTime selects the first message at or after this time
  */
 record MessageSelector(
     long sequence, String lastBySubject, String nextBySubject, String startTime) {
@@ -24,7 +22,7 @@ record MessageSelector(
         body.text("start_time"));
   }
 
-  /** Whether nothing is asked for. */
+  
   boolean isEmpty() {
     return sequence == 0
         && lastBySubject.isEmpty()
@@ -32,7 +30,9 @@ record MessageSelector(
         && startTime.isEmpty();
   }
 
-  /** Whether what is asked for contradicts itself. */
+  /**
+ * Returns whether mutually exclusive fields are set.
+ */
   boolean isContradictory() {
     boolean last = !lastBySubject.isEmpty();
     boolean time = !startTime.isEmpty();
@@ -40,9 +40,8 @@ record MessageSelector(
   }
 
   /**
-   * The message; null when there is none. Linear in the bucket's size only for a pattern as {@code
-   * lastBySubject}.
-   */
+ * Returns the selected entry, or null. A wildcard in {@code lastBySubject} scans the bucket.
+ */
   @Nullable Entry find(StreamName stream, BucketView bucket) {
     if (!lastBySubject.isEmpty()) {
       String filter = stream.keyFilter(lastBySubject);
@@ -56,10 +55,9 @@ record MessageSelector(
   }
 
   /**
-   * The revision from which on a message is wanted; at least 1.
-   *
-   * @throws ApiError 10025 when the start time is none
-   */
+ * Returns the revision to start from, at least 1.
+ * @throws ApiError 10025 if the start time is malformed
+ */
   long first(BucketView bucket) {
     return startTime.isEmpty()
         ? Math.max(1, sequence)

@@ -16,33 +16,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * The newest entry of each matching key at one revision. First the keys are found, by walking; then
- * what is kept of them is taken at one moment; then it is made sure that no matching key was
- * written for the first time in between, else once more. Thread-safe: immutable.
- *
- * @param scans where the walks run
+ * Reads the latest entry of each matching key at one revision. It scans for the keys, reads their entries atomically, and repeats if a new matching key appeared in between. Thread-safe.
+ * @param scans runs the scans
  */
 record NewestOfMany(LocalStore store, Executor scans) {
-  /** Most keys in one answer, as in other servers. */
+  /**
+ * The maximum number of keys per response, as in nats-server.
+ */
   static final int MAX_KEYS = 1024;
 
-  /** Each further round only looks at what was written during the one before. */
+  /**
+ * Each retry scans only the entries written during the previous round.
+ */
   private static final int MAX_ROUNDS = 8;
 
   /**
-   * What was found.
-   *
-   * @param entries in revision order; at most {@link #MAX_KEYS}
-   * @param bound the revision at which this was so
-   * @param tooMany whether there are more keys than may be told; then {@code entries} is empty
-   */
+ * The result of a read.
+ * @param entries at most {@link #MAX_KEYS} entries, in revision order
+ * @param bound the revision at which they were read
+ * @param tooMany whether too many keys matched, in which case {@code entries} is empty
+ */
   record Found(List<Entry> entries, long bound, boolean tooMany) {}
 
   /**
-   * Finds them.
-   *
-   * @param upTo as it was at this revision, as far as it is retained; {@link Long#MAX_VALUE}: now
-   */
+ * Reads the latest matching entries.
+ * @param upTo the revision to read as of, within retained history, or {@link Long#MAX_VALUE} for now
+ */
   CompletableFuture<Found> find(BucketView bucket, List<String> keyFilters, long upTo) {
     var keys = new LinkedHashSet<String>();
     return CompletableFuture.supplyAsync(() -> walk(bucket, keyFilters, keys, 1, upTo), scans)
@@ -89,10 +88,8 @@ record NewestOfMany(LocalStore store, Executor scans) {
   }
 
   /**
-   * Adds the matching keys from a revision on; returns the last revision when it began. It does not
-   * end there: an entry that it would have met may meanwhile have given way to a newer one of its
-   * key, which it meets then.
-   */
+ * Collects matching keys and returns the bucket's last revision at the start of the scan. The scan continues past that revision, because a concurrent write may have moved a key there.
+ */
   private static long walk(
       BucketView bucket, List<String> keyFilters, Set<String> keys, long from, long upTo) {
     long last = bucket.lastRevision();
@@ -116,7 +113,7 @@ record NewestOfMany(LocalStore store, Executor scans) {
   private static Found newest(Listing<Entry> kept, long bound) {
     Map<String, Entry> newest = new HashMap<>();
     for (Entry entry : kept.items()) {
-      // Of each key the oldest comes first, so the last one that counts stays.
+      // Each key's entries are oldest first, so the newest one within the bound wins.
       if (entry.revision() <= bound) {
         newest.put(entry.key(), entry);
       }

@@ -5,12 +5,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one consumer has delivered and what of it is not acknowledged, with the time at which each
- * is due again. At most {@link AckRules#maxPending} messages. Confined to the consumer's thread;
- * times are those of {@link System#nanoTime}.
+ * Tracks a consumer's unacknowledged messages, at most {@link AckRules#maxPending}, and their redelivery times. Confined to the consumer's thread. Times are {@link System#nanoTime} values.
  */
 final class PendingAcks {
-  /** A message that waits for its acknowledgement. */
+  /**
+ * An unacknowledged message.
+ */
   static final class Pending {
     private final long streamSequence;
     private final long consumerSequence;
@@ -27,13 +27,15 @@ final class PendingAcks {
       return streamSequence;
     }
 
-    /** How often it was delivered. */
+    
     int deliveries() {
       return deliveries;
     }
   }
 
-  /** Where the acknowledged beginning ends, in both countings. */
+  /**
+ * The position up to which all messages are acknowledged.
+ */
   record Floor(long consumerSequence, long streamSequence) {}
 
   private final AckRules rules;
@@ -46,7 +48,9 @@ final class PendingAcks {
     this.rules = rules;
   }
 
-  /** How many more may be delivered. */
+  /**
+ * Returns how many more messages may be pending.
+ */
   int room() {
     return rules.maxPending() - bySequence.size();
   }
@@ -55,12 +59,16 @@ final class PendingAcks {
     return bySequence.size();
   }
 
-  /** How many of them were delivered more than once. */
+  /**
+ * Returns how many pending messages were delivered more than once.
+ */
   int redelivered() {
     return redelivered;
   }
 
-  /** What is acknowledged without a gap; all of {@code delivered} when nothing is pending. */
+  /**
+ * Returns the acknowledgement floor, which is {@code delivered} if nothing is pending.
+ */
   Floor floor(Floor delivered) {
     if (bySequence.isEmpty()) {
       return delivered;
@@ -69,7 +77,9 @@ final class PendingAcks {
     return new Floor(first.consumerSequence - 1, first.streamSequence - 1);
   }
 
-  /** Takes note of the first delivery of a message. */
+  /**
+ * Records the first delivery of a message.
+ */
   void delivered(long streamSequence, long consumerSequence, long now) {
     var pending = new Pending(streamSequence, consumerSequence, now + rules.waitNanos(1));
     bySequence.put(streamSequence, pending);
@@ -77,9 +87,8 @@ final class PendingAcks {
   }
 
   /**
-   * The message that is to be delivered again now; null: none is. Those that were delivered as
-   * often as they may be are given up on the way.
-   */
+ * Returns a message that is due for redelivery, or null. Drops due messages that reached the delivery limit.
+ */
   @Nullable Pending due(long now) {
     while (!byDue.isEmpty()) {
       Pending first = byDue.first();
@@ -94,12 +103,16 @@ final class PendingAcks {
     return null;
   }
 
-  /** When the next one is due; null: nothing is pending. */
+  /**
+ * Returns the next redelivery time, or null if nothing is pending.
+ */
   @Nullable Long nextDueNanos() {
     return byDue.isEmpty() ? null : byDue.first().dueNanos;
   }
 
-  /** Takes note of one more delivery. */
+  /**
+ * Records a redelivery and restarts the message's timeout.
+ */
   void deliveredAgain(Pending pending, long now) {
     byDue.remove(pending);
     pending.deliveries++;
@@ -108,7 +121,9 @@ final class PendingAcks {
     byDue.add(pending);
   }
 
-  /** Takes an acknowledgement, which may stand for all before; those unknown are passed over. */
+  /**
+ * Removes an acknowledged message and, with policy {@code all}, the earlier ones. Ignores unknown sequences.
+ */
   void acknowledged(long streamSequence) {
     if (rules.policy() == AckPolicy.ALL) {
       while (!bySequence.isEmpty() && bySequence.firstKey() <= streamSequence) {
@@ -119,7 +134,9 @@ final class PendingAcks {
     }
   }
 
-  /** Makes a message due at a time of its own, be it earlier or later. */
+  /**
+ * Reschedules a message's redelivery.
+ */
   void dueAt(long streamSequence, long nanos) {
     Pending pending = bySequence.get(streamSequence);
     if (pending != null) {
@@ -129,7 +146,9 @@ final class PendingAcks {
     }
   }
 
-  /** Counts the time for a message anew, since its receiver works on it. */
+  /**
+ * Restarts the timeout of a message that the client is still processing.
+ */
   void inProgress(long streamSequence, long now) {
     Pending pending = bySequence.get(streamSequence);
     if (pending != null) {
@@ -137,7 +156,9 @@ final class PendingAcks {
     }
   }
 
-  /** Expects nothing any more for a message. */
+  /**
+ * Stops tracking a message.
+ */
   void forget(long streamSequence) {
     Pending pending = bySequence.get(streamSequence);
     if (pending != null) {
@@ -146,7 +167,7 @@ final class PendingAcks {
   }
 
   private static int inOrderOfTime(Pending a, Pending b) {
-    // By the difference, since these times may overflow.
+    // Compare the difference, because nanoTime values may overflow.
     int byTime = Long.signum(a.dueNanos - b.dueNanos);
     return byTime != 0 ? byTime : Long.compare(a.streamSequence, b.streamSequence);
   }

@@ -9,18 +9,24 @@ import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The answer to a publish. */
+/**
+ * Encodes JetStream publish acknowledgements.
+ */
 final class PubAck {
   private PubAck() {}
 
-  /** It is stored at {@code sequence}, now or, when {@code duplicate}, earlier. */
+  /**
+ * Acknowledges a message stored at {@code sequence}, by an earlier publish if {@code duplicate}.
+ */
   static Bytes stored(StreamName name, long sequence, boolean duplicate) {
-    // Written by hand, since every write pays for it; names hold nothing that JSON escapes.
+    // Concatenated because every write runs this. Stream names need no JSON escaping.
     String end = duplicate ? ",\"duplicate\":true}" : "}";
     return Bytes.utf8("{\"stream\":\"" + name.stream() + "\",\"seq\":" + sequence + end);
   }
 
-  /** A batch of {@code count} is stored, the last of it at {@code sequence}. */
+  /**
+ * Acknowledges a batch whose last message is stored at {@code sequence}.
+ */
   static Bytes storedBatch(
       StreamName name, long sequence, boolean duplicate, String batch, int count) {
     Map<String, Object> json = new LinkedHashMap<>();
@@ -34,7 +40,7 @@ final class PubAck {
     return written(name, json);
   }
 
-  /** It was refused. */
+  
   static Bytes error(StreamName name, ApiError error) {
     return error(name, error.json());
   }
@@ -47,7 +53,9 @@ final class PubAck {
     return written(name, json);
   }
 
-  /** It passes a limit; our own clients are told the numbers, too. */
+  /**
+ * Encodes a limit error with the {@code limit} and {@code found} fields for Holdfast clients.
+ */
   static Bytes overLimit(StreamName name, ApiError error, Refusal refusal) {
     Map<String, Object> told = error.json();
     told.put("limit", refusal.expected());

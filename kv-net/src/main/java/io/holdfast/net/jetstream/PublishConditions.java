@@ -7,8 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code Nats-Expected-…} headers of a publish, and {@code Holdfast-Expect}, as conditions of
- * the write.
+ * Converts the {@code Nats-Expected-…} and {@code Holdfast-Expect} headers into write conditions.
  */
 final class PublishConditions {
   private static final String LAST_SUBJECT_SEQUENCE = "Nats-Expected-Last-Subject-Sequence";
@@ -21,10 +20,9 @@ final class PublishConditions {
   private PublishConditions() {}
 
   /**
-   * The conditions, in the order they are checked.
-   *
-   * @throws ApiError 10060 for another stream, 10193 for a subject without its sequence
-   */
+ * Returns the conditions in evaluation order.
+ * @throws ApiError 10060 if another stream is expected, or 10193 if a subject is given without a sequence
+ */
   static List<Condition> read(StreamName name, String key, PublishHeaders headers) {
     String stream = headers.get(STREAM);
     if (stream != null && !stream.isEmpty() && !stream.equals(name.stream())) {
@@ -73,7 +71,9 @@ final class PublishConditions {
         : new Condition.KeyAt(filter, revision);
   }
 
-  /** What is not a number equals no revision, so it is a mismatch. */
+  /**
+ * Maps a malformed number to a revision that never matches.
+ */
   private static long revision(String text) {
     return PublishHeaders.number(text).orElse(Long.MAX_VALUE);
   }

@@ -14,10 +14,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header block of a publish, read once: control headers by name, and the block to store. Names
- * are case-sensitive and the first line of a name counts. The {@code Holdfast-} headers of the wire
- * extension are control only and are taken out of what is stored; a status in the version line is
- * taken out, too; all else is kept byte for byte.
+ * The parsed headers of a publish. Names are case-sensitive, and the first occurrence wins. The block is stored byte for byte, except that {@code Holdfast-} control headers and any status in the version line are removed.
  */
 final class PublishHeaders {
   static final PublishHeaders NONE = new PublishHeaders(Map.of(), Headers.NONE);
@@ -37,7 +34,7 @@ final class PublishHeaders {
     if (headers.isEmpty()) {
       return NONE;
     }
-    // One byte is one character, so that what is stored has the very bytes that came.
+    // ISO-8859-1 preserves the header bytes exactly.
     String block = new String(headers.block().toArray(), StandardCharsets.ISO_8859_1);
     var stored = new StringBuilder(block.length()).append(VERSION_LINE);
     Map<String, String> control = new HashMap<>();
@@ -63,12 +60,16 @@ final class PublishHeaders {
     return new PublishHeaders(control, kept);
   }
 
-  /** The value of a header; null when it is absent. */
+  /**
+ * Returns a header's value, or null.
+ */
   @Nullable String get(String name) {
     return control.get(name);
   }
 
-  /** The value of a header that is there. */
+  /**
+ * Returns the value of a header that is known to be present.
+ */
   String required(String name) {
     return Objects.requireNonNull(get(name), name);
   }
@@ -77,12 +78,16 @@ final class PublishHeaders {
     return control.containsKey(name);
   }
 
-  /** What is stored with the entry. */
+  /**
+ * Returns the headers to store with the entry.
+ */
   Headers stored() {
     return stored;
   }
 
-  /** What marks a retry: our request number, else the foreign message id, else nothing. */
+  /**
+ * Returns the deduplication id. {@code Holdfast-Request} takes precedence over {@code Nats-Msg-Id}.
+ */
   MessageId messageId() {
     String request = get("Holdfast-Request");
     if (request != null) {
@@ -99,13 +104,15 @@ final class PublishHeaders {
         return new MessageId.Request(parts[0], Long.parseLong(parts[1]), Long.parseLong(parts[2]));
       }
     } catch (NumberFormatException | InvalidArgumentException e) {
-      // Told below, in the terms of the header.
+      // Reported below, with the header's name.
     }
     throw ApiError.malformedExtension(
         "Holdfast-Request '" + text + "' is not of the form <client>/<sequence>/<settled below>");
   }
 
-  /** The lease that is to own the key; null when none is named. */
+  /**
+ * Returns the lease that should own the key, or null.
+ */
   @Nullable LeaseRef lease() {
     String text = get("Holdfast-Lease");
     if (text == null) {
@@ -118,7 +125,9 @@ final class PublishHeaders {
     }
   }
 
-  /** Whether the key must not be live. */
+  /**
+ * Returns whether the write requires that the key does not exist.
+ */
   boolean expectsAbsent() {
     String expected = get("Holdfast-Expect");
     if (expected == null) {
@@ -126,12 +135,14 @@ final class PublishHeaders {
     }
     if (!expected.equals("absent")) {
       throw ApiError.malformedExtension(
-          "Holdfast-Expect '" + expected + "' is unknown, 'absent' is known");
+          "Holdfast-Expect '" + expected + "' is not supported; expected 'absent'");
     }
     return true;
   }
 
-  /** A header of the extension that holds milliseconds; empty when absent. */
+  /**
+ * Parses a header as milliseconds, or returns empty if it is absent.
+ */
   OptionalLong millis(String name) {
     String text = get(name);
     if (text == null) {
@@ -144,13 +155,15 @@ final class PublishHeaders {
     return number;
   }
 
-  /** Whether {@code Nats-Rollup} has {@code value}, in any letter case. */
+  /**
+ * Returns whether {@code Nats-Rollup} equals {@code value}, ignoring case.
+ */
   boolean rollup(String value) {
     String rollup = get(EntryMessage.ROLLUP);
     return rollup != null && rollup.toLowerCase(Locale.ROOT).equals(value);
   }
 
-  /** A not negative whole number of decimal digits; empty when {@code text} is none. */
+  
   static OptionalLong number(String text) {
     if (text.isEmpty() || text.length() > 18) {
       return OptionalLong.empty();

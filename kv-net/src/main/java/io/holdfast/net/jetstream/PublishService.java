@@ -21,15 +21,15 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns each publish to {@code $KV.<bucket>.<key>} into one write and its outcome into a PubAck.
- * Thread-safe: immutable but for one remembered name; one publisher's writes are submitted in the
- * order of its frames, and the store keeps that order.
+ * Converts each publish to {@code $KV.<bucket>.<key>} into a write and replies with a PubAck. Writes from one connection are applied in publish order. Thread-safe.
  */
 final class PublishService implements RequestService {
   private final LocalStore store;
   private final AtomicBatches batches;
 
-  /** The bucket that was written last, which is mostly the next one, too: saves its checks. */
+  /**
+ * Caches the last bucket name to avoid validating it on every write.
+ */
   private volatile @Nullable StreamName latest;
 
   PublishService(LocalStore store, AtomicBatches batches) {
@@ -89,7 +89,9 @@ final class PublishService implements RequestService {
         });
   }
 
-  /** The bucket's part of a subject; null when no bucket can have that name. */
+  /**
+ * Returns the stream for a subject, or null if the bucket name is invalid.
+ */
   private @Nullable StreamName nameIn(String subject) {
     StreamName recent = latest;
     if (recent != null && subject.startsWith(recent.prefix())) {
@@ -106,7 +108,9 @@ final class PublishService implements RequestService {
     return key.isEmpty() || key.startsWith(".") || key.endsWith(".") || key.contains("..");
   }
 
-  /** A publish that can never be valid is nobody's all the same where there is no such bucket. */
+  /**
+ * A missing bucket is reported as "no responders" even if the publish is also invalid.
+ */
   private void refuse(StreamName name, ApiError error, Reply reply) {
     if (error.code() == 400 && store.view().bucket(name.bucket()) == null) {
       reply.noResponders();
@@ -115,7 +119,9 @@ final class PublishService implements RequestService {
     }
   }
 
-  /** Answers a write that the state machine refused. */
+  /**
+ * Replies to a write that the state machine rejected.
+ */
   static void refuse(StreamName name, Refusal refusal, List<Condition> conditions, Reply reply) {
     if (refusal.code() == Refusal.Code.BUCKET_NOT_FOUND) {
       reply.noResponders();
@@ -135,7 +141,7 @@ final class PublishService implements RequestService {
         refuse(name, refusal, write.conditions(), reply);
       }
     } else {
-      throw new IllegalStateException("a write came to " + outcome);
+      throw new IllegalStateException("unexpected outcome of a write: " + outcome);
     }
   }
 
@@ -166,14 +172,13 @@ final class PublishService implements RequestService {
     @Nullable LeaseRef owner = headers.lease();
     if (isMarker(headers) && rollup != Rollup.BUCKET) {
       if (owner != null) {
-        throw ApiError.malformedExtension("Holdfast-Lease: a marker has no owner");
+        throw ApiError.malformedExtension("Holdfast-Lease: a delete or purge marker cannot be owned by a lease");
       }
       if (!payload.isEmpty()) {
         throw ApiError.badRequest(
-            "the marker of a delete or a purge has no value, got " + payload.length() + " bytes");
+            "a delete or purge marker must have an empty body, got " + payload.length() + " bytes");
       }
-      // Without a roll-up older entries stay, whatever the marker calls itself; its headers are
-      // kept as sent.
+      // Only a rollup removes history, regardless of KV-Operation. The headers are stored as sent.
       return rollup == Rollup.KEY
           ? new Operation.Purge(key, ttl.headers(), ttl.ttl())
           : new Operation.Delete(key, ttl.headers(), ttl.ttl());

@@ -11,19 +11,14 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time to live of a publish and the headers that tell of it.
- *
- * @param ttl as the store counts it
- * @param headers to be stored; {@code Nats-TTL} is rewritten where the bucket raised it
+ * The effective TTL of a publish.
+ * @param headers the headers to store, with {@code Nats-TTL} updated if the TTL was raised
  */
 record PublishTtl(Ttl ttl, Headers headers) {
   /**
-   * Reads {@code Holdfast-TTL}, which wins, or {@code Nats-TTL}: {@code never}, a Go duration or
-   * whole seconds. Where the bucket writes limit markers and keeps history, less than the marker's
-   * own life is raised to that.
-   *
-   * @throws ApiError 10165 for what is neither, or less than a second
-   */
+ * Reads {@code Holdfast-TTL} or, if that is absent, {@code Nats-TTL}: {@code never}, a Go duration or whole seconds. In a bucket with history and limit markers, {@code Nats-TTL} is raised to at least the marker TTL.
+ * @throws ApiError 10165 if {@code Nats-TTL} is malformed or less than one second
+ */
   static PublishTtl read(PublishHeaders headers, @Nullable BucketView bucket) {
     OptionalLong millis = headers.millis("Holdfast-TTL");
     if (millis.isPresent()) {
@@ -48,7 +43,9 @@ record PublishTtl(Ttl ttl, Headers headers) {
         : new PublishTtl(Ttl.of(Duration.ofSeconds(least)), withTtl(headers.stored(), least));
   }
 
-  /** Headers are kept as one character per byte; only here a sign beyond ASCII has a meaning. */
+  /**
+ * Headers are decoded as ISO-8859-1, but the microsecond unit needs UTF-8.
+ */
   private static String utf8(String text) {
     return new String(text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
   }

@@ -12,13 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pull consumer: a feed that is read while requests for messages wait. Requests take turns, one
- * message each. Little is read ahead, so nothing is queued for clients that do not read (guarantee
- * G24).
- *
- * <p>Confined to its home, one event loop; {@link #wake}, {@link #end}, {@link #take}, {@link #ask}
- * and {@link #info} may be called from any thread and hand over to it. A turn delivers a small
- * slice and then lets others run.
+ * A consumer that delivers in response to pull requests, round-robin with one message each. Read-ahead is small, so nothing accumulates for a client that stops reading (guarantee G24).
  */
 final class PullConsumer implements ServedConsumer {
   private static final int SLICE_ENTRIES = 64;
@@ -127,7 +121,9 @@ final class PullConsumer implements ServedConsumer {
         });
   }
 
-  /** Takes a request for messages, which go to {@code replyTo}. Thread-safe. */
+  /**
+ * Submits a pull request whose messages go to {@code replyTo}. Thread-safe.
+ */
   void ask(String replyTo, Bytes request) {
     home.execute(() -> askNow(replyTo, request));
   }
@@ -162,7 +158,7 @@ final class PullConsumer implements ServedConsumer {
   }
 
   private void turn() {
-    // Before the look, so that news during it wakes again.
+    
     woken.set(false);
     ReadAhead entries = source;
     if (ended || entries == null) {
@@ -184,7 +180,9 @@ final class PullConsumer implements ServedConsumer {
     sleep(now);
   }
 
-  /** Serves the request whose turn it is; false when nothing can be done now. */
+  /**
+ * Serves the next request in turn. Returns false if no progress is possible.
+ */
   private boolean serveOne(ReadAhead entries, long now) {
     WaitingRequests.Turn turn = waiting.next(wakeUp);
     if (turn == null) {
@@ -214,7 +212,9 @@ final class PullConsumer implements ServedConsumer {
     return true;
   }
 
-  /** Has itself woken when a request expires or beats, or a message is due again. */
+  /**
+ * Schedules a wake-up for the next request expiry, heartbeat or redelivery.
+ */
   private void sleep(long now) {
     if (timer != null) {
       timer.cancel(false);
@@ -228,7 +228,7 @@ final class PullConsumer implements ServedConsumer {
     long nanos = waiting.nanosToNextLook(now, LONGEST_SLEEP_NANOS);
     PendingAcks acks = deliveries.pendingAcks();
     Long due = acks == null ? null : acks.nextDueNanos();
-    // Without room there is nothing to be done about it, and the first room wakes.
+    // If all clients have a backlog, the first one to drain it wakes this consumer.
     if (due != null && !waiting.lackRoom()) {
       nanos = Math.min(nanos, Math.max(0, due - now));
     }

@@ -3,18 +3,19 @@ package io.holdfast.net.jetstream;
 import java.time.Duration;
 
 /**
- * What requests to a pull consumer may ask for. Immutable.
- *
- * @param maxWaiting most requests that wait at a time
- * @param maxBatch most messages of one request; 0: no limit
- * @param maxExpires longest time a request waits; zero: no limit
- * @param maxBytes most bytes of one request; 0: no limit
+ * The limits on a consumer's pull requests.
+ * @param maxWaiting the maximum number of waiting requests
+ * @param maxBatch the maximum messages per request, or 0 for no limit
+ * @param maxExpires the maximum wait per request, or zero for no limit
+ * @param maxBytes the maximum bytes per request, or 0 for no limit
  */
 record PullLimits(int maxWaiting, long maxBatch, Duration maxExpires, long maxBytes) {
   static final int DEFAULT_WAITING = 512;
   private static final int MOST_WAITING = 4_096;
 
-  /** Reads the fields of a consumer's configuration. */
+  /**
+ * Parses the limits from a consumer configuration.
+ */
   static PullLimits read(RequestBody config) {
     long waiting = config.number("max_waiting", 0);
     if (waiting < 0) {

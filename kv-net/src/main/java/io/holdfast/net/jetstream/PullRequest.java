@@ -6,22 +6,20 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for messages. Immutable.
- *
- * @param batch most messages; at least 1
- * @param maxBytes most bytes; 0: no limit
- * @param expires how long it waits; zero: as long as somebody listens
- * @param noWait whether it ends as soon as there is nothing more
- * @param heartbeat silence after which it is told that it is still served; zero: never
+ * A request for messages from a pull consumer.
+ * @param batch the maximum number of messages, at least 1
+ * @param maxBytes the maximum total size, or 0 for no limit
+ * @param expires the timeout, or zero to wait while the reply subject has a subscriber
+ * @param noWait whether the request ends when no more messages are available
+ * @param heartbeat the idle heartbeat interval, or zero for none
  */
 record PullRequest(
     long batch, long maxBytes, Duration expires, boolean noWait, Duration heartbeat) {
 
   /**
-   * Reads a body: nothing, a number of messages, or JSON.
-   *
-   * @throws ApiError 400 with the reason when it makes no sense
-   */
+ * Parses a body that is empty, a message count or a JSON object.
+ * @throws ApiError with status 400 if it is invalid
+ */
   static PullRequest parse(Bytes payload) {
     String text = payload.utf8().trim();
     if (!text.startsWith("{")) {
@@ -56,7 +54,9 @@ record PullRequest(
     return new ApiError(400, 0, "Bad Request - " + reason);
   }
 
-  /** The status line that tells which limit it exceeds; null: none. */
+  /**
+ * Returns the status line for the first exceeded limit, or null.
+ */
   @Nullable String refusal(PullLimits limits) {
     if (limits.maxBatch() > 0 && batch > limits.maxBatch()) {
       return "409 Exceeded MaxRequestBatch of " + limits.maxBatch();

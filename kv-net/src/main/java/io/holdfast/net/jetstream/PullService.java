@@ -5,8 +5,7 @@ import io.holdfast.net.connection.Request;
 import io.holdfast.net.connection.RequestService;
 
 /**
- * Brings {@code $JS.API.CONSUMER.MSG.NEXT.<stream>.<consumer>} requests to their consumers, which
- * answer with messages. Thread-safe: immutable.
+ * Routes {@code $JS.API.CONSUMER.MSG.NEXT.<stream>.<consumer>} requests to their consumers. Thread-safe.
  */
 final class PullService implements RequestService {
   private static final String PREFIX = "$JS.API.CONSUMER.MSG.NEXT.";

@@ -14,13 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One push consumer: a feed that is read while somebody subscribes to its deliver subject, has room
- * and has confirmed enough, by flow control or by acknowledgements. Nothing is queued here
- * (guarantee G24).
- *
- * <p>Confined to its home, one thread; {@link #wake}, {@link #end}, {@link #take}, {@link
- * #flowAnswered} and {@link #info} may be called from any thread and hand over to it. A turn
- * delivers a small slice and then lets others run.
+ * A consumer that pushes messages to its deliver subject. It reads only while there is a subscriber without a backlog and both flow control and the acknowledgement limit allow it, so it queues nothing (guarantee G24).
  */
 final class PushConsumer implements ServedConsumer {
   private static final int SLICE_ENTRIES = 64;
@@ -127,8 +121,8 @@ final class PushConsumer implements ServedConsumer {
   }
 
   /**
-   * Takes a client's confirmation that it processed everything before the request {@code subject}.
-   */
+ * Handles the reply to a flow control request. Thread-safe.
+ */
   void flowAnswered(String subject) {
     home.execute(
         () -> {
@@ -146,7 +140,7 @@ final class PushConsumer implements ServedConsumer {
   }
 
   private void turn() {
-    // Before the look, so that news during it wakes again.
+    
     woken.set(false);
     ConsumerFeed source = feed;
     if (ended || source == null) {
@@ -190,7 +184,7 @@ final class PushConsumer implements ServedConsumer {
       deliveries.first(entry, now);
       send(message, interest);
     }
-    // Only an empty read arms the feed's signal, so read again after each that was not.
+    // The feed signals new entries only after an empty read, so keep reading until then.
     if (!slice.entries().isEmpty()) {
       sent();
       wake();
@@ -224,7 +218,7 @@ final class PushConsumer implements ServedConsumer {
       redelivery = null;
     }
     Long due = acks.nextDueNanos();
-    // Without room there is nothing to wake for but the client's answer, which does.
+    // If the window is full, the flow control reply wakes this consumer.
     if (due != null && flow.room() > 0) {
       long nanos = Math.max(0, due - System.nanoTime());
       redelivery = home.schedule(wakeUp, nanos, TimeUnit.NANOSECONDS);
@@ -278,7 +272,7 @@ final class PushConsumer implements ServedConsumer {
     long interval = config.heartbeat().toNanos();
     long silence = System.nanoTime() - lastSentNanos;
     if (silence >= interval) {
-      // A client with a backlog hears from us anyway, and a heartbeat would only lengthen it.
+      // A client with a backlog is still receiving data and needs no heartbeat.
       if (interest.hasRoom()) {
         interest.deliver(heartbeatMessage());
       }

@@ -6,21 +6,18 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a pull consumer delivers next: what is due again, then what its feed has. The feed is read a
- * few entries at a time, and those that nobody took stay for the next request, unless they are gone
- * from the stream by then. Confined to the consumer's thread.
+ * Selects a pull consumer's next message, with redeliveries first. Buffers a few entries between requests and drops those that have since been removed from the stream. Confined to the consumer's thread.
  */
 final class ReadAhead {
   private static final int MOST_ENTRIES = 64;
   private static final long MOST_BYTES = 256 * 1024;
 
   /**
-   * A delivery that may be made.
-   *
-   * @param delivery how often the entry is delivered with it
-   * @param pending entries that are not delivered after it
-   * @param repeated what it repeats; null: it is the first
-   */
+ * A candidate for delivery.
+ * @param delivery the entry's delivery count, including this one
+ * @param pending the number of entries that remain after it
+ * @param repeated the pending acknowledgement for a redelivery, otherwise null
+ */
   record Next(Entry entry, int delivery, long pending, PendingAcks.@Nullable Pending repeated) {}
 
   private final ConsumerFeed feed;
@@ -35,27 +32,29 @@ final class ReadAhead {
     this.deliveries = deliveries;
   }
 
-  /** What is read. */
+  
   ConsumerFeed feed() {
     return feed;
   }
 
-  /** Whether the stream was deleted. */
+  /**
+ * Returns whether the stream was deleted.
+ */
   boolean isGone() {
     return gone;
   }
 
-  /** Entries that are not delivered. */
+  /**
+ * Returns the number of undelivered entries, including buffered ones.
+ */
   long pending() {
     return feed.pending() + ahead.size();
   }
 
   /**
-   * The next delivery; null when there is none now. It is to be made by {@link #take}, or comes
-   * again.
-   *
-   * @param wanted how many the request can take, itself included
-   */
+ * Returns the next delivery without consuming it, or null if there is none.
+ * @param wanted how many more messages the request accepts
+ */
   @Nullable Next next(long wanted, long now) {
     Next repeated = repeated(now);
     if (repeated != null) {
@@ -104,7 +103,9 @@ final class ReadAhead {
     return null;
   }
 
-  /** Counts the delivery of {@code next}, which was had just now. */
+  /**
+ * Records the delivery of the candidate just returned by {@link #next}.
+ */
   void take(Next next, long now) {
     if (next.repeated() == null) {
       ahead.remove();
@@ -114,7 +115,7 @@ final class ReadAhead {
     }
   }
 
-  /** Has the store forget it until it is asked again. */
+  
   void rest() {
     feed.rest();
   }

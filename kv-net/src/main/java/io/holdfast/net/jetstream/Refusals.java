@@ -4,11 +4,15 @@ import io.holdfast.kv.Condition;
 import io.holdfast.kv.command.Refusal;
 import java.util.List;
 
-/** What the state machine refused, as JetStream errors. */
+/**
+ * Translates commands rejected by the state machine into JetStream errors.
+ */
 final class Refusals {
   private Refusals() {}
 
-  /** A refused change to a stream, or to what it holds by other means than a publish. */
+  /**
+ * Translates the rejection of any command other than a publish.
+ */
   static ApiError ofBucket(Refusal refusal) {
     return switch (refusal.code()) {
       case BUCKET_NOT_FOUND -> ApiError.streamNotFound();
@@ -23,11 +27,11 @@ final class Refusals {
           new ApiError(
               500,
               10047,
-              "insufficient storage resources available: the state would take "
+              "insufficient storage resources available: the store would use "
                   + refusal.actual()
                   + " bytes, the quota is "
                   + refusal.expected()
-                  + "; delete or purge something, or raise the quota");
+                  + "; delete or purge keys, or raise the quota");
       default -> new ApiError(500, 10077, refusal.code() + ": " + refusal.subject());
     };
   }
@@ -42,7 +46,9 @@ final class Refusals {
     };
   }
 
-  /** A refused publish under {@code conditions}. */
+  /**
+ * Translates the rejection of a publish with the given conditions.
+ */
   static ApiError ofWrite(Refusal refusal, List<Condition> conditions) {
     return switch (refusal.code()) {
       case CONDITION_FAILED -> conditionFailed(refusal, conditions);
@@ -51,10 +57,10 @@ final class Refusals {
       case BUCKET_FULL -> new ApiError(503, 10077, "maximum bytes exceeded");
       case TTL_DISABLED -> new ApiError(400, 10166, "per-message TTL is disabled");
       case ROLLUP_DISABLED -> new ApiError(500, 10111, "rollup not permitted");
-      case TOO_LATE -> new ApiError(408, 20005, "applied too late; nothing was written");
+      case TOO_LATE -> new ApiError(408, 20005, "the request timed out before it was applied; nothing was written");
       case REQUEST_ID_REUSED ->
           new ApiError(
-              409, 20006, "request number was used for other content or is already forgotten");
+              409, 20006, "request number was used for a different request, or its result is no longer retained");
       default -> ofBucket(refusal);
     };
   }
@@ -67,7 +73,7 @@ final class Refusals {
     }
     if (failed instanceof Condition.KeyAbsent absent) {
       return new ApiError(
-          409, 20004, "key '" + absent.key() + "' is live at revision " + refusal.actual());
+          409, 20004, "key '" + absent.key() + "' already exists at revision " + refusal.actual());
     }
     return ApiError.wrongLastSequence(refusal.actual());
   }

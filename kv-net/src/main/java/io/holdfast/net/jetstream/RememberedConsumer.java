@@ -8,15 +8,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server has to know of a consumer to go on with it after a restart. Immutable.
- *
- * @param id whose it is
- * @param incarnation of its bucket
- * @param created when the consumer was made
- * @param consumerSequence messages delivered, or acknowledged where that is asked for
- * @param streamSequence everything up to this revision is delivered, or acknowledged
- * @param newestOnlyUpTo up to here only the newest entry of a key is delivered
- * @param config its filled-in configuration
+ * The state needed to resume a consumer after a restart. If the consumer uses acknowledgements, the sequences cover only acknowledged messages.
+ * @param incarnation the bucket's incarnation
+ * @param consumerSequence the number of messages delivered
+ * @param streamSequence the revision up to which all messages were delivered
+ * @param newestOnlyUpTo the revision up to which only each key's latest entry is delivered
+ * @param config the consumer's configuration as JSON
  */
 record RememberedConsumer(
     Id id,
@@ -27,7 +24,7 @@ record RememberedConsumer(
     long newestOnlyUpTo,
     Bytes config) {
 
-  /** A consumer's name and its stream's bucket. */
+  
   record Id(String bucket, String name) {
     static Id of(ServedConsumer consumer) {
       return new Id(consumer.stream().bucket(), consumer.config().name());
@@ -45,14 +42,18 @@ record RememberedConsumer(
     }
   }
 
-  /** The line that says that a consumer ended. */
+  /**
+ * Returns the file record that deletes a consumer.
+ */
   static Map<String, Object> end(ServedConsumer consumer) {
     Map<String, Object> json = line(Id.of(consumer), consumer.created());
     json.put("ended", true);
     return json;
   }
 
-  /** The line that says everything. */
+  /**
+ * Returns the full file record, including the configuration.
+ */
   Map<String, Object> all() {
     Map<String, Object> json = progress();
     json.put("incarnation", incarnation);
@@ -61,7 +62,9 @@ record RememberedConsumer(
     return json;
   }
 
-  /** The line that says how far it is. */
+  /**
+ * Returns the file record that updates only the position.
+ */
   Map<String, Object> progress() {
     Map<String, Object> json = line(id, created);
     json.put("consumer_seq", consumerSequence);
@@ -71,12 +74,14 @@ record RememberedConsumer(
 
   private static Map<String, Object> line(Id id, Instant created) {
     Map<String, Object> json = id.json();
-    // Another one of the name is not meant, should the line between be damaged.
+    // Distinguishes consumers of the same name if a record between them is corrupt.
     json.put("created", created.toString());
     return json;
   }
 
-  /** Reads what {@link #all} wrote. */
+  /**
+ * Parses a record written by {@link #all}.
+ */
   static RememberedConsumer read(RequestBody line) {
     return new RememberedConsumer(
         Id.in(line),
@@ -88,7 +93,9 @@ record RememberedConsumer(
         Bytes.utf8(line.text("config")));
   }
 
-  /** The same consumer after a line of it; null when that says that it ended. */
+  /**
+ * Applies a later record. Returns null if it deletes the consumer.
+ */
   @Nullable RememberedConsumer after(RequestBody line) {
     if (!created.toString().equals(line.text("created"))) {
       return this;
@@ -105,7 +112,9 @@ record RememberedConsumer(
             config);
   }
 
-  /** Whether it is a consumer of this bucket, and not of an earlier one of the name. */
+  /**
+ * Returns whether this checkpoint is for the given bucket and not an earlier one of the same name.
+ */
   boolean belongsTo(BucketView bucket) {
     return bucket.id().incarnation() == incarnation
         && (consumerSequence == 0 || streamSequence <= bucket.lastRevision());

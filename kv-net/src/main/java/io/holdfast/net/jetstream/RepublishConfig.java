@@ -8,19 +8,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The field {@code republish} of a stream's configuration. */
+/**
+ * Parses and encodes the {@code republish} field of a stream configuration.
+ */
 final class RepublishConfig {
   private static final String ALL = ">";
 
   private RepublishConfig() {}
 
   /**
-   * What {@code config} of {@code stream} asks for; null: nothing. No source stands for all
-   * subjects.
-   *
-   * @throws ApiError 10052 when what is republished would come back to this stream, or to another
-   *     bucket, which subscribers' messages never reach here; or when the mapping is none
-   */
+ * Returns the republish rule, or null if there is none. The source defaults to all subjects.
+ * @throws ApiError 10052 if the mapping is invalid or targets a bucket; republished messages reach only subscribers
+ */
   static @Nullable Republish read(StreamName stream, RequestBody config) {
     RequestBody body = config.object("republish");
     if (body.isEmpty()) {
@@ -47,13 +46,12 @@ final class RepublishConfig {
       throw ApiError.invalidConfig(
           "republish destination '"
               + destination
-              + "' falls into the subjects of buckets: what is republished reaches subscribers"
-              + " only");
+              + "' overlaps the subjects of buckets: republished messages reach subscribers only, so choose a subject outside $KV");
     }
     return new Republish(source, destination, body.flag("headers_only"));
   }
 
-  /** The filled-in field. */
+  
   static Map<String, Object> json(Republish republish) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("src", republish.source());

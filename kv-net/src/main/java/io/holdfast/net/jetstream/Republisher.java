@@ -14,13 +14,14 @@ import io.holdfast.net.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the entries that buckets republish to the subscribers of this node. Confined to the apply
- * thread, which it costs a look-up where nobody subscribed.
+ * Delivers republished entries to this node's subscribers. Confined to the apply thread. Costs one lookup per entry if there is no subscriber.
  */
 final class Republisher implements RepublishListener {
   private final Router router;
 
-  /** The rule met last, and its mapping; null: it has none. */
+  /**
+ * The last rule seen, whose parsed form is cached in {@code transform}.
+ */
   private @Nullable Republish rule;
 
   private @Nullable SubjectTransform transform;
@@ -61,7 +62,9 @@ final class Republisher implements RepublishListener {
     return transform;
   }
 
-  /** A log that another release has written may hold what this one cannot map. */
+  /**
+ * Returns null for an unsupported mapping, which another release may have stored.
+ */
   private static @Nullable SubjectTransform transform(Republish rule) {
     try {
       return SubjectTransform.of(rule.source(), rule.destination());

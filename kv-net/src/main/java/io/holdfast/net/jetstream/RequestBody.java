@@ -55,7 +55,7 @@ final class RequestBody {
     try (JsonParser parser = READER.createParser(payload.toArray())) {
       Map<String, Object> fields = READER.mapFrom(parser);
       if (parser.nextToken() != null) {
-        throw ApiError.invalidJson("something follows the JSON object");
+        throw ApiError.invalidJson("unexpected content after the JSON object");
       }
       return new RequestBody(fields == null ? Map.of() : fields);
     } catch (JsonProcessingException e) {
@@ -63,7 +63,7 @@ final class RequestBody {
       JsonLocation at = e.getLocation();
       throw ApiError.invalidJson(
           at == null
-              ? "not a JSON object of reasonable size"
+              ? "the body exceeds the nesting or size limits"
               : "not a JSON object at line " + at.getLineNr() + ", column " + at.getColumnNr());
     } catch (IOException e) {
       throw ApiError.invalidJson("not a JSON object");

@@ -7,8 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The matching entries still retained in a range of revisions. What is left of them is counted when
- * half of the last count is used up, and not after each read. Confined to the consumer's thread.
+ * Reads the matching entries retained in a revision range. To avoid a scan per read, the remaining entries are recounted only when the count has halved. Confined to the consumer's thread.
  */
 final class RetainedGap {
   private final BucketView bucket;
@@ -22,10 +21,9 @@ final class RetainedGap {
   private long recountAt = Long.MAX_VALUE;
 
   /**
-   * What is retained after {@code position}, up to and with {@code end}.
-   *
-   * @param newestOnlyUpTo up to here only the newest entry of a key counts
-   */
+ * Creates a reader from {@code position} (exclusive) to {@code end} (inclusive).
+ * @param newestOnlyUpTo the revision up to which superseded entries are skipped
+ */
   RetainedGap(
       BucketView bucket, List<String> filters, long position, long end, long newestOnlyUpTo) {
     this.bucket = bucket;
@@ -36,12 +34,16 @@ final class RetainedGap {
     this.walk = new Walk();
   }
 
-  /** Everything up to this revision was read. */
+  /**
+ * Returns the last revision read.
+ */
   long position() {
     return position;
   }
 
-  /** Reads forward; an empty slice says that the range is through. */
+  /**
+ * Returns the next entries, or an empty slice at the end of the range.
+ */
   ConsumerFeed.Slice read(int maxEntries, long maxBytes, long pendingBehind) {
     var entries = new ArrayList<Entry>();
     long bytes = 0;
@@ -60,7 +62,9 @@ final class RetainedGap {
     return new ConsumerFeed.Slice(entries, left() + pendingBehind);
   }
 
-  /** How many are left; not less than there really are. */
+  /**
+ * Returns an upper bound on the number of remaining entries.
+ */
   long left() {
     if (left <= recountAt) {
       var counting = new Walk();
@@ -74,7 +78,9 @@ final class RetainedGap {
     return left;
   }
 
-  /** A way forward over all filters, which remembers the next match of each. */
+  /**
+ * Merges the matches of all filters in revision order, caching each filter's next match.
+ */
   private final class Walk {
     private final @Nullable Entry[] nextOf = new Entry[filters.size()];
     private final boolean[] looked = new boolean[filters.size()];

@@ -4,18 +4,19 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.watch.BucketView;
 import org.jspecify.annotations.Nullable;
 
-/** Searches in a bucket's revision order. */
+/**
+ * Searches a bucket's entries by revision.
+ */
 final class Revisions {
   private Revisions() {}
 
   /**
-   * The smallest retained revision created at or after {@code epochNanos}; one past the last when
-   * there is none.
-   */
+ * Returns the first revision created at or after {@code epochNanos}, or the last revision plus one.
+ */
   static long firstAtOrAfter(BucketView bucket, long epochNanos) {
     long low = 1;
     long high = bucket.lastRevision() + 1;
-    // Creation times never go back with growing revisions, so halving finds the border.
+    // Binary search works because creation times never decrease.
     while (low < high) {
       long middle = low + (high - low) / 2;
       Entry entry = bucket.next(middle, ">");
@@ -28,7 +29,9 @@ final class Revisions {
     return low;
   }
 
-  /** The retained entry with the greatest revision that matches; null when none does. */
+  /**
+ * Returns the latest retained entry that matches, or null.
+ */
   static @Nullable Entry newestMatching(BucketView bucket, String keyFilter) {
     Entry newest = null;
     Entry found = bucket.next(1, keyFilter);
@@ -39,7 +42,9 @@ final class Revisions {
     return newest;
   }
 
-  /** How many retained entries match from revision {@code from} on. Linear in the bucket's size. */
+  /**
+ * Counts the matching entries from revision {@code from}. Takes linear time.
+ */
   static long count(BucketView bucket, long from, String keyFilter) {
     long count = 0;
     Entry found = bucket.next(from, keyFilter);

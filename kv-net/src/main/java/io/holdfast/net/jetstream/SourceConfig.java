@@ -15,17 +15,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The field {@code sources} of a stream's configuration. What a bucket stores has its own subjects,
- * so each source needs mappings that lead there.
+ * Parses and encodes the {@code sources} field of a stream configuration. Each source must map its subjects into those of the target bucket.
  */
 final class SourceConfig {
   private SourceConfig() {}
 
   /**
-   * The sources that {@code config} of {@code stream} asks for.
-   *
-   * @throws ApiError 10052, or 10144 for a filter beside mappings, when one of them cannot be
-   */
+ * Parses the sources.
+ * @throws ApiError 10052 for an invalid source, or 10144 if one has both a filter and transforms
+ */
   static List<BucketSource> read(StreamName stream, RequestBody config) {
     var sources = new ArrayList<BucketSource>();
     for (RequestBody source : config.objects("sources")) {
@@ -38,7 +36,7 @@ final class SourceConfig {
     String text = source.text("name");
     StreamName name = StreamName.ofStream(text);
     if (name == null || name.equals(stream)) {
-      throw ApiError.invalidConfig("source '" + text + "' is no other key/value bucket");
+      throw ApiError.invalidConfig("source '" + text + "' must be another key/value bucket");
     }
     if (!source.object("external").isEmpty()) {
       throw ApiError.invalidConfig("source '" + text + "' is external, which is not supported");
@@ -81,28 +79,29 @@ final class SourceConfig {
     return ApiError.invalidConfig(
         "source '"
             + source
-            + "' needs subject_transforms, and no filter_subject, that lead to "
+            + "' must have no filter_subject and needs subject_transforms that map to "
             + stream.subjects()
             + ", such as {\"src\":\""
             + source.subjects()
             + "\",\"dest\":\""
             + stream.subjects()
-            + "\"}: a bucket has no other subjects");
+            + "\"}, because a bucket stores only its own subjects");
   }
 
   /**
-   * Refuses sources that would bring a bucket's entries back to it.
-   *
-   * @throws ApiError 10052
-   */
+ * Rejects sources that form a cycle.
+ * @throws ApiError 10052 if there is a cycle
+ */
   static void refuseCycle(StoreView view, BucketConfig config) {
     if (formsCycle(view, config)) {
       throw ApiError.invalidConfig(
-          "sources of bucket '" + config.name() + "' form a cycle: it is a source of one of them");
+          "sources of bucket '" + config.name() + "' form a cycle: remove the source that leads back to this bucket");
     }
   }
 
-  /** Whether {@code config} is a source, over any number of buckets, of its own. */
+  /**
+ * Returns whether the bucket is directly or indirectly its own source.
+ */
   static boolean formsCycle(StoreView view, BucketConfig config) {
     var seen = new HashSet<String>();
     var next = new ArrayDeque<BucketSource>(config.sources());
@@ -119,7 +118,7 @@ final class SourceConfig {
     return false;
   }
 
-  /** The filled-in field. */
+  
   static List<Map<String, Object>> json(List<BucketSource> sources) {
     return sources.stream().map(SourceConfig::json).toList();
   }
@@ -139,7 +138,9 @@ final class SourceConfig {
     return json;
   }
 
-  /** The mappings as every response shows them. */
+  /**
+ * Returns the {@code subject_transforms} field of a response.
+ */
   static List<Map<String, Object>> mappings(BucketSource source) {
     return source.mappings().stream()
         .map(

@@ -23,12 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one source into a bucket: reads on where the bucket's state says that it was copied up to,
- * and writes what it read under the condition that this is still so. So any number may copy the
- * same, and each may stop anywhere. What the bucket refuses is tried again, and shown.
- *
- * <p>Confined to its home, one event loop; {@link #wake}, {@link #end} and {@link #info} may be
- * called from any thread. One copy is under way at a time.
+ * Copies entries from one source into a bucket. Each write is conditional on the source position stored in the target, so copiers may run concurrently and stop at any time. Rejected writes are retried and reported in stream info. <p>Confined to one event loop, with one write in flight. {@link #wake}, {@link #end} and {@link #info} are thread-safe.
  */
 final class SourceCopier {
   private static final int MOST_ENTRIES = 256;
@@ -49,7 +44,9 @@ final class SourceCopier {
   private boolean waiting;
   private boolean ended;
 
-  /** Everything of the source up to here was looked at. */
+  /**
+ * The last source revision that was copied or skipped.
+ */
   private volatile long considered;
 
   private volatile String error = "";
@@ -64,7 +61,9 @@ final class SourceCopier {
     this.copied = new CopiedEntry(source, new StreamName(target.id().name()));
   }
 
-  /** Goes on if it can. */
+  /**
+ * Schedules the next copy step.
+ */
   void wake() {
     if (woken.compareAndSet(false, true)) {
       Sourcing.run(
@@ -76,7 +75,9 @@ final class SourceCopier {
     }
   }
 
-  /** Ends it, but for a copy already under way. */
+  /**
+ * Stops copying. A write in flight may still complete.
+ */
   void end() {
     Sourcing.run(
         home,
@@ -117,7 +118,9 @@ final class SourceCopier {
     }
   }
 
-  /** Opens the source at the revision up to which it was copied; false when it is not there. */
+  /**
+ * Opens the source at the stored position. Returns false if it is not available.
+ */
   private boolean open() {
     BucketView found = store.view().bucket(source.bucket());
     if (found == null || SourceConfig.formsCycle(store.view(), target.config())) {
@@ -129,7 +132,7 @@ final class SourceCopier {
             .getOrDefault(source.id(), SourcePosition.NONE)
             .revisionIn(found.id().incarnation());
     if (reached < 0) {
-      return false; // The view is behind; it changes when the newer one is there.
+      return false; // The local view lags; its next update wakes this copier.
     }
     origin = found;
     position = reached;
@@ -148,7 +151,7 @@ final class SourceCopier {
   private void copy(List<Operation> operations, long upTo, long lookedAt) {
     BucketView from = origin;
     if (from == null) {
-      throw new IllegalStateException("a copy without a source: " + source);
+      throw new IllegalStateException("cannot copy from a source that is not open: " + source);
     }
     waiting = true;
     var command =
@@ -171,8 +174,7 @@ final class SourceCopier {
       wake();
       return;
     }
-    // Read again from where the state says; what was read may have been written after all, or by
-    // another.
+    // Restart from the stored position: this write or another node's may have been applied.
     close();
     Refusal refusal = outcome instanceof Outcome.Refused refused ? refused.refusal() : null;
     if (refusal != null && refusal.code() == Refusal.Code.CONDITION_FAILED) {
@@ -195,7 +197,9 @@ final class SourceCopier {
     }
   }
 
-  /** The state of this source, as stream info shows it. */
+  /**
+ * Returns this source's entry for stream info.
+ */
   Map<String, Object> info() {
     BucketView from = store.view().bucket(source.bucket());
     Map<String, Object> json = new LinkedHashMap<>();

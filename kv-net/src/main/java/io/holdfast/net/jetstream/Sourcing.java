@@ -15,12 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Copies the sources of all buckets: one {@link SourceCopier} for each, as long as its bucket has
- * it. Every node of a group does so for its own view, and the conditions of the copies see to it
- * that each entry is copied once.
- *
- * <p>Thread-safe: the copiers come and go on one event loop, and others find them in a concurrent
- * map.
+ * Runs one {@link SourceCopier} for each source of each bucket. Every cluster node does this; conditional writes ensure that each entry is copied once. <p>Thread-safe. Copiers are added and removed on one event loop.
  */
 final class Sourcing implements AutoCloseable {
   private record Id(BucketId bucket, BucketSource source) {}
@@ -36,7 +31,9 @@ final class Sourcing implements AutoCloseable {
     this.home = home;
   }
 
-  /** Begins with what is there, and follows what changes. */
+  /**
+ * Starts copiers for existing buckets and listens for configuration changes.
+ */
   void start() {
     store.view().addBucketsListener(changed);
     look();
@@ -53,16 +50,20 @@ final class Sourcing implements AutoCloseable {
     }
   }
 
-  /** Runs a task at home; not at all when the server has closed, where nothing is copied. */
+  /**
+ * Submits a task, or drops it if the server has shut down.
+ */
   static void run(Executor home, Runnable task) {
     try {
       home.execute(task);
     } catch (RejectedExecutionException closed) {
-      // The next server to start goes on where the state says.
+      // Copying resumes from the stored position after a restart.
     }
   }
 
-  /** At home only. */
+  /**
+ * Starts and stops copiers to match the bucket configurations. Event loop only.
+ */
   private void follow() {
     Map<Id, BucketView> wanted = new HashMap<>();
     for (String name : store.view().bucketNames()) {
@@ -88,11 +89,13 @@ final class Sourcing implements AutoCloseable {
         (id, bucket) ->
             copiers.computeIfAbsent(
                 id, absent -> new SourceCopier(store, home, bucket, id.source())));
-    // Also those that were there: what they waited for may have come.
+    // Wake existing copiers too, because their source bucket may have just appeared.
     copiers.values().forEach(SourceCopier::wake);
   }
 
-  /** The state of the sources of {@code bucket}, in the order of its configuration. */
+  /**
+ * Returns the state of a bucket's sources, in configuration order.
+ */
   List<Map<String, Object>> info(BucketView bucket) {
     var infos = new ArrayList<Map<String, Object>>();
     for (BucketSource source : bucket.config().sources()) {

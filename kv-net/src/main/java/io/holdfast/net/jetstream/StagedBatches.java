@@ -13,33 +13,39 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches that publishers have begun and not yet committed, in memory, within bounds. One that
- * nobody goes on with is forgotten. Thread-safe: the lock of this object guards every field that
- * changes; nothing waits while it is held.
+ * Holds uncommitted atomic batches in bounded memory and discards idle ones. Thread-safe: guarded by this object's monitor, under which nothing blocks.
  */
 final class StagedBatches {
-  /** Most messages of one batch (source: nats-server). */
+  /**
+ * The maximum number of messages per batch, as in nats-server.
+ */
   static final int MOST_MESSAGES = 1000;
 
-  /** Most batches of one stream at a time (source: nats-server). */
+  /**
+ * The maximum number of open batches per stream, as in nats-server.
+ */
   static final int MOST_BATCHES = 50;
 
-  /** How long a batch waits for its next message (source: nats-server). */
+  /**
+ * How long a batch waits for its next message, as in nats-server.
+ */
   static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /** Most bytes of all batches of a server together. */
+  /**
+ * The maximum total size of all open batches.
+ */
   private static final long MOST_BYTES = 64L << 20;
 
-  /** A batch of a stream: its name is the publisher's choice. */
+  /**
+ * Identifies a batch by its stream and the publisher's batch id.
+ */
   record Id(StreamName stream, String name) {}
 
   /**
-   * A message of a batch.
-   *
-   * @param write what it does; read when the batch is committed, so that what is wrong with it is
-   *     told then
-   * @param bytes it takes
-   */
+ * A staged message.
+ * @param write builds the write at commit time, so that its errors are reported then
+ * @param bytes the message size
+ */
   record Staged(Supplier<Command.Write> write, long bytes) {}
 
   private static final class Batch {
@@ -58,22 +64,19 @@ final class StagedBatches {
   private boolean sweeping;
 
   /**
-   * Nothing staged yet.
-   *
-   * @param now what patience is counted by
-   * @param timer where the memory of forgotten batches is given back
-   */
+ * Creates an empty staging area.
+ * @param now the clock for idle timeouts
+ * @param timer runs the removal of idle batches
+ */
   StagedBatches(Supplier<LeaseTime> now, ScheduledExecutorService timer) {
     this.now = now;
     this.timer = timer;
   }
 
   /**
-   * Adds the message at {@code sequence}, from 1.
-   *
-   * @throws ApiError 10176 when it is not the next one, 10199 or 10210 when a bound is passed; the
-   *     batch is then forgotten
-   */
+ * Stages a message. Sequences start at 1. Any error discards the batch.
+ * @throws ApiError 10176 if the sequence is out of order, or 10199 or 10210 if a limit is exceeded
+ */
   synchronized void add(Id id, long sequence, Staged message) {
     forgetIdle();
     Batch batch = batches.get(id);
@@ -86,12 +89,11 @@ final class StagedBatches {
   }
 
   /**
-   * Takes a whole batch out.
-   *
-   * @param sequence of the message that commits it
-   * @param last that message; null: it is not a part of the batch
-   * @throws ApiError as {@link #add}
-   */
+ * Removes and returns a complete batch.
+ * @param sequence the sequence of the commit message
+ * @param last the commit message, or null if it is not part of the batch
+ * @throws ApiError for the same reasons as {@link #add}
+ */
   synchronized List<Staged> complete(Id id, long sequence, @Nullable Staged last) {
     forgetIdle();
     Batch batch = batches.get(id);
@@ -108,7 +110,9 @@ final class StagedBatches {
     return batch.messages;
   }
 
-  /** Forgets a batch; does nothing when there is none. */
+  /**
+ * Discards a batch, if present.
+ */
   synchronized void drop(Id id) {
     Batch batch = batches.remove(id);
     if (batch != null) {
@@ -122,7 +126,7 @@ final class StagedBatches {
     }
     long ofStream = batches.keySet().stream().filter(o -> o.stream().equals(id.stream())).count();
     if (ofStream >= MOST_BATCHES) {
-      throw tooMany("the stream has " + MOST_BATCHES + " already");
+      throw tooMany("the stream has " + MOST_BATCHES + " open batches already");
     }
     var batch = new Batch();
     batches.put(id, batch);
@@ -140,7 +144,7 @@ final class StagedBatches {
     }
     if (bytes + message.bytes() > MOST_BYTES) {
       drop(id);
-      throw tooMany("those of all streams have " + MOST_BYTES + " bytes");
+      throw tooMany("open batches would exceed the server limit of " + MOST_BYTES + " bytes");
     }
     batch.messages.add(message);
     batch.bytes += message.bytes();

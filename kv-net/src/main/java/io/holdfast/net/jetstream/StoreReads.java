@@ -9,16 +9,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable looks at the store's view: the read fence first, then the look, never on the apply
- * thread. Thread-safe: immutable.
- *
- * @param loops where a look runs when the fence is not passed at once
+ * Runs linearizable reads on the store's view, after the read barrier and off the apply thread. Thread-safe.
+ * @param loops runs reads that had to wait for the barrier
  */
 record StoreReads(LocalStore store, Executor loops) {
   /**
-   * Runs {@code look} once everything acknowledged before is visible: at once on this thread if it
-   * already is.
-   */
+ * Runs a read once all acknowledged writes are visible, inline if they already are.
+ */
   <T> CompletableFuture<T> afterFence(Supplier<T> look) {
     CompletableFuture<Void> fence = store.readBarrier();
     return fence.isDone()
@@ -26,12 +23,16 @@ record StoreReads(LocalStore store, Executor loops) {
         : fence.thenApplyAsync(passed -> look.get(), loops);
   }
 
-  /** The same for a look at one bucket; fails with error 10059 when there is none. */
+  /**
+ * Runs a linearizable read of one bucket. Fails with error 10059 if it does not exist.
+ */
   <T> CompletableFuture<T> bucket(StreamName stream, Function<BucketView, T> look) {
     return afterFence(() -> look.apply(existing(stream)));
   }
 
-  /** The bucket of a stream as applied so far; error 10059 when there is none. */
+  /**
+ * Returns a stream's bucket without a read barrier. Throws error 10059 if it does not exist.
+ */
   BucketView existing(StreamName stream) {
     BucketView bucket = view(stream);
     if (bucket == null) {
@@ -40,7 +41,9 @@ record StoreReads(LocalStore store, Executor loops) {
     return bucket;
   }
 
-  /** The bucket of a stream as applied so far; null when there is none. */
+  /**
+ * Returns a stream's bucket without a read barrier, or null.
+ */
   @Nullable BucketView view(StreamName stream) {
     return store.view().bucket(stream.bucket());
   }

@@ -16,12 +16,16 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code STREAM} verbs: buckets as streams. Thread-safe: immutable. */
+/**
+ * Handles the {@code STREAM} requests of the JetStream API, which manage buckets. Thread-safe.
+ */
 final class StreamApi {
   private static final int NAMES_PAGE = 1024;
   private static final int LIST_PAGE = 256;
 
-  /** Most subjects of one request that are compared with those of each bucket. */
+  /**
+ * Bounds the number of requested subjects that are checked for overlap with each bucket.
+ */
   private static final int MOST_COMPARED = 16;
 
   private final LocalStore store;
@@ -91,8 +95,7 @@ final class StreamApi {
       throw ApiError.invalidConfig(
           "stream '"
               + stream
-              + "' cannot be served: only key/value buckets are, as streams named KV_<bucket> with"
-              + " letters, digits, '_' and '-'");
+              + "' is not supported: only key/value buckets can be created; name the stream KV_<bucket>, using letters, digits, '_' and '-'");
     }
     // A bucket stays editable after the cluster has shrunk below its replica count.
     BucketView existing = store.view().bucket(name.bucket());
@@ -104,7 +107,7 @@ final class StreamApi {
 
   private void refuseOverlap(String stream, @Nullable StreamName own, List<String> subjects) {
     if (own != null && subjects.equals(List.of(own.subjects()))) {
-      return; // What every client asks for can overlap with no other bucket's.
+      return; // A bucket's standard subjects cannot overlap those of another bucket.
     }
     for (String subject : subjects.subList(0, Math.min(subjects.size(), MOST_COMPARED))) {
       for (String bucket : store.view().bucketNames()) {
@@ -200,7 +203,9 @@ final class StreamApi {
         () -> paged("streams", LIST_PAGE, body, present(matching(body)), this::info));
   }
 
-  /** Those that no deletion under way has taken meanwhile. */
+  /**
+ * Returns the buckets, skipping any that were deleted concurrently.
+ */
   private List<BucketView> present(List<StreamName> names) {
     var present = new ArrayList<BucketView>();
     for (StreamName name : names) {
@@ -278,7 +283,7 @@ final class StreamApi {
     return page;
   }
 
-  /** One page of {@code all}, from the offset asked for; only what is shown is converted. */
+  
   static <T> Map<String, Object> paged(
       String field, int limit, RequestBody body, List<T> all, Function<T, Object> show) {
     int offset = Math.min(offset(body), all.size());

@@ -9,9 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Reads JetStream's stream configuration as a bucket's, with the defaults of {@code nats-server}:
- * 0, -1 and absent are one. What a bucket cannot be is refused, never passed over: see {@link
- * UnservedField} for whole fields. {@link StreamConfigJson} is the way back.
+ * Parses a JetStream stream configuration into a bucket configuration. As in nats-server, a limit of 0 or -1 is the same as none. Unsupported settings are rejected and never ignored; see {@link UnservedField}. {@link StreamConfigJson} does the reverse conversion.
  */
 final class StreamConfig {
   private static final String RESERVED_METADATA = "_nats.";
@@ -26,12 +24,10 @@ final class StreamConfig {
   }
 
   /**
-   * The bucket that {@code body} asks for.
-   *
-   * @param maxReplicas the size of the cluster
-   * @throws ApiError 10052 with the reason, 10005, 10074 or 10157 when there can be no such bucket;
-   *     10025 when a field has another type or an unknown value
-   */
+ * Parses and validates a configuration.
+ * @param maxReplicas the cluster size
+ * @throws ApiError 10052, 10005, 10074 or 10157 if it is invalid for a bucket, or 10025 if a field has the wrong type or an unknown value
+ */
   static BucketConfig read(StreamName name, RequestBody body, int maxReplicas) {
     UnservedField.refuseIn(body);
     return new StreamConfig(name, body).read(maxReplicas);
@@ -81,11 +77,13 @@ final class StreamConfig {
     String retention = body.oneOf("retention", "limits", "interest", "workqueue");
     if (!retention.equals("limits")) {
       throw ApiError.invalidConfig(
-          "retention '" + retention + "' is not supported, only 'limits' is");
+          "retention '" + retention + "' is not supported; use 'limits'");
     }
   }
 
-  /** Nodes have neither tags nor the name of a cluster, so there is none that would suit. */
+  /**
+ * Rejects any placement, because nodes have no tags or NATS cluster name to match.
+ */
   private void checkPlacement() {
     RequestBody placement = body.object("placement");
     String cluster = placement.text("cluster");
@@ -166,8 +164,7 @@ final class StreamConfig {
         throw new ApiError(
             400,
             10157,
-            "pedantic mode: subject delete markers need allow_msg_ttl and allow_rollup_hdrs, and no"
-                + " deny_purge");
+            "pedantic mode: subject delete markers need allow_msg_ttl and allow_rollup_hdrs, and no deny_purge");
       }
       denyPurge = false;
       rollup = true;

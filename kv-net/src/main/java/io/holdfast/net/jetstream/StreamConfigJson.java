@@ -8,11 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The filled-in configuration of a stream, as every response carries it. */
+/**
+ * Encodes a bucket configuration as a JetStream stream configuration, including defaults.
+ */
 final class StreamConfigJson {
   private StreamConfigJson() {}
 
-  /** The configuration of a bucket as its stream's. */
+  
   static Map<String, Object> of(BucketConfig config) {
     var name = new StreamName(config.name());
     StreamFlags flags = config.flags();

@@ -11,14 +11,20 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The stream info object of the JetStream API, read from a bucket's view. */
+/**
+ * Builds the stream info object of the JetStream API from a bucket.
+ */
 final class StreamInfo {
-  /** Most subjects that one response lists. */
+  /**
+ * The maximum number of subjects per response.
+ */
   static final int SUBJECTS_LIMIT = 100_000;
 
   private StreamInfo() {}
 
-  /** Configuration, creation time and state. */
+  /**
+ * Returns the stream's configuration, creation time and state.
+ */
   static Map<String, Object> json(BucketView bucket, int consumers) {
     BucketStatus status = bucket.status();
     Map<String, Object> json = new LinkedHashMap<>();
@@ -55,9 +61,8 @@ final class StreamInfo {
   }
 
   /**
-   * How many messages each subject that matches has, sorted by subject. A scan: not for an event
-   * loop.
-   */
+ * Returns the message count of each matching subject, sorted. Scans the bucket, so it must not run on an event loop.
+ */
   static Map<String, Long> subjects(BucketView bucket, StreamName name, String keyFilter) {
     Map<String, Long> counts = new TreeMap<>();
     long from = 1;
@@ -70,7 +75,9 @@ final class StreamInfo {
     return counts;
   }
 
-  /** The missing sequences between the first and the last. A scan: not for an event loop. */
+  /**
+ * Returns the deleted sequences between the first and last. Scans the bucket, so it must not run on an event loop.
+ */
   static List<Long> deleted(BucketView bucket) {
     var missing = new ArrayList<Long>();
     long last = bucket.lastRevision();

@@ -6,8 +6,7 @@ import io.holdfast.net.protocol.Subjects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How buckets and keys are named on the wire: bucket {@code B} is stream {@code KV_B} on the
- * subjects {@code $KV.B.>}, key {@code k} is subject {@code $KV.B.k}. Immutable.
+ * Maps a bucket to its NATS names. Bucket {@code B} is stream {@code KV_B}, and its key {@code k} is subject {@code $KV.B.k}. Immutable.
  */
 final class StreamName {
   static final String SUBJECT_ROOT = "$KV.";
@@ -17,21 +16,27 @@ final class StreamName {
   private final String stream;
   private final String prefix;
 
-  /** The stream of a bucket whose name is valid by {@link Names#checkBucket}. */
+  /**
+ * The bucket name must have passed {@link Names#checkBucket}.
+ */
   StreamName(String bucket) {
     this.bucket = bucket;
     this.stream = STREAM_PREFIX + bucket;
     this.prefix = SUBJECT_ROOT + bucket + '.';
   }
 
-  /** The stream as named in API requests; null when no bucket can have that name. */
+  /**
+ * Parses {@code KV_<bucket>}, or returns null if the name is invalid.
+ */
   static @Nullable StreamName ofStream(String stream) {
     return stream.startsWith(STREAM_PREFIX)
         ? ofBucket(stream.substring(STREAM_PREFIX.length()))
         : null;
   }
 
-  /** The stream of a bucket; null when no bucket can have that name. */
+  /**
+ * Returns a bucket's stream name, or null if the bucket name is invalid.
+ */
   static @Nullable StreamName ofBucket(String bucket) {
     try {
       return new StreamName(Names.checkBucket(bucket));
@@ -44,25 +49,30 @@ final class StreamName {
     return bucket;
   }
 
-  /** {@code KV_<bucket>}. */
+  /**
+ * Returns {@code KV_<bucket>}.
+ */
   String stream() {
     return stream;
   }
 
-  /** {@code $KV.<bucket>.}. */
+  /**
+ * Returns the subject prefix {@code $KV.<bucket>.}.
+ */
   String prefix() {
     return prefix;
   }
 
-  /** {@code $KV.<bucket>.>}. */
+  /**
+ * Returns the pattern {@code $KV.<bucket>.>}.
+ */
   String subjects() {
     return prefix + '>';
   }
 
   /**
-   * The filter of keys that stands for a filter of subjects; null when it matches no subject of
-   * this stream.
-   */
+ * Converts a subject filter to a key filter, or returns null if it cannot match this stream.
+ */
   @Nullable String keyFilter(String subjectFilter) {
     if (subjectFilter.startsWith(prefix)) {
       return subjectFilter.substring(prefix.length());
@@ -72,7 +82,7 @@ final class StreamName {
     }
     int first = subjectFilter.indexOf('.');
     int second = first < 0 ? -1 : subjectFilter.indexOf('.', first + 1);
-    // Overlapping with fewer than three tokens means that it ends in '>' before the key begins.
+    // An overlapping filter with fewer than three tokens must end in '>', so it matches all keys.
     boolean endsBeforeKey = second < 0 || subjectFilter.startsWith(">");
     return endsBeforeKey ? ">" : subjectFilter.substring(second + 1);
   }

@@ -6,19 +6,20 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 
 /**
- * Times as JetStream writes them: RFC 3339 in UTC, up to nine fractional digits, none that are
- * trailing zeros. Thread-safe: what is remembered is immutable and replaced by one volatile write.
+ * Formats and parses JetStream timestamps: RFC 3339 in UTC, with up to nine fractional digits and no trailing zeros. Thread-safe.
  */
 final class Timestamps {
-  /** No time at all. */
+  /**
+ * Go's zero time, which means "not set".
+ */
   static final String ZERO = "0001-01-01T00:00:00Z";
 
   private static final long NANOS = 1_000_000_000L;
   private static final long DAY_SECONDS = 86_400;
 
   /**
-   * The day that was formatted last, which is mostly the next one, too. Replaced, never changed.
-   */
+ * Caches the most recently formatted date.
+ */
   private static volatile Day latestDay = new Day(0, "1970-01-01");
 
   private Timestamps() {}
@@ -29,7 +30,7 @@ final class Timestamps {
     return text.toString();
   }
 
-  /** Appends the time that is so many nanoseconds after the epoch. */
+  
   static void append(long epochNanos, StringBuilder text) {
     append(Math.floorDiv(epochNanos, NANOS), (int) Math.floorMod(epochNanos, NANOS), text);
   }
@@ -60,15 +61,13 @@ final class Timestamps {
     return known.date();
   }
 
-  /** A day and its name. */
+  
   private record Day(long epochDay, String date) {}
 
   /**
-   * Nanoseconds since the epoch of an RFC 3339 time; the first or last that can be told when it is
-   * further away.
-   *
-   * @throws ApiError 10025 when it is none
-   */
+ * Parses an RFC 3339 time into epoch nanoseconds, clamped to the range of {@code long}.
+ * @throws ApiError 10025 if the text is malformed
+ */
   static long parse(String text) {
     Instant instant;
     try {

@@ -5,11 +5,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * A field of the stream configuration that a bucket cannot have: asking for it is refused, so that
- * no answer shows what is not so. Immutable.
- *
- * @param name of the field
- * @param asked whether its value is another than its default
+ * A stream configuration field that buckets do not support. Setting it is an error, so that a client never assumes it took effect.
+ * @param asked tests whether a value differs from the default
  */
 record UnservedField(String name, Predicate<Object> asked) {
   private static final List<UnservedField> ALL =
@@ -31,10 +28,9 @@ record UnservedField(String name, Predicate<Object> asked) {
               "persist_mode", value -> !value.equals("") && !value.equals("default")));
 
   /**
-   * Refuses a configuration that asks for any of them.
-   *
-   * @throws ApiError 10052, naming the field
-   */
+ * Rejects a configuration that sets an unsupported field.
+ * @throws ApiError 10052, naming the field
+ */
   static void refuseIn(RequestBody config) {
     for (UnservedField field : ALL) {
       Object value = config.raw(field.name());
@@ -47,7 +43,7 @@ record UnservedField(String name, Predicate<Object> asked) {
   private static String reason(String field) {
     return field.equals("mirror_direct")
         ? "stream has no mirror but does have mirror direct"
-        : "'" + field + "' is not supported: leave it out";
+        : "'" + field + "' is not supported: remove it from the configuration";
   }
 
   private static UnservedField object(String name) {

@@ -3,11 +3,7 @@ package io.holdfast.net.jetstream;
 import java.util.List;
 
 /**
- * A header that asks for what no bucket does, so that a publish with it is refused rather than
- * stored as something else. Immutable.
- *
- * @param name of the header
- * @param error that answers it
+ * A publish header that requests an unsupported feature. Such a publish is rejected instead of being stored as an ordinary message.
  */
 record UnservedHeader(String name, ApiError error) {
   private static final List<UnservedHeader> ALL =
@@ -20,7 +16,9 @@ record UnservedHeader(String name, ApiError error) {
     return new UnservedHeader(name, new ApiError(400, errCode, description));
   }
 
-  /** Refuses a publish that has any of them. */
+  /**
+ * Throws the error of the first unsupported header present.
+ */
   static void refuseIn(PublishHeaders headers) {
     for (UnservedHeader each : ALL) {
       if (headers.has(each.name())) {

@@ -4,12 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A verb of the JetStream API that is not served, so that whoever sends it is answered in the type
- * that it waits for. Immutable.
- *
- * @param verb as in the subject, behind {@code $JS.API.}
- * @param type of its responses
- * @param ofClusters whether {@code nats-server}, too, serves it in clusters alone
+ * An unsupported JetStream API verb, listed so that its error has the response type that clients expect.
+ * @param verb the subject tokens after {@code $JS.API.}
+ * @param ofClusters whether nats-server supports it only in cluster mode
  */
 record UnservedVerb(String verb, String type, boolean ofClusters) {
   private static final List<UnservedVerb> ALL =
@@ -25,13 +22,17 @@ record UnservedVerb(String verb, String type, boolean ofClusters) {
           new UnservedVerb("SERVER.REMOVE", "meta_server_remove_response", true),
           new UnservedVerb("ACCOUNT.PURGE", "account_purge_response", false));
 
-  /** The type of the answer to {@code rest}, the subject behind {@code $JS.API.}. */
+  /**
+ * Returns the response type for {@code rest}, the subject after {@code $JS.API.}.
+ */
   static String typeOf(String rest) {
     UnservedVerb verb = of(rest);
     return verb == null ? "system_response" : verb.type();
   }
 
-  /** The error that answers {@code rest}. */
+  /**
+ * Returns the error for an unsupported or unknown subject.
+ */
   static ApiError errorOf(String rest) {
     UnservedVerb verb = of(rest);
     if (verb == null) {

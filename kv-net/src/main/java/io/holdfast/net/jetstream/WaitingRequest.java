@@ -1,8 +1,7 @@
 package io.holdfast.net.jetstream;
 
 /**
- * A request for messages under way, and what of it is not used yet. Confined to the consumer's
- * thread; times are those of {@link System#nanoTime}.
+ * An active pull request and its remaining allowance. Confined to the consumer's thread. Times are {@link System#nanoTime} values.
  */
 final class WaitingRequest {
   private final String replyTo;
@@ -31,17 +30,19 @@ final class WaitingRequest {
     return messagesLeft;
   }
 
-  /** Bytes that are not used; 0 also where there is no limit. */
+  /**
+ * Returns the remaining bytes, or 0 if the request has no byte limit.
+ */
   long bytesLeft() {
     return bytesLeft;
   }
 
-  /** Whether a message of this size may be sent. */
+  
   boolean fits(long bytes) {
     return request.maxBytes() == 0 || bytes <= bytesLeft;
   }
 
-  /** Counts a message that was sent. */
+  
   void sent(long bytes, long now) {
     messagesLeft--;
     bytesLeft = Math.max(0, bytesLeft - bytes);
@@ -49,7 +50,9 @@ final class WaitingRequest {
     lastSentNanos = now;
   }
 
-  /** Whether it got all that it asked for. */
+  /**
+ * Returns whether the message or byte limit has been reached.
+ */
   boolean isDone() {
     return messagesLeft <= 0 || (request.maxBytes() > 0 && bytesLeft <= 0);
   }
@@ -58,17 +61,23 @@ final class WaitingRequest {
     return !request.expires().isZero() && expiresAt - now <= 0;
   }
 
-  /** Whether it ends now that there is nothing for it. */
+  /**
+ * Returns whether the request ends when no message is available.
+ */
   boolean endsWithoutMore() {
     return request.noWait() && (served || request.expires().isZero());
   }
 
-  /** Whether it got anything. */
+  /**
+ * Returns whether at least one message was sent.
+ */
   boolean isServed() {
     return served;
   }
 
-  /** Whether it is time to tell that it is still served; then the time begins anew. */
+  /**
+ * Returns whether a heartbeat is due and, if so, restarts the interval.
+ */
   boolean beats(long now) {
     if (request.heartbeat().isZero() || now - lastSentNanos < request.heartbeat().toNanos()) {
       return false;
@@ -77,7 +86,9 @@ final class WaitingRequest {
     return true;
   }
 
-  /** How long until something is to be done about it, if nothing is sent; at most {@code most}. */
+  /**
+ * Returns the time until the expiry or next heartbeat, capped at {@code most}.
+ */
   long nanosToNextLook(long now, long most) {
     long nanos = most;
     if (!request.expires().isZero()) {

@@ -7,16 +7,14 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that wait for messages of one consumer, in the order of their turns; a bounded
- * number. Those whose reply subject nobody listens to any more are dropped. Confined to the
- * consumer's thread.
+ * The bounded round-robin queue of a consumer's pull requests. Drops requests whose reply subject has no subscriber. Confined to the consumer's thread.
  */
 final class WaitingRequests {
   private final Router router;
   private final int most;
   private final Deque<WaitingRequest> requests = new ArrayDeque<>();
 
-  /** Whether the last look found requests, and none of them with room. */
+  
   private boolean lackRoom;
 
   WaitingRequests(Router router, int most) {
@@ -32,7 +30,9 @@ final class WaitingRequests {
     return requests.isEmpty();
   }
 
-  /** Adds a request; false when there are too many. */
+  /**
+ * Adds a request. Returns false if the queue is full.
+ */
   boolean add(WaitingRequest request) {
     if (requests.size() >= most) {
       requests.removeIf(waiting -> router.interest(waiting.replyTo()).isEmpty());
@@ -40,14 +40,14 @@ final class WaitingRequests {
     return requests.size() < most && requests.add(request);
   }
 
-  /** The request whose turn it is, and who listens for it. */
+  /**
+ * A request to serve and the subscribers of its reply subject.
+ */
   record Turn(WaitingRequest request, Interest interest) {}
 
   /**
-   * The request whose turn it is among those that have room; null when there is none. Then {@code
-   * whenRoom} runs once one of them has some; to be the same one each time, see {@link
-   * Interest#whenRoom}.
-   */
+ * Returns the next request whose client has no backlog, or null. {@code whenRoom} runs when a backlog drains; pass the same instance each time (see {@link Interest#whenRoom}).
+ */
   @Nullable Turn next(Runnable whenRoom) {
     lackRoom = false;
     for (int looked = requests.size(); looked > 0; looked--) {
@@ -68,14 +68,16 @@ final class WaitingRequests {
     return null;
   }
 
-  /** Whether the last look found requests, and none of them with room. */
+  /**
+ * Returns whether the last call of {@link #next} found only clients with a backlog.
+ */
   boolean lackRoom() {
     return lackRoom;
   }
 
   /**
-   * Gives the turn of {@code request}, which is the first, to the next, or ends it when it is done.
-   */
+ * Moves the first request to the back of the queue, or removes it if it is complete.
+ */
   void served(WaitingRequest request) {
     requests.removeFirst();
     if (!request.isDone()) {
@@ -91,7 +93,9 @@ final class WaitingRequests {
     tell(request, status);
   }
 
-  /** There is nothing for anybody now: ends those that do not wait. */
+  /**
+ * Ends the {@code no_wait} requests when no more messages are available.
+ */
   void nothingMore() {
     requests.removeIf(
         request -> {
@@ -107,7 +111,9 @@ final class WaitingRequests {
         });
   }
 
-  /** Ends those whose time is over. */
+  /**
+ * Ends the requests that have timed out.
+ */
   void expire(long now) {
     requests.removeIf(
         request -> {
@@ -120,9 +126,8 @@ final class WaitingRequests {
   }
 
   /**
-   * Tells those that have heard nothing for too long that they are still served; who has no room
-   * hears from its backlog.
-   */
+ * Sends due heartbeats, except to clients that still have a backlog to read.
+ */
   void beat(long now, long consumerSequence, long streamSequence) {
     for (WaitingRequest request : requests) {
       if (request.beats(now) && router.interest(request.replyTo()).hasRoom()) {
@@ -132,7 +137,9 @@ final class WaitingRequests {
     }
   }
 
-  /** How long until something is to be done about one of them; at most {@code most}. */
+  /**
+ * Returns the time until the next expiry or heartbeat, capped at {@code most}.
+ */
   long nanosToNextLook(long now, long most) {
     long nanos = most;
     for (WaitingRequest request : requests) {
@@ -141,7 +148,9 @@ final class WaitingRequests {
     return nanos;
   }
 
-  /** Ends all with a status. */
+  /**
+ * Ends all requests with a status.
+ */
   void endAll(String status) {
     requests.forEach(request -> router.send(ControlMessages.status(request.replyTo(), status)));
     requests.clear();

@@ -1,10 +1,9 @@
 /**
- * What subjects mean: publishes to {@code $KV.<bucket>.<key>} become commands on the store, {@code
- * $JS.API} requests are answered from its view, and consumers are cursors that deliver to whoever
- * subscribed. No frame and no socket is known here; messages come and go through {@code
- * connection}.
+ * The subset of the JetStream API that key/value clients need, served from a local store.
  */
+@Internal
 @NullMarked
 package io.holdfast.net.jetstream;
 
+import io.holdfast.kv.Internal;
 import org.jspecify.annotations.NullMarked;

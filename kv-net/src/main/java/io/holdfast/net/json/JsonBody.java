@@ -12,11 +12,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Writes one JSON object, field by field, in the order of the calls. Confined to the thread that
- * makes it.
- *
- * <p>Numbers and texts always show; the {@code optional…} forms leave a field out where it has its
- * default.
+ * Writes a JSON object with its fields in call order. The {@code optional…} methods omit default values. Not thread-safe.
  */
 public final class JsonBody {
   static final JsonFactory FACTORY = new JsonFactory();
@@ -27,7 +23,9 @@ public final class JsonBody {
     this.out = out;
   }
 
-  /** The UTF-8 bytes of the object that {@code content} writes. */
+  /**
+ * Returns the object written by {@code content}, encoded as UTF-8.
+ */
   public static Bytes of(Consumer<JsonBody> content) {
     var sink = new ByteArrayOutputStream(256);
     try (JsonGenerator generator = FACTORY.createGenerator(sink)) {
@@ -40,42 +38,58 @@ public final class JsonBody {
     return Bytes.wrap(sink.toByteArray());
   }
 
-  /** A text. */
+  /**
+ * Writes a string field.
+ */
   public JsonBody text(String name, String value) {
     return write(() -> out.writeStringField(name, value));
   }
 
-  /** A text; left out when it is empty. */
+  /**
+ * Writes a string field unless it is empty.
+ */
   public JsonBody optionalText(String name, String value) {
     return value.isEmpty() ? this : text(name, value);
   }
 
-  /** A whole number. */
+  /**
+ * Writes an integer field.
+ */
   public JsonBody number(String name, long value) {
     return write(() -> out.writeNumberField(name, value));
   }
 
-  /** A whole number that is left out when it is {@code unless}. */
+  /**
+ * Writes an integer field unless it equals {@code unless}.
+ */
   public JsonBody optionalNumber(String name, long value, long unless) {
     return value == unless ? this : number(name, value);
   }
 
-  /** True or false. */
+  /**
+ * Writes a boolean field.
+ */
   public JsonBody flag(String name, boolean value) {
     return write(() -> out.writeBooleanField(name, value));
   }
 
-  /** True, or left out. */
+  /**
+ * Writes a boolean field if it is true.
+ */
   public JsonBody optionalFlag(String name, boolean value) {
     return value ? flag(name, true) : this;
   }
 
-  /** Bytes as base64; left out when there are none. */
+  /**
+ * Writes a base64 field unless it is empty.
+ */
   public JsonBody optionalBytes(String name, Bytes value) {
     return value.isEmpty() ? this : text(name, Base64.getEncoder().encodeToString(value.toArray()));
   }
 
-  /** An array of texts. */
+  /**
+ * Writes an array of strings.
+ */
   public JsonBody texts(String name, List<String> values) {
     return write(
         () -> {
@@ -87,7 +101,9 @@ public final class JsonBody {
         });
   }
 
-  /** An object. */
+  /**
+ * Writes a nested object.
+ */
   public JsonBody object(String name, Consumer<JsonBody> content) {
     return write(
         () -> {
@@ -97,7 +113,9 @@ public final class JsonBody {
         });
   }
 
-  /** An array of objects, one per item. */
+  /**
+ * Writes an array with one object per item.
+ */
   public <T> JsonBody objects(String name, Iterable<T> items, BiConsumer<JsonBody, T> content) {
     return write(
         () -> {

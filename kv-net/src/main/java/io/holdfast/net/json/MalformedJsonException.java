@@ -1,18 +1,21 @@
 package io.holdfast.net.json;
 
 /**
- * Tells of a body that is not the JSON it should be; the message names the place and what was found
- * there.
+ * Thrown when a body is not valid JSON or has an invalid field. The message names the field and its value.
  */
 public final class MalformedJsonException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** The place and what is wrong with it. */
+  /**
+ * Creates an exception with a message.
+ */
   public MalformedJsonException(String message) {
     super(message);
   }
 
-  /** The same with its cause. */
+  /**
+ * Creates an exception with a message and a cause.
+ */
   public MalformedJsonException(String message, Throwable cause) {
     super(message, cause);
   }

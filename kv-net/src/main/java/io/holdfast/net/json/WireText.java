@@ -2,14 +2,15 @@ package io.holdfast.net.json;
 
 import java.nio.charset.StandardCharsets;
 
-/** Text for people on its way into JSON, which may quote what a client sent. Stateless. */
+/**
+ * Sanitizes error messages that may quote client input before they are written as JSON.
+ */
 public final class WireText {
   private WireText() {}
 
   /**
-   * {@code text} with a question mark for each half of a surrogate pair, which JSON has no form
-   * for: an error must reach its client also when it quotes one.
-   */
+ * Replaces unpaired surrogates, which cannot be encoded, with question marks.
+ */
   public static String writable(String text) {
     return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
   }

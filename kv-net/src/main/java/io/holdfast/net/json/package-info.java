@@ -1,7 +1,9 @@
 /**
- * JSON on the wire: one way to write a body, one way to read one with errors that name the place.
+ * Reading and writing of JSON message bodies.
  */
+@Internal
 @NullMarked
 package io.holdfast.net.json;
 
+import io.holdfast.kv.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -4,30 +4,41 @@ import io.holdfast.kv.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client said. Immutable, and syntactically right; whether it makes sense is not known yet.
+ * An immutable frame received from a client. Only its syntax has been validated.
  */
 public sealed interface ClientFrame {
-  /** The client introduces itself; {@code json} is not parsed yet. */
+  /**
+ * A {@code CONNECT} frame with its unparsed JSON.
+ */
   record Connect(Bytes json) implements ClientFrame {}
 
-  /** Asks for a {@code PONG}. */
+  /**
+ * A {@code PING} frame.
+ */
   record Ping() implements ClientFrame {}
 
-  /** Answers a {@code PING}. */
+  /**
+ * A {@code PONG} frame.
+ */
   record Pong() implements ClientFrame {}
 
-  /** Asks for messages; {@code queue} null: not as a member of a queue group. */
+  /**
+ * A {@code SUB} frame. {@code queue} is the queue group, or null.
+ */
   record Subscribe(String pattern, @Nullable String queue, String sid) implements ClientFrame {}
 
-  /** Ends a subscription, once {@code max} messages were delivered in total; 0: now. */
+  /**
+ * An {@code UNSUB} frame, effective after {@code max} total deliveries, or immediately if 0.
+ */
   record Unsubscribe(String sid, long max) implements ClientFrame {}
 
-  /** Publishes; {@code announcedHeaders} tells an {@code HPUB}, whose header block may be empty. */
+  /**
+ * A {@code PUB} frame, or {@code HPUB} if {@code announcedHeaders}, even with no headers.
+ */
   record Publish(Message message, boolean announcedHeaders) implements ClientFrame {}
 
   /**
-   * Broke the protocol; nothing that follows it is read. {@code text} null: the connection closes
-   * without a word.
-   */
+ * A protocol violation, after which input is discarded. {@code text} is the error to send, or null to close silently.
+ */
   record Violation(@Nullable String text) implements ClientFrame {}
 }

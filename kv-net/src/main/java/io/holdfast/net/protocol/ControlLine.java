@@ -8,7 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The arguments of one control line: what follows the verb, without the line end. Immutable. */
+/**
+ * The part of a control line between the verb and the line terminator. Immutable.
+ */
 final class ControlLine {
   private final byte[] line;
 
@@ -22,7 +24,9 @@ final class ControlLine {
     return b == ' ' || b == '\t';
   }
 
-  /** The whole rest, blanks around it removed. */
+  /**
+ * Returns the whole text without surrounding whitespace.
+ */
   Bytes rest() {
     int from = 0;
     int to = line.length;
@@ -38,11 +42,9 @@ final class ControlLine {
   }
 
   /**
-   * The arguments, separated by any number of blanks.
-   *
-   * @throws ProtocolViolation when there are fewer or more than allowed, or one holds a control
-   *     character or is not UTF-8
-   */
+ * Splits the text at spaces and tabs.
+ * @throws ProtocolViolation if the argument count is out of range, or an argument has a control character or invalid UTF-8
+ */
   List<String> arguments(int min, int max) throws ProtocolViolation {
     var arguments = new ArrayList<String>(max);
     int at = 0;
@@ -79,7 +81,7 @@ final class ControlLine {
       return new String(line, from, to - from, StandardCharsets.US_ASCII);
     }
     try {
-      // The strict decoder: two different malformed subjects must not become the same text.
+      // Decode strictly, so that different malformed subjects cannot map to the same string.
       var decoder = StandardCharsets.UTF_8.newDecoder();
       return decoder.decode(ByteBuffer.wrap(line, from, to - from)).toString();
     } catch (CharacterCodingException e) {
@@ -88,9 +90,8 @@ final class ControlLine {
   }
 
   /**
-   * A size: decimal digits only. Anything beyond {@link Integer#MAX_VALUE} counts as that, which is
-   * above every limit.
-   */
+ * Parses a decimal size, clamped to {@link Integer#MAX_VALUE}, which exceeds every limit.
+ */
   static int size(String digits) throws ProtocolViolation {
     long value = 0;
     for (int i = 0; i < digits.length(); i++) {

@@ -3,20 +3,22 @@ package io.holdfast.net.protocol;
 import java.util.Set;
 
 /**
- * Subjects that name a JetStream domain: {@code $JS.<domain>.API.<rest>} stands for {@code
- * $JS.API.<rest>}, and {@code $JS.<domain>.API.$KV.<rest>} for {@code $KV.<rest>}, as clients write
- * them that were told a domain or a prefix of the API.
+ * Handles subjects from clients configured with a JetStream domain or API prefix. {@code $JS.<domain>.API.<rest>} means {@code $JS.API.<rest>}, and {@code $JS.<domain>.API.$KV.<rest>} means {@code $KV.<rest>}.
  */
 public final class DomainSubject {
   private static final String ROOT = "$JS.";
   private static final String API = "API.";
 
-  /** What follows {@code $JS.} elsewhere, and so is no domain. */
+  /**
+ * Tokens after {@code $JS.} that are not domain names.
+ */
   private static final Set<String> RESERVED = Set.of("API", "ACK", "FC", "EVENT");
 
   private DomainSubject() {}
 
-  /** The subject without its domain; {@code subject} itself when it names none. */
+  /**
+ * Returns the subject with its domain removed, if it has one.
+ */
   public static String withoutDomain(String subject) {
     if (!subject.startsWith(ROOT)) {
       return subject;

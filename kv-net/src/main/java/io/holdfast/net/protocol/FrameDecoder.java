@@ -8,12 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes in, {@link ClientFrame}s out, for one connection. Confined to its event loop.
- *
- * <p>Ownership: the input stays the superclass's; each frame's bytes are copied to the heap once,
- * because most of them stay in the store. Memory is bounded: at most one control line and one
- * payload, within the {@link FrameLimits}, are waited for, and only what really arrived is held.
- * After a violation the rest of the connection is thrown away.
+ * Decodes one connection's input into {@link ClientFrame}s. Confined to its event loop. <p>Frame contents are copied to the heap once, because most are kept by the store. The decoder buffers at most one control line and one payload within the {@link FrameLimits}, and allocates only for bytes that have arrived. All input after a violation is discarded.
  */
 public final class FrameDecoder extends ByteToMessageDecoder {
   private enum State {
@@ -22,7 +17,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     CLOSED
   }
 
-  /** A {@code PUB} or {@code HPUB} whose payload is awaited. */
+  /**
+ * The control line of a {@code PUB} or {@code HPUB} whose payload has not arrived yet.
+ */
   private record Announced(
       String subject, @Nullable String replyTo, int headerBytes, int totalBytes, boolean headers) {}
 
@@ -32,7 +29,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   private int maxPayload;
   private @Nullable Announced announced;
 
-  /** A decoder that accepts what {@code limits} allows. */
+  /**
+ * Creates a decoder that enforces {@code limits}.
+ */
   public FrameDecoder(FrameLimits limits) {
     this.limits = limits;
     this.maxPayload = Math.min(limits.maxPayload(), limits.maxPayloadBeforeConnect());

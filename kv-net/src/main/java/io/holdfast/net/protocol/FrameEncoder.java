@@ -10,14 +10,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link ServerFrame}s in, bytes out, for one connection. Confined to its event loop.
- *
- * <p>Frames gather in one buffer until a flush, or until it holds {@value #BATCH_BYTES} bytes, so
- * that a burst of small frames costs one write. The encoder owns that buffer until it passes it on.
- * A frame's promise succeeds once the frame is in the buffer; who needs to know that bytes left
- * writes an empty buffer after the frame and watches that.
+ * Encodes {@link ServerFrame}s for one connection. Confined to its event loop. <p>Frames are collected in one buffer until a flush or until it reaches 64 KiB, so many small frames cost one write. A frame's promise succeeds as soon as it is buffered. To wait until it is sent, write an empty buffer after it and use that promise.
  */
-// A write that fails closes the channel; the future it returns is the promise that was given.
+// Write futures can be ignored because a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
   private static final int BATCH_BYTES = 64 * 1024;

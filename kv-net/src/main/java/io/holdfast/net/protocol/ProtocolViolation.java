@@ -2,7 +2,9 @@ package io.holdfast.net.protocol;
 
 import org.jspecify.annotations.Nullable;
 
-/** Stops the decoding of a connection; carries the client's {@code -ERR} text, or null for none. */
+/**
+ * Aborts decoding. Carries the {@code -ERR} text for the client, or null to close silently.
+ */
 final class ProtocolViolation extends Exception {
   private static final long serialVersionUID = 1;
 
@@ -17,7 +19,9 @@ final class ProtocolViolation extends Exception {
     this.text = text;
   }
 
-  /** Malformed arguments: official servers close without a word. */
+  /**
+ * Creates the violation for malformed arguments, for which nats-server sends no error.
+ */
   static ProtocolViolation silent() {
     return new ProtocolViolation(null);
   }

@@ -2,23 +2,37 @@ package io.holdfast.net.protocol;
 
 import io.holdfast.kv.Bytes;
 
-/** What the server says. Immutable. */
+/**
+ * An immutable frame sent to a client.
+ */
 public sealed interface ServerFrame {
-  /** The server introduces itself, or tells of a change. */
+  /**
+ * An {@code INFO} frame, sent on connect and when the server's state changes.
+ */
   record Info(Bytes json) implements ServerFrame {}
 
-  /** A message for the subscription {@code sid}; {@code HMSG} when it has headers. */
+  /**
+ * A {@code MSG} frame for subscription {@code sid}, or {@code HMSG} if the message has headers.
+ */
   record Deliver(String sid, Message message) implements ServerFrame {}
 
-  /** {@code +OK}, in verbose mode. */
+  /**
+ * A {@code +OK} frame, sent in verbose mode.
+ */
   record Ok() implements ServerFrame {}
 
-  /** {@code -ERR '<text>'}. */
+  /**
+ * An {@code -ERR '<text>'} frame.
+ */
   record Failure(String text) implements ServerFrame {}
 
-  /** Asks for a {@code PONG}. */
+  /**
+ * A {@code PING} frame.
+ */
   record Ping() implements ServerFrame {}
 
-  /** Answers a {@code PING}. */
+  /**
+ * A {@code PONG} frame.
+ */
   record Pong() implements ServerFrame {}
 }

@@ -1,21 +1,21 @@
 package io.holdfast.net.protocol;
 
 /**
- * The syntax of subjects and patterns (source: the NATS protocol): tokens separated by dots; in a
- * pattern {@code *} stands for one whole token and a final {@code >} for one or more.
+ * Validates and matches NATS subjects. Tokens are separated by dots. In a pattern, {@code *} matches one token and a final {@code >} matches one or more.
  */
 public final class Subjects {
   private Subjects() {}
 
   /**
-   * Whether {@code pattern} can be subscribed to: no empty token, no blank, {@code >} only as the
-   * last token.
-   */
+ * Returns whether a pattern is valid: no empty token, no whitespace, and {@code >} only at the end.
+ */
   public static boolean isPattern(String pattern) {
     return check(pattern, true);
   }
 
-  /** Whether {@code subject} names exactly one subject: a pattern without wildcards. */
+  /**
+ * Returns whether a subject is valid and has no wildcards.
+ */
   public static boolean isLiteral(String subject) {
     return check(subject, false);
   }
@@ -45,7 +45,9 @@ public final class Subjects {
     return true;
   }
 
-  /** Whether the literal {@code subject} matches {@code pattern}. */
+  /**
+ * Returns whether the literal {@code subject} matches {@code pattern}.
+ */
   public static boolean matches(String pattern, String subject) {
     int p = 0;
     int s = 0;
@@ -72,7 +74,9 @@ public final class Subjects {
     }
   }
 
-  /** Whether some literal subject matches both patterns. */
+  /**
+ * Returns whether any subject matches both patterns.
+ */
   public static boolean overlap(String left, String right) {
     int l = 0;
     int r = 0;
@@ -100,8 +104,8 @@ public final class Subjects {
   }
 
   /**
-   * Whether every literal subject that {@code narrower} matches is matched by {@code wider}, too.
-   */
+ * Returns whether {@code wider} matches every subject that {@code narrower} matches.
+ */
   public static boolean covers(String wider, String narrower) {
     int w = 0;
     int n = 0;

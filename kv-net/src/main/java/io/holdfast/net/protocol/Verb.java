@@ -3,7 +3,9 @@ package io.holdfast.net.protocol;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs a client may use; any letter case. */
+/**
+ * The protocol operations that a client may send. Case-insensitive.
+ */
 enum Verb {
   CONNECT,
   PING,
@@ -15,7 +17,9 @@ enum Verb {
 
   private static final Verb[] ALL = values();
 
-  /** The verb in the {@code length} bytes at {@code index}; null when it is none. */
+  /**
+ * Returns the verb in the given bytes, or null if there is none.
+ */
   static @Nullable Verb read(ByteBuf in, int index, int length) {
     for (Verb verb : ALL) {
       if (verb.name().length() == length && verb.agrees(in, index, length)) {
@@ -26,9 +30,8 @@ enum Verb {
   }
 
   /**
-   * Whether bytes that go on may still turn out to begin with a verb: strangers are turned away
-   * early.
-   */
+ * Returns whether an incomplete line could start with a verb, so that other protocols are rejected early.
+ */
   static boolean mayBegin(ByteBuf in, int index, int length) {
     for (Verb verb : ALL) {
       int known = verb.name().length();

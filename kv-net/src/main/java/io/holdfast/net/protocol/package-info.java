@@ -1,10 +1,9 @@
 /**
- * The NATS client protocol as bytes and typed frames. Bytes come in through {@link
- * io.holdfast.net.protocol.FrameDecoder} as {@link io.holdfast.net.protocol.ClientFrame}s and leave
- * through {@link io.holdfast.net.protocol.FrameEncoder} as {@link
- * io.holdfast.net.protocol.ServerFrame}s. Syntax only: nothing here knows what a subject means.
+ * The syntax of the NATS client protocol: frames, their codecs, and subjects.
  */
+@Internal
 @NullMarked
 package io.holdfast.net.protocol;
 
+import io.holdfast.kv.Internal;
 import org.jspecify.annotations.NullMarked;

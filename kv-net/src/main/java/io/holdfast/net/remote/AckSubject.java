@@ -3,14 +3,10 @@ package io.holdfast.net.remote;
 import io.holdfast.net.json.MalformedJsonException;
 
 /**
- * What the reply subject of a consumer's delivery tells (source: the JetStream wire form {@code
- * $JS.ACK.<stream>.<consumer>.<deliveries>.<stream seq>.<consumer seq>.<time>.<pending>}, and its
- * newer form with the domain and the account before the stream).
- *
- * @param revision of the entry
- * @param consumerSequence counts this consumer's deliveries from 1 without gaps
+ * The delivery metadata in a JetStream reply subject: {@code $JS.ACK.<stream>.<consumer>.<deliveries>.<stream seq>.<consumer seq>.<time>.<pending>}. Newer servers insert the domain and account before the stream.
+ * @param consumerSequence the delivery's number, consecutive from 1
  * @param createdEpochNanos when the entry was written
- * @param pending matching entries not yet delivered
+ * @param pending the number of matching entries not yet delivered
  */
 record AckSubject(long revision, long consumerSequence, long createdEpochNanos, long pending) {
   private static final int SHORT_FORM = 9;
@@ -31,7 +27,7 @@ record AckSubject(long revision, long consumerSequence, long createdEpochNanos, 
           Long.parseLong(tokens[deliveries + 4]));
     } catch (NumberFormatException e) {
       throw new MalformedJsonException(
-          "a delivery's reply subject holds no numbers: '" + text + "'", e);
+          "a delivery's reply subject has an invalid number: '" + text + "'", e);
     }
   }
 }

@@ -6,19 +6,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One timer for many deadlines, of which hardly any is ever reached: a deadline that is later than
- * the one it is set to costs nothing. When it rings, whoever hears it looks who is due and sets it
- * anew.
- *
- * <p>Lock-free: one reference to the time it is set to, moved by compare-and-set. A time is taken
- * out before it rings, so a deadline that comes during the ringing sets it again.
+ * One timer shared by many deadlines that rarely expire. Only a deadline earlier than the current one schedules a task. The callback must find the expired work and set the next deadline. <p>Lock-free. The deadline is cleared before the callback runs, so a deadline set concurrently is not lost.
  */
 final class Alarm {
   private final Scheduler scheduler;
   private final Runnable ring;
   private final AtomicReference<@Nullable Setting> set = new AtomicReference<>();
 
-  /** An alarm that calls {@code ring} on the scheduler's threads. */
+  /**
+ * Creates a timer whose callback runs on the scheduler.
+ */
   Alarm(Scheduler scheduler, Runnable ring) {
     this.scheduler = scheduler;
     this.ring = ring;
@@ -26,7 +23,9 @@ final class Alarm {
 
   private record Setting(long nanos) {}
 
-  /** Rings at {@code nanos} on the scheduler's monotonic clock, or before. */
+  /**
+ * Ensures that the callback runs no later than {@code nanos} on the scheduler's monotonic clock.
+ */
   void by(long nanos) {
     for (Setting now = set.get(); now == null || nanos - now.nanos < 0; now = set.get()) {
       var sooner = new Setting(nanos);
@@ -38,7 +37,9 @@ final class Alarm {
     }
   }
 
-  /** A setting that was replaced by a sooner one does not ring. */
+  /**
+ * Ignores a deadline that has been replaced by an earlier one.
+ */
   private void rung(Setting due) {
     if (set.compareAndSet(due, null)) {
       ring.run();

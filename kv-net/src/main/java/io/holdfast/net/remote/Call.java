@@ -9,14 +9,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request to be made until it is answered.
- *
- * @param subject for people: the operation and the thing it is done to
- * @param lane whether it may be refused locally
- * @param effect what repeating it does
- * @param message makes the message of each attempt
- * @param existence asked once nobody serves the request, which is then made again until somebody
- *     does; null: that nobody does is the answer
+ * A request and its retry policy.
+ * @param subject describes the operation and its target in error messages
+ * @param lane whether the client may reject the call under load
+ * @param effect whether the call is safe to retry
+ * @param message builds the message for each attempt
+ * @param existence run once on "no responders" while the call is retried; if null, "no responders" is the result
  * @param writeBytes the size of a write to a bucket, or -1 for any other request
  */
 record Call(
@@ -48,22 +46,27 @@ record Call(
     return new Call(subject, lane, effect, message, existence, bytes);
   }
 
-  /** For people: the operation and the thing it is done to. */
+  /**
+ * Describes the operation and its target for error messages.
+ */
   String what() {
     return subject.get();
   }
 
   /** Whether the circuit breaker and the limit on requests in flight apply. */
   enum Lane {
-    /** They do. */
+    /**
+ * Subject to the circuit breaker and the in-flight limit.
+ */
     NORMAL,
-    /** They do not: renewals, releases and the upkeep of watches (guarantee G35). */
+    /**
+ * Exempt from both, for lease renewals, lock releases and watch maintenance (guarantee G35).
+ */
     RESERVED;
 
     /**
-     * That of a write: reserved for what keeps or frees what the writer knows to hold. A delete of
-     * whatever there is may wait, since nothing bounds the reserved lane.
-     */
+ * Selects the reserved lane for writes that renew or release a known revision. Unconditional deletes are excluded, because that lane is unbounded.
+ */
     static Lane of(List<Operation> operations, List<Condition> conditions) {
       return conditions.stream().anyMatch(Condition.KeyAt.class::isInstance)
               && VitalCommands.include(operations, conditions)
@@ -72,31 +75,49 @@ record Call(
     }
   }
 
-  /** What repeating a request does. */
+  /**
+ * Whether a request is safe to retry.
+ */
   enum Effect {
-    /** Nothing: it changes nothing. */
+    /**
+ * The request changes nothing.
+ */
     READ,
-    /** Nothing more: it carries a number, or its second time has no further effect. */
+    /**
+ * The request is idempotent or deduplicated by the server.
+ */
     REPEATABLE,
-    /** It could happen twice, so it is repeated only when the first certainly did not leave. */
+    /**
+ * The request could be applied twice, so it is retried only if no earlier attempt can have taken effect.
+ */
     ONCE
   }
 
-  /** Makes the message of one attempt. */
+  /**
+ * Builds the message for one attempt.
+ */
   @FunctionalInterface
   interface Attempt {
-    /** The message when {@code millisLeft} remain until the call's outcome is due; at least 1. */
+    /**
+ * Returns the message, given the time until the call's deadline (at least 1 ms).
+ */
     Link.Outgoing message(long millisLeft);
   }
 
-  /** Finds out whether there is what a request is about. */
+  /**
+ * Checks whether the target of a request exists.
+ */
   @FunctionalInterface
   interface Existence {
-    /** Fails with {@link io.holdfast.kv.NotFoundException} when there is not. */
+    /**
+ * Fails with {@link io.holdfast.kv.NotFoundException} if the target does not exist.
+ */
     CompletionStage<?> ask();
   }
 
-  /** A read of one unchanging message. */
+  /**
+ * Creates a read that sends the same message on every attempt.
+ */
   static Call read(String what, Link.Outgoing message) {
     return new Call(what, Lane.NORMAL, Effect.READ, left -> message);
   }

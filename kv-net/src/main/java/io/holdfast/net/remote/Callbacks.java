@@ -5,9 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * The scheduler's threads for as long as it runs tasks. Once it is closed, which is after the store
- * is, the last outcomes are told by whoever brings them, so that no caller waits for ever.
- * Thread-safe.
+ * Runs callbacks on the scheduler. After the scheduler has closed, runs them on the calling thread so that pending futures still complete. Thread-safe.
  */
 record Callbacks(Scheduler scheduler) implements Executor {
   @Override

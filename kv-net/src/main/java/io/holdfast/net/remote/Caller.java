@@ -2,14 +2,13 @@ package io.holdfast.net.remote;
 
 import java.util.concurrent.CompletionStage;
 
-/** Makes calls. */
+/**
+ * Sends calls to the server.
+ */
 @FunctionalInterface
 interface Caller {
   /**
-   * Makes a call. The future completes with the first answer that decides; it fails with {@link
-   * io.holdfast.kv.UnavailableException} or {@link io.holdfast.kv.OverloadedException} when nothing
-   * can have happened, and with {@link io.holdfast.kv.IndeterminateException} when a write may
-   * have.
-   */
+ * Sends a call and completes with the first definitive reply. Fails with {@link io.holdfast.kv.UnavailableException} or {@link io.holdfast.kv.OverloadedException} if it had no effect, or {@link io.holdfast.kv.IndeterminateException} if a write may have been applied.
+ */
   CompletionStage<Reply> make(Call call);
 }

@@ -6,12 +6,16 @@ import io.nats.client.Options;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What a connection presents to its server. Thread-safe; never printed. */
+/**
+ * The credentials of a client connection. Thread-safe. {@code toString} omits secrets.
+ */
 sealed interface ClientLogin {
-  /** Presents it from now on. */
+  /**
+ * Adds these credentials to the jnats options.
+ */
   void at(Options.Builder library);
 
-  /** A user with a password. */
+  
   record Password(String user, String password) implements ClientLogin {
     @Override
     public void at(Options.Builder library) {
@@ -24,7 +28,7 @@ sealed interface ClientLogin {
     }
   }
 
-  /** A token. */
+  
   record Token(String token) implements ClientLogin {
     @Override
     public void at(Options.Builder library) {
@@ -38,16 +42,19 @@ sealed interface ClientLogin {
   }
 
   /**
-   * A key that signs what the server greets with: the one that its file has when a connection
-   * begins.
-   */
+ * An nkey that signs the server's nonce. Each new connection uses the current contents of the file.
+ */
   record Key(KeyFiles<UserKey> file) implements ClientLogin, AuthHandler {
-    /** The seed in {@code file}. */
+    /**
+ * Loads a seed file.
+ */
     static Key ofSeed(Path file) {
       return new Key(new KeyFiles<>(List.of(file), () -> UserKey.ofSeed(file)));
     }
 
-    /** The JWT and the seed in a file of credentials, as NATS tools write it. */
+    /**
+ * Loads a NATS credentials file, which contains a JWT and a seed.
+ */
     static Key ofCredentials(Path file) {
       return new Key(new KeyFiles<>(List.of(file), () -> UserKey.ofCredentials(file)));
     }

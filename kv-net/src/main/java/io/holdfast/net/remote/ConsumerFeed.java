@@ -9,8 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consumer on the server as its watch sees it: checks that no delivery is missing and answers
- * flow control. Confined to the watch's mailbox.
+ * The client side of one server consumer. Detects missed deliveries and replies to flow control. Confined to the watch's mailbox.
  */
 final class ConsumerFeed {
   private static final int CONTROL = 100;
@@ -26,9 +25,8 @@ final class ConsumerFeed {
   private boolean open = true;
 
   /**
-   * Subscribes, so that nothing delivered is missed; the consumer itself is created by {@code
-   * request}.
-   */
+ * Subscribes to the deliver subject. Send {@code request} afterwards, so that no delivery is missed.
+ */
   ConsumerFeed(Link link, ConsumerRequest request, Consumer<Incoming> receiver) {
     this.link = link;
     this.request = request;
@@ -40,9 +38,8 @@ final class ConsumerFeed {
   }
 
   /**
-   * Whether {@code message} has to wait until it is certain which bucket this consumer is of. Flow
-   * control waits, too, so that the server bounds how many do.
-   */
+ * Buffers the message and returns true until the bucket's incarnation is confirmed. Flow control requests are buffered too, so the server's window bounds the buffer.
+ */
   boolean holds(Incoming message) {
     if (!confirmed) {
       early.add(message);
@@ -50,31 +47,38 @@ final class ConsumerFeed {
     return !confirmed;
   }
 
-  /** The server has made the consumer, and {@code waiting} entries were to be delivered then. */
+  /**
+ * Records how many entries were pending when the server created the consumer.
+ */
   void created(long waiting) {
     initial = waiting;
   }
 
   /**
-   * Whether {@code delivery} completes the initial state. Under concurrent writes a server may say
-   * too early that nothing waits: then fewer have come than were to be delivered at first.
-   */
+ * Returns whether {@code delivery} completes the initial state. Under concurrent writes a server may report zero pending too early, so the initial count must also be reached.
+ */
   boolean completes(AckSubject delivery) {
     return delivery.pending() == 0 && delivery.consumerSequence() >= initial;
   }
 
-  /** Whether nothing waits and nothing is on its way, by what the server says of its consumer. */
+  /**
+ * Returns whether the consumer info shows no pending or in-flight deliveries.
+ */
   boolean isAll(JsonFields info) {
     return info.number("num_pending", 0) == 0
         && info.object("delivered").number("consumer_seq", 0) <= lastConsumerSequence;
   }
 
-  /** The request that asks the server for that. */
+  /**
+ * Returns the consumer info request.
+ */
   Outgoing info() {
     return request.info();
   }
 
-  /** This consumer is of the bucket that was looked at; what has waited, in order. */
+  /**
+ * Marks the bucket's incarnation as confirmed and returns the buffered messages in order.
+ */
   List<Incoming> confirm() {
     confirmed = true;
     List<Incoming> waited = List.copyOf(early);
@@ -86,7 +90,9 @@ final class ConsumerFeed {
     return message.status() == CONTROL;
   }
 
-  /** Whether a delivery is the next one; otherwise some were lost. */
+  /**
+ * Advances the expected sequence. Returns false if a delivery was missed.
+ */
   boolean isNext(AckSubject delivery) {
     if (delivery.consumerSequence() != lastConsumerSequence + 1) {
       return false;
@@ -95,7 +101,9 @@ final class ConsumerFeed {
     return true;
   }
 
-  /** Answers flow control; false when a heartbeat tells of deliveries that never came. */
+  /**
+ * Replies to flow control. Returns false if a heartbeat reveals missed deliveries.
+ */
   boolean control(Incoming message) {
     String stalled = message.header(STALLED);
     if (!message.replyTo().isEmpty()) {
@@ -107,12 +115,16 @@ final class ConsumerFeed {
     return delivered < 0 || delivered == lastConsumerSequence;
   }
 
-  /** The last revision that the server has looked at; -1 when the message does not say. */
+  /**
+ * Returns the last revision that the server scanned, or -1 if it is not reported.
+ */
   static long looked(Incoming heartbeat) {
     return number(heartbeat.header("Nats-Last-Stream"));
   }
 
-  /** Whether the server waits for flow control to be answered before it sends more. */
+  /**
+ * Returns whether the server is waiting for a flow control reply.
+ */
   static boolean isStalled(Incoming heartbeat) {
     return heartbeat.header(STALLED) != null;
   }
@@ -129,7 +141,9 @@ final class ConsumerFeed {
     }
   }
 
-  /** Ends the subscription and, as far as the server can be reached, the consumer. Idempotent. */
+  /**
+ * Unsubscribes and makes a best-effort attempt to delete the consumer. Idempotent.
+ */
   void close() {
     if (open) {
       open = false;

@@ -24,8 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Lists through a watch that ends when it has seen the initial state. What changes meanwhile shows
- * with its newest entry. Thread-safe: each listing's state is confined to its watch.
+ * Lists entries with a watch that closes after the initial state. Keys that change during the listing appear with their latest entry. Thread-safe.
  */
 final class ConsumerListing {
   private static final int MAX_RUNNING_PER_BUCKET = 4;
@@ -110,7 +109,7 @@ final class ConsumerListing {
                     new UnavailableException(
                         "listing bucket '"
                             + bucket
-                            + "' stood still for "
+                            + "' made no progress for "
                             + DurationText.of(longestSilence)
                             + ": try again"));
               } else {
@@ -130,7 +129,7 @@ final class ConsumerListing {
   private record Newest(Map<String, Entry> byKey) implements Sink {
     @Override
     public void take(Entry entry) {
-      // Removed first, so that the order stays that of the revisions.
+      // Remove first to keep the map in revision order.
       byKey.remove(entry.key());
       byKey.put(entry.key(), entry);
     }

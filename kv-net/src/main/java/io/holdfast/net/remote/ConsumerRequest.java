@@ -7,17 +7,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a watch asks a server for: an ordered push consumer with heartbeats and flow control.
- * Immutable.
- *
- * @param bucket which bucket
- * @param name the consumer's, random
- * @param deliverSubject where entries go
- * @param filters keys or patterns, not overlapping
- * @param policy where it begins
- * @param startRevision where {@link Policy#FROM} begins
- * @param values whether values are wanted
- * @param heartbeat the longest silence
+ * Builds the requests for a watch's ordered push consumer, with heartbeats and flow control.
+ * @param name a random consumer name
+ * @param filters non-overlapping keys or patterns
+ * @param startRevision the first revision for {@link Policy#FROM}
+ * @param values whether to include values
+ * @param heartbeat the idle heartbeat interval
  */
 record ConsumerRequest(
     String bucket,
@@ -28,13 +23,21 @@ record ConsumerRequest(
     long startRevision,
     boolean values,
     Duration heartbeat) {
-  /** Where a consumer begins. */
+  /**
+ * The start position of a consumer.
+ */
   enum Policy {
-    /** The newest entry of each key. */
+    /**
+ * Starts with the latest entry of each key.
+ */
     LATEST("last_per_subject"),
-    /** Everything kept. */
+    /**
+ * Starts with all retained entries.
+ */
     ALL("all"),
-    /** A revision. */
+    /**
+ * Starts at a given revision.
+ */
     FROM("by_start_sequence");
 
     private final String wire;
@@ -44,7 +47,9 @@ record ConsumerRequest(
     }
   }
 
-  /** The request that creates it. */
+  /**
+ * Returns the request that creates the consumer.
+ */
   Outgoing create() {
     String stream = StreamJson.stream(bucket);
     String prefix = StreamJson.keyPrefix(bucket);
@@ -86,13 +91,17 @@ record ConsumerRequest(
         .optionalFlag("headers_only", !values);
   }
 
-  /** The request that asks how far it has come. */
+  /**
+ * Returns the request for the consumer's state.
+ */
   Outgoing info() {
     return new Outgoing(
         Streams.API + "CONSUMER.INFO." + StreamJson.stream(bucket) + "." + name, Bytes.EMPTY);
   }
 
-  /** The subject that ends it. */
+  /**
+ * Returns the subject that deletes the consumer.
+ */
   String deleteSubject() {
     return Streams.API + "CONSUMER.DELETE." + StreamJson.stream(bucket) + "." + name;
   }

@@ -4,8 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Where results leave for the caller: only errors of ours pass, without the wrappers that futures
- * put around them.
+ * Adapts internal futures for API callers, so that they fail only with an unwrapped {@code HoldfastException}.
  */
 final class Edge {
   private Edge() {}

@@ -17,12 +17,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call until its outcome: its attempts, its time-out and what is known about it.
- *
- * <p>Confined to its mailbox: answers, wake-ups and reconnects all arrive there as tasks. The first
- * attempt alone is made by the caller, before anything can arrive: sending is its last step. Only
- * the future, the subject and the time it is due are shared. Whatever answer comes first decides,
- * also one to an earlier attempt, since all attempts of a call that is repeated mean the same.
+ * Runs one call to completion, including retries and its timeout. <p>The caller's thread makes the first attempt and touches no state after sending it. From then on, state is confined to the mailbox, except for the future, the subject and the wake-up time. All attempts are equivalent, so a reply to any of them can complete the call.
  */
 final class Exchange {
   private final Call call;
@@ -38,7 +33,9 @@ final class Exchange {
 
   private int attempts;
 
-  /** Attempts that may have had an effect and whose answer, if one came, did not say. */
+  /**
+ * The number of attempts that may have taken effect.
+ */
   private int undecided;
 
   private boolean resting;
@@ -49,12 +46,10 @@ final class Exchange {
   private volatile long dueNanos;
 
   /**
-   * A call that is not made yet.
-   *
-   * @param alarm rings, at the latest, when this is due
-   * @param deadlineNanos when the outcome is due, on {@code clock}
-   * @param told runs the mailbox, and so whatever waits for the outcome
-   */
+ * Prepares a call without sending it.
+ * @param deadlineNanos the call's deadline on {@code clock}
+ * @param told runs the mailbox and therefore the future's callbacks
+ */
   Exchange(
       Call call,
       Link link,
@@ -75,12 +70,16 @@ final class Exchange {
     this.mailbox = new Mailbox(told);
   }
 
-  /** Completes in the mailbox. */
+  /**
+ * Returns the result, which is completed in the mailbox.
+ */
   CompletableFuture<Reply> outcome() {
     return outcome;
   }
 
-  /** How often it was sent. For the mailbox, and so for what waits for the outcome. */
+  /**
+ * Returns the number of attempts sent. Call only from the mailbox or a callback of the result.
+ */
   int attempts() {
     return attempts;
   }
@@ -93,12 +92,16 @@ final class Exchange {
     return subject.equals(publishSubject);
   }
 
-  /** When it wants to be woken, on the monotonic clock, unless it has its outcome. */
+  /**
+ * Returns the next wake-up time on the monotonic clock.
+ */
   long dueNanos() {
     return dueNanos;
   }
 
-  /** It may be due. */
+  /**
+ * Retries or times out the call if its wake-up time has passed.
+ */
   void wake() {
     mailbox.execute(
         () -> {
@@ -109,17 +112,15 @@ final class Exchange {
   }
 
   /**
-   * Makes the first attempt on the calling thread, which spares a hand-over. Called once, before
-   * all else.
-   */
+ * Sends the first attempt on the calling thread to save a thread switch. Call once, first.
+ */
   void start() {
     attempt();
   }
 
   /**
-   * Sends again at once, where that is safe, since what was in flight may be lost with the old
-   * connection.
-   */
+ * Retries immediately if that is safe, because the request may have been lost with the old connection.
+ */
   void repeatAfterReconnect() {
     mailbox.execute(
         () -> {
@@ -129,12 +130,16 @@ final class Exchange {
         });
   }
 
-  /** Ends it with {@code failure}, unless it has its outcome. */
+  /**
+ * Fails the call unless it has completed.
+ */
   void fail(HoldfastException failure) {
     mailbox.execute(() -> finish(failure));
   }
 
-  /** Ends it before its time with what is known about it. */
+  /**
+ * Aborts the call. It fails as indeterminate if a write may have been applied.
+ */
   void end(String why) {
     mailbox.execute(() -> finish(unanswered(why)));
   }
@@ -207,19 +212,25 @@ final class Exchange {
     outcome.complete(reply);
   }
 
-  /** The server did nothing, and may do it later. */
+  /**
+ * Schedules a retry of an attempt that the server rejected without effect.
+ */
   private void refused(WireError error) {
     undecided--;
     lastError = error;
     rest(null);
   }
 
-  /** Every server that has streams serves their API, whatever streams there are. */
+  /**
+ * Returns whether "no responders" is temporary. The JetStream API responds even for missing streams.
+ */
   private boolean isServedAgain() {
     return call.existence() != null || subject.startsWith(Streams.API);
   }
 
-  /** Once: who deletes the thing later hears of it by the next call. */
+  /**
+ * Checks only once per call; a later deletion is reported by the next call.
+ */
   private void askForExistence() {
     Call.Existence existence = call.existence();
     if (existence == null || askedForExistence) {
@@ -236,7 +247,9 @@ final class Exchange {
             });
   }
 
-  /** It has rested, or no answer to the newest attempt came in time. */
+  /**
+ * Handles the end of a backoff or an attempt timeout.
+ */
   private void due() {
     if (!resting) {
       link.checkServer();
@@ -278,10 +291,10 @@ final class Exchange {
 
   private HoldfastException strange(MalformedJsonException cause) {
     String told =
-        call.what() + ": " + link.url() + " answered with something that is not its protocol";
+        call.what() + ": " + link.url() + " sent a malformed reply";
     return call.effect() == Call.Effect.READ
         ? new UnavailableException(told, cause)
-        : new IndeterminateException(told + "; read back before deciding", cause);
+        : new IndeterminateException(told + "; read the current state before retrying", cause);
   }
 
   private HoldfastException unanswered(String why) {
@@ -291,11 +304,11 @@ final class Exchange {
           told
               + " after "
               + attempts
-              + " attempt(s); it may have happened, read back before deciding");
+              + " attempt(s); the write may have been applied, so read the current state before retrying");
     }
     WireError error = lastError;
     if (error != null) {
-      told += "; the server said: " + error.description();
+      told += "; last server error: " + error.description();
       return WireErrors.isOverload(error)
           ? new OverloadedException(told)
           : new UnavailableException(told);

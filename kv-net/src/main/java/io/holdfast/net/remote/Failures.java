@@ -6,17 +6,23 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.net.json.MalformedJsonException;
 import java.util.concurrent.CompletionException;
 
-/** What a failed future of ours carries. */
+/**
+ * Unwraps and translates the failures of futures.
+ */
 final class Failures {
   private Failures() {}
 
-  /** The failure as an exception to throw inside another stage. */
+  /**
+ * Returns the cause as an unchecked exception, for rethrowing in another stage.
+ */
   static RuntimeException rethrown(Throwable failure) {
     Throwable cause = Waiting.causeOf(failure);
     return cause instanceof RuntimeException known ? known : new CompletionException(cause);
   }
 
-  /** The failure as one of ours. */
+  /**
+ * Returns the cause as a {@link HoldfastException}, wrapping it if necessary.
+ */
   static HoldfastException ours(Throwable failure) {
     Throwable cause = Waiting.causeOf(failure);
     if (cause instanceof HoldfastException known) {
@@ -24,7 +30,7 @@ final class Failures {
     }
     String told =
         cause instanceof MalformedJsonException
-            ? "the server's answer is malformed: "
+            ? "the server's reply is malformed: "
             : "unexpected failure: ";
     return new UnavailableException(told + cause.getMessage(), cause);
   }

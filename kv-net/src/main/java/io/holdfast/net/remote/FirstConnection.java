@@ -29,16 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a connection of the library. It hears at once that a server refuses a login, but waits out
- * the time to connect before it does anything about it; so the attempt is ended here and another
- * begins with the next server, until each has had its turn. Confined to one call of {@link #open}.
- *
- * <p>For the same reason a connection that is refused later, when it has to find another server, is
- * closed: to find one is then up to whoever asked for it.
- *
- * @param servers to try, in this order
- * @param told runs each time a server tells which nodes there are
- * @param threads for the library
+ * Opens a jnats connection. When a server rejects the login, jnats waits for the whole connect timeout, so this class aborts the attempt and tries the next server itself. <p>For the same reason it closes a connection whose login is rejected during a reconnect. The owner must then open a new one.
+ * @param servers the servers in the order to try
+ * @param told runs whenever a server advertises the cluster's nodes
+ * @param threads the threads for jnats
  */
 record FirstConnection(
     RemoteOptions options,
@@ -50,15 +44,16 @@ record FirstConnection(
   private static final Logger log = LoggerFactory.getLogger(FirstConnection.class);
   private static final Duration PING_INTERVAL = Duration.ofSeconds(2);
 
-  /** Two of the library's own, and that of a {@link HangCheck}. */
+  /**
+ * Allows for two jnats pings and one from {@link HangCheck}.
+ */
   private static final int MAX_SILENT_PINGS = 3;
 
   /**
-   * Connects to one of the servers.
-   *
-   * @throws UnauthorisedException when one refuses the credentials and none takes them
-   * @throws io.holdfast.kv.UnavailableException when no server answers
-   */
+ * Connects to one of the servers.
+ * @throws UnauthorisedException if a server rejects the credentials and none accepts them
+ * @throws io.holdfast.kv.UnavailableException if no server is reachable
+ */
   Connection open() throws InterruptedException {
     var order = new ArrayList<>(servers);
     for (int others = order.size() - 1; ; others--) {
@@ -75,19 +70,21 @@ record FirstConnection(
                 + login.refusal()
                 + "; check user and password, token or key");
       }
-      // Whoever refused comes last from now on.
+      // Start the next attempt with a different server.
       Collections.rotate(order, -1);
     }
   }
 
-  /** The connection; null when a server refused the login. */
+  /**
+ * Returns the connection, or null if a server rejected the login.
+ */
   private @Nullable Connection tryOnce(List<String> order, Login login)
       throws InterruptedException {
     Optional<SSLContext> tls = options.tls();
     Options library = libraryOptions(order, tls, login);
     var attempt = new Attempt(library);
     threads.execute(attempt);
-    // Closed in the middle of its beginning, the library waits on until the time to connect is up.
+    // If closed while connecting, jnats would keep waiting until the connect timeout.
     login.onClosed(() -> attempt.cancel(true));
     try {
       Connection connection = attempt.get();
@@ -98,7 +95,7 @@ record FirstConnection(
       attempt.giveUp();
       throw e;
     } catch (CancellationException refused) {
-      log.debug("The library was still waiting for a server that had refused the login");
+      log.debug("Cancelled a connection attempt after the server rejected the login");
     } catch (ExecutionException e) {
       failed(e.getCause(), tls, login);
     }
@@ -106,7 +103,9 @@ record FirstConnection(
     return null;
   }
 
-  /** Returns when a server has refused the login. */
+  /**
+ * Throws the appropriate exception unless the failure was a rejected login.
+ */
   private void failed(@Nullable Throwable why, Optional<SSLContext> tls, Login login) {
     if (why instanceof AuthenticationException refused) {
       login.refuse(String.valueOf(refused.getMessage()));
@@ -141,8 +140,7 @@ record FirstConnection(
             .errorListener(errors)
             .connectionListener(events);
     options.login().ifPresent(login -> login.at(builder));
-    // The only mode that looks names up and still has the server's certificate checked for them,
-    // not for their addresses.
+    // Only this mode resolves host names and still verifies the certificate against the name instead of the IP address.
     tls.ifPresent(
         context ->
             builder
@@ -164,19 +162,23 @@ record FirstConnection(
     }
   }
 
-  /** One that can be given up: a connection that comes too late is closed. */
+  /**
+ * A cancellable connection attempt that closes a connection established after cancellation.
+ */
   private static final class Attempt extends FutureTask<Connection> {
     Attempt(Options library) {
       super(() -> Nats.connect(library));
     }
 
-    /** Nobody wants the connection any more, whether it is there already or comes later. */
+    /**
+ * Cancels the attempt, or closes the connection if it already succeeded.
+ */
     void giveUp() throws InterruptedException {
       if (!cancel(true)) {
         try {
           get().close();
         } catch (ExecutionException e) {
-          log.debug("There is no connection to close", e);
+          log.debug("The cancelled connection attempt had already failed", e);
         }
       }
     }
@@ -194,7 +196,9 @@ record FirstConnection(
     }
   }
 
-  /** The library's own list of servers; it says when a server has told of others. */
+  /**
+ * A jnats server pool that reports when a server advertises other nodes.
+ */
   private static final class ToldServers extends NatsServerPool {
     private final Runnable told;
 
@@ -210,7 +214,9 @@ record FirstConnection(
     }
   }
 
-  /** How long the library waits before it tries all servers again. */
+  /**
+ * Supplies the delay between rounds of reconnect attempts.
+ */
   private record Pauses(IntervalFunction backoff) implements io.nats.client.ReconnectDelayHandler {
     @Override
     public Duration getWaitTime(long rounds) {
@@ -219,9 +225,8 @@ record FirstConnection(
   }
 
   /**
-   * Hears how one attempt to log in ends, and passes on everything else. Thread-safe: the library's
-   * threads call it, and the one that connects; what is refused once stays so.
-   */
+ * Detects a rejected login and forwards all other errors. Thread-safe: the rejection is never cleared.
+ */
   private static final class Login implements ErrorListener {
     private static final List<String> REFUSALS =
         List.of(
@@ -239,12 +244,16 @@ record FirstConnection(
       this.threads = threads;
     }
 
-    /** What the server said; empty: it has not refused. */
+    /**
+ * Returns the server's error text, or an empty string if the login was not rejected.
+ */
     String refusal() {
       return refusal;
     }
 
-    /** The library has noticed by itself, and has closed the connection. */
+    /**
+ * Records a rejection for which jnats has already closed the connection.
+ */
     void refuse(String words) {
       if (refusal.isEmpty()) {
         refusal = words;
@@ -252,17 +261,21 @@ record FirstConnection(
       }
     }
 
-    /** Runs {@code task} once a connection that was refused is closed, whatever came of it. */
+    /**
+ * Runs {@code task} after the rejected connection has been closed, even if closing failed.
+ */
     void onClosed(Runnable task) {
       var unused = closed.whenComplete((nothing, error) -> task.run());
     }
 
-    /** Bounded by the library's own patience with its threads, usually some milliseconds. */
+    /**
+ * Waits for the close, which jnats bounds and which usually takes milliseconds.
+ */
     void awaitClosed() throws InterruptedException {
       try {
         closed.get();
       } catch (ExecutionException e) {
-        log.debug("A connection that was refused did not close", e);
+        log.debug("Failed to close a connection after its login was rejected", e);
       }
     }
 
@@ -280,7 +293,9 @@ record FirstConnection(
       }
     }
 
-    /** Not here: to close waits for the thread that calls this. */
+    /**
+ * Closes on another thread, because closing waits for the thread that runs this callback.
+ */
     private void closeSoon(Connection source) {
       try {
         threads.execute(() -> close(source));

@@ -5,24 +5,25 @@ import io.nats.client.ForceReconnectOptions;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Leaves a server without a farewell, and connects to the next one. Stateless. */
+/**
+ * Drops the current connection without flushing and connects to the next server.
+ */
 final class ForcedReconnect {
   private static final long REST_MILLIS = 500;
 
   private ForcedReconnect() {}
 
   /**
-   * Returns once there is a connection again, or the link is closed.
-   *
-   * @throws InterruptedException when the link is closed meanwhile
-   */
+ * Blocks until reconnected or closed.
+ * @throws InterruptedException if the client is closed while waiting
+ */
   static void of(Connection connection) throws IOException, InterruptedException {
     while (connection.getStatus() != Connection.Status.CLOSED) {
       try {
         connection.forceReconnect(ForceReconnectOptions.FORCE_CLOSE_INSTANCE);
         return;
       } catch (RejectedExecutionException noThread) {
-        // The library has given up in the middle, and does nothing more by itself.
+        // jnats could not start a thread and will not retry on its own.
         Thread.sleep(REST_MILLIS);
       }
     }

@@ -14,17 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leaves a server for the next one when it hangs, sooner than the library's own pings would, or is
- * cut off from the other nodes. Whoever misses an answer has it asked for a sign of life, and then
- * whether it takes writes: one that is only slow at its work keeps its clients. So does one that is
- * alone, which would only have to log all of them in again.
- *
- * <p>Thread-safe: one check runs at a time, and others meanwhile are the same one.
+ * Fails over when the server hangs or is partitioned from its cluster, sooner than jnats pings would. After a missed reply it pings the server and asks whether it accepts writes. The client stays if the server is merely slow or is the only one. <p>Thread-safe. At most one check runs at a time.
  */
 final class HangCheck {
   private static final Logger log = LoggerFactory.getLogger(HangCheck.class);
 
-  /** How long a server may take for its sign of life: longer than a pause for its garbage. */
+  /**
+ * Long enough to tolerate a garbage collection pause on the server.
+ */
   private static final Duration PATIENCE = Duration.ofMillis(1500);
 
   private static final Duration SHORTEST_STAY = Duration.ofSeconds(2);
@@ -34,29 +31,31 @@ final class HangCheck {
   private final ExecutorService threads;
   private final AtomicBoolean running = new AtomicBoolean();
 
-  /** Where no node has a leader, clients do not go round and round. For the running check. */
+  /**
+ * Limits the failover rate when no node has a leader. Used only by the running check.
+ */
   private Backoff stays = stays();
 
   private long stayUntil = System.nanoTime();
 
   /**
-   * A check of whatever server {@code connection} leads to.
-   *
-   * @param threads one is held while a check runs
-   */
+ * Creates the check, which occupies one of {@code threads} while it runs.
+ */
   HangCheck(Connection connection, ExecutorService threads) {
     this.connection = connection;
     this.threads = threads;
   }
 
-  /** Begins a check, unless one runs or there is no other server. */
+  /**
+ * Starts a check, unless one is running or there is no other server.
+ */
   void begin() {
     if (connection.getServers().size() > 1 && running.compareAndSet(false, true)) {
       try {
         threads.execute(this::run);
       } catch (RejectedExecutionException none) {
         running.set(false);
-        log.debug("No server is checked: the connection is closed, or there is no thread", none);
+        log.debug("Skipped the server health check: the client is closed or no thread is available", none);
       }
     }
   }
@@ -64,18 +63,18 @@ final class HangCheck {
   private void run() {
     try {
       if (hangs()) {
-        leave("answers neither requests nor, for " + DurationText.of(PATIENCE) + ", a ping");
+        leave("did not respond to a request, or to a ping within " + DurationText.of(PATIENCE));
       } else if (!isCutOff()) {
         stays = stays();
       } else if (System.nanoTime() - stayUntil >= 0 && isStillCutOff()) {
         stayUntil = System.nanoTime() + stays.next().toNanos();
-        leave("takes no writes, as it finds no leader or has no room");
+        leave("rejects writes because it has no leader or its disk is full");
       }
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();
     } catch (IOException | IllegalStateException e) {
-      // Not connected at the moment, or closed.
-      log.debug("The server could not be checked, or left", e);
+      // The connection is currently down or closed.
+      log.debug("The server health check or failover did not complete", e);
     } finally {
       running.set(false);
     }
@@ -87,24 +86,30 @@ final class HangCheck {
 
   private void leave(String why) throws IOException, InterruptedException {
     log.warn(
-        "The server at {} {}: looking for another one",
+        "The server at {} {}; switching to another server",
         ServerUrl.of(String.valueOf(connection.getConnectedUrl())),
         why);
     ForcedReconnect.of(connection);
   }
 
-  /** Between two leaders every node is cut off for a moment. */
+  /**
+ * Checks again after a delay, because all nodes briefly reject writes during an election.
+ */
   private boolean isStillCutOff() throws InterruptedException {
     Thread.sleep(PATIENCE.toMillis());
     return isCutOff();
   }
 
-  /** Whether the server says so; a plain NATS server does not know the question. */
+  /**
+ * Returns whether the server reports that it cannot accept writes. Always false for nats-server.
+ */
   private boolean isCutOff() throws InterruptedException {
     return InfoQuestion.ask(connection, PATIENCE).map(info -> !info.ready()).orElse(false);
   }
 
-  /** Anything that comes is a sign of life: a ping may wait behind a large delivery. */
+  /**
+ * Any incoming message counts as a response, because the pong may be queued behind a large delivery.
+ */
   private boolean hangs() throws InterruptedException {
     var counts = connection.getStatistics();
     long messages = counts.getInMsgs();
@@ -113,7 +118,7 @@ final class HangCheck {
       connection.flush(PATIENCE);
       return false;
     } catch (TimeoutException silent) {
-      // Without a URL the library is leaving by itself, or closes.
+      // A null URL means that jnats is already reconnecting or closing.
       return connection.getConnectedUrl() != null
           && counts.getInMsgs() == messages
           && counts.getReconnects() == reconnects;

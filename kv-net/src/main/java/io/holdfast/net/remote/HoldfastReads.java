@@ -21,9 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads from a server that speaks our extension: one round trip each, with everything the server
- * knows about an entry. A listing too large for one reply comes through a consumer. Thread-safe:
- * holds nothing that changes.
+ * Reads through the Holdfast extension, in one round trip and with full entry metadata. Listings too large for one reply use a consumer. Thread-safe.
  */
 final class HoldfastReads implements Reads {
   private final Caller requester;
@@ -103,7 +101,9 @@ final class HoldfastReads implements Reads {
     return new Listing<>(entries.entries(), entries.revision());
   }
 
-  /** Empty when the listing does not fit into one reply. */
+  /**
+ * Completes with an empty result if the listing does not fit into one reply.
+ */
   private CompletionStage<Optional<Listing<Entry>>> list(String bucket, ListRequest request) {
     var message = new Outgoing(ExtensionSubject.of(Verb.LIST, bucket), request.toBody());
     return requester

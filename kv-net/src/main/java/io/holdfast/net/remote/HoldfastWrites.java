@@ -30,13 +30,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes to a server that speaks our extension: each is one {@code TXN} request, so one round trip,
- * and carries a request number, so that it happens once however often it is sent (guarantee G5). A
- * large value without headers travels as a publish instead, which spares the base64. Thread-safe:
- * the request numbers are.
+ * Writes through the Holdfast extension. Each write is one {@code TXN} request with a request number, so retries are applied at most once (guarantee G5). Large values without headers are sent as publishes to avoid base64. Thread-safe.
  */
 final class HoldfastWrites implements Writes {
-  /** From here on a value is published in its own bytes. */
+  /**
+ * Larger values are sent as raw publishes.
+ */
   private static final int LARGE_VALUE_BYTES = 32 * 1024;
 
   private final Caller requester;
@@ -44,7 +43,7 @@ final class HoldfastWrites implements Writes {
   private final RequestNumbers numbers;
   private final long timeoutMillis;
 
-  /** Writes over {@code requester}, whose calls take {@code timeout} at most. */
+  
   HoldfastWrites(Caller requester, Link link, RequestNumbers numbers, Duration timeout) {
     this.requester = requester;
     this.link = link;
@@ -105,7 +104,7 @@ final class HoldfastWrites implements Writes {
               what(bucket, transaction)
                   + ": "
                   + messages.length()
-                  + " bytes of request are more than the server takes, "
+                  + " bytes of request data exceed the server's max_payload of "
                   + link.maxPayload(),
               link.maxPayload(),
               messages.length()));
@@ -128,7 +127,9 @@ final class HoldfastWrites implements Writes {
             });
   }
 
-  /** The messages of one transaction's attempts, the first of which is made in advance. */
+  /**
+ * Encodes each attempt of a transaction. The first is encoded early so that its size can be checked.
+ */
   private static final class Messages implements Call.Attempt {
     private final String subject;
     private final Transaction transaction;
@@ -197,7 +198,7 @@ final class HoldfastWrites implements Writes {
               what
                   + ": "
                   + put.value().length()
-                  + " bytes are more than the server takes, "
+                  + " bytes plus headers exceed the server's max_payload of "
                   + link.maxPayload(),
               link.maxPayload(),
               put.value().length()));
@@ -221,7 +222,9 @@ final class HoldfastWrites implements Writes {
     return new Outgoing(StreamJson.keyPrefix(bucket) + put.key(), all, put.value());
   }
 
-  /** The revision in a publish's acknowledgement, or the exception for its error. */
+  /**
+ * Returns the revision from a publish acknowledgement, or throws its error.
+ */
   static long acknowledged(Reply reply, Subject about) {
     if (reply.unserved()) {
       throw WireErrors.noBucket(about.bucket());
@@ -248,6 +251,6 @@ final class HoldfastWrites implements Writes {
             + Subject.key(bucket, first.key());
     return transaction.operations().size() == 1
         ? one
-        : "transaction of " + transaction.operations().size() + " operations, the first: " + one;
+        : "transaction of " + transaction.operations().size() + " operations, starting with " + one;
   }
 }

@@ -12,19 +12,21 @@ import io.nats.client.Message;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Asks a server what it is, past all that a store does with its calls. Stateless. */
+/**
+ * Sends the extension's {@code INFO} request directly, bypassing retries and the circuit breaker.
+ */
 final class InfoQuestion {
-  /** What is sent, to {@link ExtensionSubject#info}. */
+  /**
+ * The request body for {@link ExtensionSubject#info}.
+ */
   static final Bytes BODY = JsonBody.of(fields -> fields.number("v", Version.CURRENT));
 
   private InfoQuestion() {}
 
   /**
-   * Waits for the answer; empty when none comes in time, or the server is a plain NATS server,
-   * which does not know the question.
-   *
-   * @throws IllegalStateException when the connection is closed
-   */
+ * Waits for the reply. Returns empty on timeout or if the server lacks the extension.
+ * @throws IllegalStateException if the connection is closed
+ */
   static Optional<InfoReply> ask(Connection connection, Duration patience)
       throws InterruptedException {
     Message answer = connection.request(ExtensionSubject.info(), BODY.toArray(), patience);

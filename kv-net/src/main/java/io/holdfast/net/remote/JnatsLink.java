@@ -25,12 +25,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * A link over the official NATS client library; its types and exceptions end here. Thread-safe: the
- * library's connection is, and the listeners are a concurrent list.
- *
- * <p>The library buffers nothing while it is not connected, so that a request either leaves now or
- * certainly not. It reconnects with growing, jittered pauses until a server refuses the login: then
- * this link has ended. Each request flushes at once and holds no thread.
+ * A transport backed by one jnats connection. Exposes no jnats types or exceptions. Thread-safe. <p>The reconnect buffer is disabled, so a request is either sent now or fails as not sent. Requests are flushed immediately and hold no thread. jnats reconnects with jittered backoff until a server rejects the login, which closes this transport.
  */
 final class JnatsLink implements Link {
   private static final Logger log = LoggerFactory.getLogger(JnatsLink.class);
@@ -42,7 +37,9 @@ final class JnatsLink implements Link {
   private final Dispatcher dispatcher;
   private final HangCheck hangCheck;
 
-  /** Whether its events are to be seen in the log: from the first connection on. */
+  /**
+ * Whether to log events above DEBUG level. Set once the first connection succeeds.
+ */
   private volatile boolean shown;
 
   private JnatsLink(RemoteOptions options, List<String> servers, ExecutorService threads)
@@ -63,7 +60,9 @@ final class JnatsLink implements Link {
     listeners.add(new RefusedInbox(connection, threads));
   }
 
-  /** The threads may have been ended meanwhile; then nobody else would close the connection. */
+  /**
+ * Closes the connection on failure, for example if the executor has been shut down, to avoid leaking it.
+ */
   private static Dispatcher dispatcher(Connection connection) throws InterruptedException {
     try {
       return connection.createDispatcher();
@@ -74,26 +73,26 @@ final class JnatsLink implements Link {
   }
 
   /**
-   * Connects to one of {@code servers}, within the connect time-out for each.
-   *
-   * @param threads for the library; they stay the caller's to end
-   * @throws UnavailableException when no server answers
-   * @throws UnauthorisedException when one refuses the credentials and none takes them
-   */
+ * Connects to one of {@code servers}, allowing the connect timeout for each.
+ * @param threads the threads for jnats; the caller shuts them down
+ * @throws UnavailableException if no server is reachable
+ * @throws UnauthorisedException if a server rejects the credentials and none accepts them
+ */
   static JnatsLink connect(RemoteOptions options, List<String> servers, ExecutorService threads)
       throws InterruptedException {
     return new JnatsLink(options, servers, threads);
   }
 
-  /** Whether it will not connect again. */
+  /**
+ * Returns whether the connection is permanently closed.
+ */
   boolean hasEnded() {
     return connection.getStatus() == Connection.Status.CLOSED;
   }
 
   /**
-   * Where the node that leads serves clients; empty when the link leads there, or that is not
-   * known. Waits for the answer.
-   */
+ * Requests the leader's client address. Returns an empty string if this server is the leader or the leader is unknown.
+ */
   String leader() throws InterruptedException {
     try {
       return InfoQuestion.ask(connection, requestTimeout).map(InfoReply::leader).orElse("");
@@ -102,19 +101,23 @@ final class JnatsLink implements Link {
     }
   }
 
-  /** Whether it leads to the server at {@code url}. */
+  
   boolean leadsTo(ServerUrl url) {
     String now = connection.getConnectedUrl();
     return now != null && ServerUrl.of(now).isSameServer(url);
   }
 
-  /** Where the server has said that the others are, {@code HOST:PORT}. */
+  /**
+ * Returns the nodes advertised by the server, as {@code HOST:PORT}.
+ */
   List<String> toldOf() {
     List<String> told = connection.getServerInfo().getConnectURLs();
     return told == null ? List.of() : List.copyOf(told);
   }
 
-  /** Closes it, without telling people of a connection that nobody misses. */
+  /**
+ * Closes a connection that is no longer needed, logging only at DEBUG level.
+ */
   void leave() {
     shown = false;
     close();
@@ -196,7 +199,9 @@ final class JnatsLink implements Link {
         });
   }
 
-  /** The library drops without a word what an interrupted thread sends. */
+  /**
+ * Clears the interrupt flag while sending, because jnats silently drops messages from interrupted threads.
+ */
   private static void uninterrupted(Runnable sending) {
     boolean interrupted = Thread.interrupted();
     try {
@@ -223,7 +228,7 @@ final class JnatsLink implements Link {
     try {
       dispatcher.unsubscribe(subscription);
     } catch (IllegalStateException closed) {
-      log.debug("A subscription ended with the connection to {}", url);
+      log.debug("Skipped unsubscribing: the connection to {} is already closed", url);
     }
   }
 
@@ -249,7 +254,7 @@ final class JnatsLink implements Link {
 
   @Override
   public String absence() {
-    return "not connected, check that the server runs and can be reached";
+    return "not connected, check that the server is running and reachable";
   }
 
   @Override
@@ -281,24 +286,25 @@ final class JnatsLink implements Link {
     }
   }
 
-  /** No answer will come to a request that may have been served. */
+  /**
+ * Signals that no reply will arrive for a request that may have been executed.
+ */
   static final class AnswerLostException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     AnswerLostException(Throwable cause) {
-      super("the answer was lost with the connection", cause);
+      super("the connection was lost before the reply arrived", cause);
     }
   }
 
   /**
-   * The story of a connection begins with the first one: what came before is told by the exception
-   * of {@code connect}. Called by one thread of the library at a time.
-   */
+ * Logs and forwards connection events. Failures before the first connection are reported by {@code connect} instead. Called by one jnats thread at a time.
+ */
   private final class Events implements ConnectionListener {
     private boolean away;
 
     @Override
-    @SuppressWarnings("deprecation") // abstract in the library, which calls only the other one
+    @SuppressWarnings("deprecation") // abstract in jnats, which calls only the other overload
     public void connectionEvent(Connection source, ConnectionListener.Events event) {
       log.debug("Connection to {}: {}", url, event);
     }
@@ -309,7 +315,7 @@ final class JnatsLink implements Link {
       if (event == ConnectionListener.Events.CONNECTED) {
         shown = true;
       }
-      // Each vain attempt to connect again ends with one more "disconnected".
+      // Every failed reconnect attempt reports DISCONNECTED again.
       boolean again = event == ConnectionListener.Events.DISCONNECTED && away;
       away = event == ConnectionListener.Events.DISCONNECTED;
       log.atLevel(shown && !again ? Level.INFO : Level.DEBUG)
@@ -325,7 +331,7 @@ final class JnatsLink implements Link {
   private final class Errors implements ErrorListener {
     @Override
     public void errorOccurred(Connection source, String error) {
-      log.atLevel(shown ? Level.WARN : Level.DEBUG).log("The server at {} said: {}", url, error);
+      log.atLevel(shown ? Level.WARN : Level.DEBUG).log("The server at {} reported an error: {}", url, error);
       listeners.forEach(listener -> listener.refused(error));
     }
 

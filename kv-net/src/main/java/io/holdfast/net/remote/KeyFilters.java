@@ -6,12 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The filters of a watch as a server takes them: consumers refuse filters that overlap, so covered
- * ones are left out, and where two still overlap everything is asked for and filtered here.
- * Immutable.
- *
- * @param asked what the server is asked for
- * @param wanted what the caller wants
+ * Adapts a watch's filters for a consumer, which rejects overlapping filters. Redundant filters are dropped. If the rest still overlap, the client requests all keys and filters locally.
+ * @param asked the filters sent to the server
+ * @param wanted the caller's filters
  */
 record KeyFilters(List<String> asked, List<String> wanted) {
   static KeyFilters of(List<String> wanted) {
@@ -33,7 +30,9 @@ record KeyFilters(List<String> asked, List<String> wanted) {
     return new KeyFilters(List.copyOf(asked), List.copyOf(distinct));
   }
 
-  /** What a server is asked for that takes several filters, or only one. */
+  /**
+ * Returns the filters to send, given whether the server supports more than one.
+ */
   List<String> asked(boolean several) {
     return several || asked.size() == 1 ? asked : List.of(">");
   }
@@ -47,7 +46,7 @@ record KeyFilters(List<String> asked, List<String> wanted) {
     return false;
   }
 
-  /** Whether every key that matches {@code inner} matches {@code outer}. */
+  
   private static boolean covers(String outer, String inner) {
     String[] outerTokens = outer.split("\\.", -1);
     String[] innerTokens = inner.split("\\.", -1);
@@ -66,7 +65,7 @@ record KeyFilters(List<String> asked, List<String> wanted) {
     return outerTokens.length == innerTokens.length;
   }
 
-  /** Whether some key matches both. */
+  
   private static boolean overlap(String[] one, String[] other) {
     int shorter = Math.min(one.length, other.length);
     for (int i = 0; i < shorter; i++) {

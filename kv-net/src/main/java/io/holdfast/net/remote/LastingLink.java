@@ -20,23 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A link that outlives its connections, of which there may be several one after another:
- *
- * <ul>
- *   <li>The library ends one for good when a server refuses the login, as after a mistake in its
- *       configuration. A service would have to be started again; here a new one is made, with
- *       growing pauses, as soon as a server takes it.
- *   <li>Where {@linkplain RemoteOptions#prefersLeader wished}, the connection follows the lead. The
- *       new one is there before the old one goes, which still gets the answers that are under way.
- * </ul>
- *
- * <p>Thread-safe: the newest link is volatile and written by one thread at a time, the one that has
- * set {@code working}. Whoever subscribes meanwhile follows to the newest, see {@link Listening}.
+ * A transport that replaces its jnats connection in two cases: <ul> <li>A server rejects the login, which closes a jnats connection permanently. This class retries with backoff, so applications survive a temporary misconfiguration. <li>Leadership moves and the client {@linkplain RemoteOptions#prefersLeader prefers the leader}. The old connection stays open until its pending replies have had time to arrive. </ul> <p>Thread-safe. Only the thread that set {@code working} replaces the connection. Each {@link Listening} then moves to the new one.
  */
 final class LastingLink implements Link {
   private static final Logger log = LoggerFactory.getLogger(LastingLink.class);
 
-  /** All clients of all nodes hear of a new leader together, and go there over this time. */
+  /**
+ * Spreads out reconnects, because all clients learn of a new leader at the same time.
+ */
   private static final Duration MOVING_SPREAD = Duration.ofSeconds(1);
 
   private final RemoteOptions options;
@@ -58,11 +49,10 @@ final class LastingLink implements Link {
   }
 
   /**
-   * Connects, within the connect time-out per server; clients begin with different ones.
-   *
-   * @throws UnavailableException when no server answers
-   * @throws UnauthorisedException when one refuses the credentials and none takes them
-   */
+ * Connects to the servers in random order, allowing the connect timeout for each.
+ * @throws UnavailableException if no server is reachable
+ * @throws UnauthorisedException if a server rejects the credentials and none accepts them
+ */
   static LastingLink connect(RemoteOptions options) throws InterruptedException {
     var order = new ArrayList<>(options.urls());
     Collections.shuffle(order);
@@ -90,7 +80,7 @@ final class LastingLink implements Link {
     } finally {
       working.set(false);
     }
-    // What was told before anybody listened.
+    // Handle events that arrived during startup.
     workIfNeeded();
   }
 
@@ -100,7 +90,7 @@ final class LastingLink implements Link {
         threads.execute(this::work);
       } catch (RejectedExecutionException none) {
         working.set(false);
-        log.debug("Closed, or there is no thread to connect to {} again", url(), none);
+        log.debug("Cannot reconnect to {}: the client is closed or no thread is available", url(), none);
       }
     }
   }
@@ -138,12 +128,14 @@ final class LastingLink implements Link {
       refusal = "";
       leaderMayHaveChanged.set(options.prefersLeader());
     } catch (RuntimeException e) {
-      // Whatever it is may pass, and nobody else would try again.
+      // Any failure may be temporary, and only this loop retries.
       told(e);
     }
   }
 
-  /** Those that were named, and those that the newest server told of. */
+  /**
+ * Returns the configured servers and those advertised by the current one.
+ */
   private List<ServerUrl> servers() {
     var all = new ArrayList<>(options.servers());
     for (String address : newest.toldOf()) {
@@ -162,12 +154,14 @@ final class LastingLink implements Link {
   private void told(RuntimeException failure) {
     String words = String.valueOf(failure.getMessage());
     if (!words.equals(refusal)) {
-      log.warn("No connection, and it is tried again until there is one: {}", words);
+      log.warn("Cannot reconnect, will keep retrying: {}", words);
       refusal = words;
     }
   }
 
-  /** Looks once; who stays is told when there is another leader. */
+  /**
+ * Tries once to move to the leader. The next leader change triggers another attempt.
+ */
   private void followLeader() throws InterruptedException {
     leaderMayHaveChanged.set(false);
     String address = options.prefersLeader() ? newest.leader() : "";
@@ -177,7 +171,7 @@ final class LastingLink implements Link {
     try {
       ServerUrl leader = options.servers().get(0).sibling(address);
       if (newest.leadsTo(leader)) {
-        // What it advertises leads to another node: there is no way to it.
+        // The leader's advertised address points to this follower, so the leader is unreachable.
         return;
       }
       List<ServerUrl> order = servers();
@@ -185,17 +179,17 @@ final class LastingLink implements Link {
       order.add(0, leader);
       JnatsLink there = connect(order);
       if (there.leadsTo(leader)) {
-        log.info("Following the lead to {}", address);
+        log.info("Switching to the leader at {}", address);
         JnatsLink old = newest;
         use(there);
         leave(old);
-        // It may have lost the lead before anybody listened to it.
+        // Leadership may have moved again before the listener was registered.
         leaderMayHaveChanged.set(true);
       } else {
         there.leave();
       }
     } catch (RuntimeException e) {
-      log.debug("The leader at {} cannot be reached from here", address, e);
+      log.debug("Cannot connect to the leader at {}", address, e);
     }
   }
 
@@ -209,7 +203,9 @@ final class LastingLink implements Link {
     listeners.forEach(Listener::reconnected);
   }
 
-  /** What was asked of it is still answered. */
+  /**
+ * Closes the old connection after the request timeout, so that pending replies still arrive.
+ */
   private void leave(JnatsLink old) {
     left.add(old);
     try {
@@ -273,7 +269,7 @@ final class LastingLink implements Link {
   public boolean connected() {
     boolean connected = newest.connected();
     if (!connected) {
-      // There may have been no thread when it was needed.
+      // An earlier reconnect may have failed to get a thread.
       workIfNeeded();
     }
     return connected;
@@ -308,7 +304,9 @@ final class LastingLink implements Link {
     threads.shutdownNow();
   }
 
-  /** Hears of one link and tells whoever listens to this one, as long as it is the newest. */
+  /**
+ * Forwards the events of one connection. Reconnects count only while it is the current one.
+ */
   private final class Follower implements Listener {
     private final JnatsLink of;
 

@@ -10,8 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Threads for the NATS client library, which go when there is nothing to do. Where none can be made
- * they refuse, which the library expects; an error would end its reading and writing for good.
+ * A pool for jnats whose threads exit when idle. If a thread cannot be created it rejects the task, which jnats handles; an {@code Error} would stop its I/O permanently.
  */
 final class LibraryThreads extends ThreadPoolExecutor {
   private static final long IDLE_SECONDS = 60;
@@ -20,17 +19,21 @@ final class LibraryThreads extends ThreadPoolExecutor {
     super(core, most, IDLE_SECONDS, TimeUnit.SECONDS, queue, factory);
   }
 
-  /** As many as are needed. */
+  /**
+ * Creates a pool that grows on demand.
+ */
   static LibraryThreads many(String name) {
     return many(daemons(name));
   }
 
-  /** As many as are needed, of {@code factory}. */
+  
   static LibraryThreads many(ThreadFactory factory) {
     return new LibraryThreads(0, Integer.MAX_VALUE, new SynchronousQueue<>(), factory);
   }
 
-  /** One, which runs one task after another. Nobody has to end it. */
+  /**
+ * Creates a single-thread executor that needs no shutdown.
+ */
   static LibraryThreads one(String name) {
     var one = new LibraryThreads(1, 1, new LinkedBlockingQueue<>(), daemons(name));
     one.allowCoreThreadTimeOut(true);

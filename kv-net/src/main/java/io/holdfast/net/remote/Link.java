@@ -7,78 +7,105 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to a server that comes back by itself: the one seam to the NATS client library.
- * Thread-safe. What it calls back runs on the library's threads and must only hand over.
+ * An automatically reconnecting server connection that hides jnats. Thread-safe. Callbacks run on jnats threads and must not block.
  */
 interface Link extends AutoCloseable {
   /**
-   * Sends a request. The future completes with the first answer; it fails with {@link
-   * NotSentException} when nothing can have left this process, and stays open when no answer comes.
-   */
+ * Sends a request and completes with the first reply. Fails with {@link NotSentException} if nothing was sent. The caller must apply its own timeout.
+ */
   CompletionStage<Incoming> request(Outgoing message);
 
-  /** Sends a message that nobody answers; dropped when there is no connection. */
+  /**
+ * Publishes an empty message, or drops it if disconnected.
+ */
   void publish(String subject);
 
   /**
-   * Hands every message to {@code subject} to {@code receiver}, until closed and across reconnects.
-   */
+ * Subscribes to {@code subject}. The subscription survives reconnects.
+ */
   Subscription subscribe(String subject, Consumer<Incoming> receiver);
 
-  /** A fresh subject that only this connection listens to. */
+  /**
+ * Returns a new unique inbox subject.
+ */
   String inbox();
 
-  /** Hears of connections made and errors told from now on. */
+  /**
+ * Registers a listener for future connection events.
+ */
   void listen(Listener listener);
 
   /**
-   * An answer is missing: finds out whether the server hangs, and leaves it for another one if so
-   * and there is one.
-   */
+ * Starts a health check after a missed reply, and fails over if the server is unresponsive.
+ */
   void checkServer();
 
-  /** Whether there is a connection now. */
+  
   boolean connected();
 
-  /** Why there is no connection, for people; for when there is none. */
+  /**
+ * Explains why the transport is disconnected, for error messages.
+ */
   String absence();
 
-  /** Largest message that the server takes, in bytes. */
+  /**
+ * Returns the server's maximum message size, in bytes.
+ */
   long maxPayload();
 
-  /** The version that the server told when it was connected to last. */
+  /**
+ * Returns the version of the most recently connected server.
+ */
   String serverVersion();
 
-  /** The servers, for messages to people. */
+  /**
+ * Returns the server URLs without credentials, for error messages.
+ */
   String url();
 
   @Override
   void close();
 
-  /** What happens to the connection. */
+  /**
+ * Receives connection events.
+ */
   interface Listener {
-    /** There is a connection again; what was in flight before may be lost. */
+    /**
+ * Called after a reconnect. Requests that were in flight may have been lost.
+ */
     void reconnected();
 
-    /** The server refused an action with {@code text}. */
+    /**
+ * Called when the server sends {@code -ERR}.
+ */
     void refused(String text);
 
-    /** The server has told which nodes there are, which may mean that another one leads. */
+    /**
+ * Called when the server advertises the cluster's nodes, which may indicate a new leader.
+ */
     default void toldOfNodes() {}
 
-    /** The connection has ended for good; {@link #close} was called, or a server took no login. */
+    /**
+ * Called when the connection closes permanently, after {@link #close} or a rejected login.
+ */
     default void ended() {}
   }
 
-  /** A running subscription. */
+  /**
+ * An active subscription.
+ */
   interface Subscription {
-    /** Ends it; at most a message under way is still handed over. */
+    /**
+ * Unsubscribes. A message that is being dispatched may still be delivered.
+ */
     void close();
   }
 
-  /** A message to send; header names and values alternate. */
+  /**
+ * A message to send. {@code headers} alternates names and values.
+ */
   record Outgoing(String subject, List<String> headers, Bytes payload) {
-    /** Copies the list. */
+    
     public Outgoing {
       headers = List.copyOf(headers);
     }
@@ -89,13 +116,12 @@ interface Link extends AutoCloseable {
   }
 
   /**
-   * A message that came.
-   *
-   * @param replyTo empty when it names none
-   * @param status 0 when it is not a status message
-   * @param statusText empty when there is none
-   * @param headers names and values alternate
-   */
+ * A received message.
+ * @param replyTo the reply subject, or empty
+ * @param status the status code, or 0 for an ordinary message
+ * @param statusText the status description, or empty
+ * @param headers alternating names and values
+ */
   record Incoming(
       String subject,
       String replyTo,
@@ -103,22 +129,26 @@ interface Link extends AutoCloseable {
       String statusText,
       List<String> headers,
       Bytes payload) {
-    /** Copies the list. */
+    
     public Incoming {
       headers = List.copyOf(headers);
     }
 
-    /** A plain message. */
+    /**
+ * Creates a message that has only a payload.
+ */
     static Incoming of(Bytes payload) {
       return new Incoming("", "", 0, "", List.of(), payload);
     }
 
-    /** Whether nobody serves the subject. */
+    
     boolean noResponders() {
       return status == 503;
     }
 
-    /** The last value of a header; null when there is none. */
+    /**
+ * Returns the last value of a header, or null.
+ */
     @Nullable String header(String name) {
       for (int i = headers.size() - 2; i >= 0; i -= 2) {
         if (headers.get(i).equals(name)) {
@@ -129,7 +159,9 @@ interface Link extends AutoCloseable {
     }
   }
 
-  /** Nothing has left this process: trying again is safe. */
+  /**
+ * Signals that a request was not sent and is safe to retry.
+ */
   final class NotSentException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -8,11 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is handed to one receiver, whichever link there is.
- *
- * <p>Thread-safe: all is guarded by this object. The newest link is asked for under the same lock,
- * so that of two who call {@link #follow} while it changes the later one cannot go back to the old
- * one, and nobody subscribes twice.
+ * A subscription that moves to the current connection when that is replaced. <p>Thread-safe. The current connection is read under this object's lock, so concurrent calls of {@link #follow} cannot subscribe twice or return to an old connection.
  */
 final class Listening implements Subscription {
   private final Supplier<Link> newest;
@@ -28,7 +24,9 @@ final class Listening implements Subscription {
     this.receiver = receiver;
   }
 
-  /** Listens at the newest link, and no longer at another one. */
+  /**
+ * Moves the subscription to the current connection.
+ */
   synchronized void follow() {
     Link now = newest.get();
     if (closed || now == link) {
@@ -39,7 +37,7 @@ final class Listening implements Subscription {
       there = now.subscribe(subject, receiver);
       link = now;
     } catch (UnavailableException ended) {
-      // There will be a newer one.
+      // The connection has closed; this method runs again for its replacement.
     }
   }
 

@@ -6,8 +6,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 
 /**
- * The monotonic clock as instants from an arbitrary origin, so that no clock jump moves the circuit
- * breaker.
+ * Adapts the monotonic clock to {@code java.time}, so that wall clock changes do not affect the circuit breaker.
  */
 final class MonotonicInstants extends java.time.Clock {
   private final Clock clock;

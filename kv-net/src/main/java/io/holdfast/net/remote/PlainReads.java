@@ -17,9 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads from a plain NATS server, asked of the stream's leader ({@code STREAM.MSG.GET}), which is
- * as fresh as such a server gets; weaker consistency asks the same. Listings come through a
- * consumer. Thread-safe: holds nothing that changes.
+ * Reads from a standard NATS server. All consistency levels use {@code STREAM.MSG.GET}, which goes to the stream leader and is the freshest read available. Listings use a consumer. Thread-safe.
  */
 final class PlainReads implements Reads {
   private static final int NO_MESSAGE = 10037;
@@ -74,7 +72,7 @@ final class PlainReads implements Reads {
     try {
       time = Instant.parse(message.text("time"));
     } catch (DateTimeParseException e) {
-      throw message.wrong("time", "a time in RFC 3339");
+      throw message.wrong("time", "an RFC 3339 timestamp");
     }
     return StoredMessage.entry(
         bucket,

@@ -23,11 +23,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes to a plain NATS server: publishes with the headers that its KV clients use, plus a message
- * id, so that a repeated one is recognised. Such a server may check a condition before the id; then
- * the entry tells whose write it is, and where it does not, the outcome is unknown (guarantee G5).
- * Nobody serves the keys of a bucket that is gone, nor those of one between two leaders: the stream
- * API tells which it is. Thread-safe: the request numbers are.
+ * Writes to a standard NATS server with the usual KV headers and a message id for deduplication. Thread-safe. <p>The server may check a retry's condition before its id. The client then reads the entry to see whether its own write succeeded, and otherwise reports an unknown outcome (guarantee G5). "No responders" means a deleted bucket or a leader election; the stream API distinguishes the two.
  */
 final class PlainWrites implements Writes {
   private static final String MESSAGE_ID = "Nats-Msg-Id";
@@ -61,7 +57,7 @@ final class PlainWrites implements Writes {
           new InvalidArgumentException(
               "put "
                   + Subject.key(bucket, put.key())
-                  + ": a plain NATS server knows no keys owned by a lease; use a Holdfast server"));
+                  + ": a plain NATS server does not support keys owned by a lease; use a Holdfast server"));
     }
     if (operation.ttl().nanos() != 0) {
       try {
@@ -83,13 +79,12 @@ final class PlainWrites implements Writes {
         new InvalidArgumentException(
             "bucket '"
                 + bucket
-                + "': a plain NATS server knows no transactions; use a Holdfast server"));
+                + "': a plain NATS server does not support transactions; use a Holdfast server"));
   }
 
   /**
-   * Creates over nothing, or over the marker at {@code expected}; a marker in the way is tried over
-   * next.
-   */
+ * Creates a key whose last revision is {@code expected}, or 0 for none. Retries if it finds a delete marker.
+ */
   private CompletionStage<Long> create(
       String bucket, Operation operation, long expected, int rounds) {
     return publish(bucket, operation, expected)
@@ -119,7 +114,9 @@ final class PlainWrites implements Writes {
             });
   }
 
-  /** Publishes on condition that the key is at {@code expected}; -1: whatever is there. */
+  /**
+ * Publishes if the key is at revision {@code expected}, or unconditionally if that is -1.
+ */
   private CompletionStage<Long> publish(String bucket, Operation operation, long expected) {
     MessageId.Request number = numbers.next();
     String id = number.client() + "-" + number.sequence();
@@ -152,9 +149,8 @@ final class PlainWrites implements Writes {
   }
 
   /**
-   * Whether it keeps a lock that its writer holds (guarantee G35): there is no time to live per key
-   * to tell by, only the header that {@code docs/lock-protocol.md} gives it.
-   */
+ * Returns whether the write renews a held lock (guarantee G35). Without per-key TTLs, only the header defined in {@code docs/lock-protocol.md} identifies a renewal.
+ */
   private static boolean renewsALock(Operation operation) {
     return operation
         .headers()
@@ -164,8 +160,8 @@ final class PlainWrites implements Writes {
   }
 
   /**
-   * A repeated write was refused for its condition: was it the first attempt that moved the key?
-   */
+ * Determines whether a retry failed its condition because an earlier attempt succeeded.
+ */
   private CompletionStage<Long> resolve(Subject about, String id) {
     return reads
         .newest(about.bucket(), about.key(), Consistency.LINEARIZABLE)
@@ -178,8 +174,7 @@ final class PlainWrites implements Writes {
                           new IndeterminateException(
                               "write "
                                   + about
-                                  + ": an answer was lost and the key has moved on, perhaps by this write; read it"
-                                  + " back before deciding"))
+                                  + ": a reply was lost and the key has since changed, so the write may have been applied; read the key before retrying"))
                   .revision();
             });
   }
@@ -197,7 +192,7 @@ final class PlainWrites implements Writes {
       headers.addAll(List.of("Nats-Expected-Last-Subject-Sequence", Long.toString(expected)));
     }
     if (operation.ttl().isFinite()) {
-      // Whole seconds, rounded up: nothing may expire early.
+      // Round up to whole seconds, so that nothing expires early.
       headers.addAll(List.of("Nats-TTL", (operation.ttl().nanos() - 1) / 1_000_000_000L + 1 + "s"));
     } else if (operation.ttl().nanos() < 0) {
       headers.addAll(List.of("Nats-TTL", "never"));

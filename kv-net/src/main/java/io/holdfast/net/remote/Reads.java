@@ -9,18 +9,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** How reads reach a kind of server. Thread-safe. */
+/**
+ * The read operations, implemented once per server type. Thread-safe.
+ */
 interface Reads {
-  /** The newest entry of a key, marker or not. */
+  /**
+ * Reads a key's latest entry, which may be a marker.
+ */
   CompletionStage<Optional<Entry>> newest(String bucket, String key, Consistency consistency);
 
-  /** The entry of a key at a revision, marker or not. */
+  /**
+ * Reads a key's entry at a revision, which may be a marker.
+ */
   CompletionStage<Optional<Entry>> at(String bucket, String key, long revision);
 
-  /** The newest live entries that match, in revision order. */
+  /**
+ * Lists the current entries of matching keys, in revision order.
+ */
   CompletionStage<Listing<Entry>> list(String bucket, List<String> filters, boolean values);
 
-  /** Everything kept of a key, oldest first. */
+  /**
+ * Reads a key's retained entries, oldest first.
+ */
   CompletionStage<Listing<Entry>> history(String bucket, String key);
 
   /** Reads ranges. A server without an index lists all matching keys. */

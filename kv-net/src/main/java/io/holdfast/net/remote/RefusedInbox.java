@@ -13,16 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects anew when a server says that it refuses the subscription to which answers come, as after
- * a mistake in its permissions. A NATS server keeps such a connection, and the library subscribes
- * once for each: every answer would be waited for in vain, also after the mistake is mended.
- *
- * <p>Thread-safe: who has set {@code waiting} is alone with the pauses.
+ * Reconnects when the server denies the subscription for replies. The server keeps such a connection open and jnats subscribes only once, so every request would time out even after the permissions are fixed. <p>Thread-safe. Only the thread that set {@code waiting} uses the backoff.
  */
 final class RefusedInbox implements Link.Listener {
   private static final Logger log = LoggerFactory.getLogger(RefusedInbox.class);
 
-  /** The wildcard tells it from the inbox of a watch. */
+  /**
+ * The wildcard distinguishes the reply inbox from a watch's inbox.
+ */
   private static final Pattern REFUSAL =
       Pattern.compile("Permissions Violation for Subscription to \"_INBOX\\.[^\"]*\\.\\*\"");
 
@@ -36,10 +34,8 @@ final class RefusedInbox implements Link.Listener {
   private long triedNanos = System.nanoTime();
 
   /**
-   * For what the server says on {@code connection}.
-   *
-   * @param threads one is held from a refusal until there is a new connection
-   */
+ * Creates the listener, which occupies one of {@code threads} while reconnecting.
+ */
   RefusedInbox(Connection connection, ExecutorService threads) {
     this.connection = connection;
     this.threads = threads;
@@ -59,7 +55,7 @@ final class RefusedInbox implements Link.Listener {
         threads.execute(this::connectAnew);
       } catch (RejectedExecutionException none) {
         waiting.set(false);
-        log.debug("The connection is closed, or there is no thread to make it anew", none);
+        log.debug("Cannot reconnect: the client is closed or no thread is available", none);
       }
     }
   }
@@ -71,13 +67,13 @@ final class RefusedInbox implements Link.Listener {
       }
       Thread.sleep(pauses.next().toMillis());
       triedNanos = System.nanoTime();
-      // Before the new connection, on which the server may refuse again.
+      // Clear the flag first, because the new connection may be denied too.
       waiting.set(false);
       ForcedReconnect.of(connection);
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
-      log.debug("The connection could not be made anew", e);
+      log.debug("Failed to reconnect after the reply subscription was denied", e);
     }
   }
 }

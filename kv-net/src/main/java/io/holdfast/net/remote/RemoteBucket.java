@@ -24,7 +24,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** One bucket of a remote store. Thread-safe: holds nothing that changes. */
+/**
+ * A bucket of a remote store. Thread-safe.
+ */
 final class RemoteBucket implements Bucket {
   private final String name;
   private final Reads reads;
@@ -35,11 +37,10 @@ final class RemoteBucket implements Bucket {
   private final Executor told;
 
   /**
-   * A bucket.
-   *
-   * @param direct how a caller that never blocks reaches it; null: like any other
-   * @param told where the listeners of watches are called
-   */
+ * Creates a bucket handle.
+ * @param direct the operations for non-blocking callers, or null to use the ordinary ones
+ * @param told runs watch listeners
+ */
   RemoteBucket(
       String name,
       Reads reads,
@@ -57,7 +58,9 @@ final class RemoteBucket implements Bucket {
     this.told = told;
   }
 
-  /** Reads and writes that are answered on the thread that brings the answer. */
+  /**
+ * Operations that complete on the thread that receives the reply.
+ */
   record Direct(Reads reads, Writes writes) {}
 
   @Override
@@ -175,9 +178,8 @@ final class RemoteBucket implements Bucket {
   }
 
   /**
-   * Makes a write once every watch for updates that was started before knows where it begins, so
-   * that it shows what its own client writes next.
-   */
+ * Delays the write until earlier updates-only watches know their start revision, so that they see it.
+ */
   private CompletionStage<Long> write(Operation operation, @Nullable Condition expectation) {
     ApplicationHeaders.check(CommandRules.check(operation));
     CompletionStage<Void> positioned = watches.positioned();

@@ -23,8 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The cluster that a server is one node of, over a connection of its own. Thread-safe. Changes are
- * never sent twice: one whose answer is lost fails as indeterminate, and {@link #status} tells.
+ * Administers a Holdfast cluster over a dedicated connection. Thread-safe. <p>A change whose reply is lost is not retried. It fails with {@link IndeterminateException}; call {@link #status} to see whether it was applied.
  */
 public final class RemoteCluster implements ClusterControl, AutoCloseable {
   private final Link link;
@@ -36,13 +35,14 @@ public final class RemoteCluster implements ClusterControl, AutoCloseable {
   }
 
   /**
-   * Connects. Waits, at most for the connect time-out.
-   *
-   * @param scheduler where outcomes are told; stays the caller's to close
-   * @throws io.holdfast.kv.UnavailableException when no server answers
-   * @throws io.holdfast.kv.UnauthorisedException when it refuses the credentials
-   * @throws InterruptedException when the caller is interrupted; nothing stays open then
-   */
+ * Connects to a cluster node, waiting up to the connect timeout for each server.
+ * @param options the servers and connection settings
+ * @param scheduler runs callbacks and timeouts; the caller must close it
+ * @return the connected client
+ * @throws io.holdfast.kv.UnavailableException if no server is reachable
+ * @throws io.holdfast.kv.UnauthorisedException if the credentials are rejected
+ * @throws InterruptedException if interrupted; no connection is left open
+ */
   public static RemoteCluster connect(RemoteOptions options, Scheduler scheduler)
       throws InterruptedException {
     Link link = LastingLink.connect(options);
@@ -54,7 +54,7 @@ public final class RemoteCluster implements ClusterControl, AutoCloseable {
   @Override
   public CompletableFuture<ClusterStatus> status() {
     var message = new Outgoing(ClusterVerb.STATUS.subject(), body(fields -> {}));
-    return make(Call.read("ask how the cluster is", message)).thenApply(ClusterReply::status);
+    return make(Call.read("get cluster status", message)).thenApply(ClusterReply::status);
   }
 
   @Override
@@ -73,7 +73,7 @@ public final class RemoteCluster implements ClusterControl, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> transfer(String name) {
-    return change(ClusterVerb.TRANSFER, name, "hand the lead to").thenApply(done -> null);
+    return change(ClusterVerb.TRANSFER, name, "transfer leadership to").thenApply(done -> null);
   }
 
   @Override
@@ -106,7 +106,7 @@ public final class RemoteCluster implements ClusterControl, AutoCloseable {
   private static JsonFields result(Reply reply) {
     if (reply.unserved()) {
       throw new NotFoundException(
-          "this server is no node of a cluster, or a release that cannot be asked about it");
+          "this server is not a cluster node, or its version does not support cluster requests");
     }
     reply
         .error()

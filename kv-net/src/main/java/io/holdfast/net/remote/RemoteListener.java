@@ -3,34 +3,44 @@ package io.holdfast.net.remote;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears of a store's calls over the network and its watches, for meters. Thread-safe; called on the
- * way of every call, so a method must be quick and must not throw.
+ * Receives request and watch events for metrics. Implementations must be thread-safe and fast, and must not throw.
  */
 interface RemoteListener {
-  /** Hears nothing, and costs nothing. */
+  /**
+ * A listener that ignores all events.
+ */
   RemoteListener NONE = new RemoteListener() {};
 
-  /** The store can be used from now on; its parts may be asked until it is closed. */
+  /**
+ * Called when the store is ready. The arguments may be queried until it closes.
+ */
   default void opened(Link link, Requester requester, Watches watches) {}
 
   /**
-   * A call has its outcome.
-   *
-   * @param nanos from the call to the outcome
-   * @param attempts how often it was sent; 0 when never
-   * @param failure null when there is a reply
-   */
+ * Called when a call completes.
+ * @param nanos the duration, including retries
+ * @param attempts the number of attempts sent, possibly 0
+ * @param failure the failure, or null if the server replied
+ */
   default void ended(Call call, long nanos, int attempts, @Nullable Throwable failure) {}
 
-  /** The connection was lost and is there again. */
+  /**
+ * Called when a lost connection has been restored.
+ */
   default void reconnected() {}
 
-  /** A watch begins anew on the server, after what it had delivered. */
+  /**
+ * Called when a watch resumes with a new consumer.
+ */
   default void resumed() {}
 
-  /** A watch fell behind what is kept, and lists again. */
+  /**
+ * Called when a watch reloads its state because history was lost.
+ */
   default void resynced() {}
 
-  /** The store is closed. */
+  /**
+ * Called when the store closes.
+ */
   default void closed() {}
 }

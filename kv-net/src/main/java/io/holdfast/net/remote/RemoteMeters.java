@@ -18,14 +18,17 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of a store over the network, all there from the start, tagged with the connection's
- * name: two stores of one process that share a registry need two names. Thread-safe, as meters are.
+ * The Micrometer meters of a remote store. All are registered at startup and tagged with the connection name, which must be unique within a registry. Thread-safe.
  */
 final class RemoteMeters implements RemoteListener {
-  /** What a call asks for, as its meter is tagged. */
+  /**
+ * The values of the {@code kind} tag.
+ */
   private enum Kind {
     READ,
-    /** May change something on the server, be it only the state of a watch there. */
+    /**
+ * Any request that may change server state, including creating a watch.
+ */
     CHANGE;
 
     static Kind of(Call call) {
@@ -33,14 +36,20 @@ final class RemoteMeters implements RemoteListener {
     }
   }
 
-  /** What became of a call, as its meter is tagged. */
+  /**
+ * The values of the {@code outcome} tag.
+ */
   private enum Ending {
-    /** By the server, be it with a refusal. */
+    /**
+ * The server replied, possibly with an error.
+ */
     ANSWERED,
     OVERLOADED,
     UNAVAILABLE,
     INDETERMINATE,
-    /** The server does not permit it, or it cannot be sent. */
+    /**
+ * The request was not permitted or could not be sent.
+ */
     FAILED;
 
     static Ending of(@Nullable Throwable failure) {
@@ -77,19 +86,19 @@ final class RemoteMeters implements RemoteListener {
         endings.put(
             ending,
             Timer.builder("holdfast.remote.request")
-                .description("Calls to the server, from the call to its outcome, retries included")
+                .description("Duration of requests to the server, including retries")
                 .tags(CONNECTION, connection, "kind", tag(kind), "outcome", tag(ending))
                 .register(registry));
       }
       calls.put(kind, endings);
     }
-    retries = counter("holdfast.remote.retries", "Requests sent again before they were answered");
-    reconnects = counter("holdfast.remote.reconnects", "Times that a lost connection was back");
-    resumes = counter("holdfast.remote.watch.resumes", "Watches that began anew on the server");
+    retries = counter("holdfast.remote.retries", "Request retries");
+    reconnects = counter("holdfast.remote.reconnects", "Successful reconnects");
+    resumes = counter("holdfast.remote.watch.resumes", "Watches resumed with a new consumer");
     resyncs =
         counter(
             "holdfast.remote.watch.resyncs",
-            "Watches that fell behind what is kept and listed again");
+            "Watches that reloaded their state because history was lost");
   }
 
   private static String tag(Enum<?> value) {
@@ -107,23 +116,23 @@ final class RemoteMeters implements RemoteListener {
   public void opened(Link link, Requester requester, Watches watches) {
     gauge(
         "holdfast.remote.connected",
-        "1 while there is a connection",
+        "1 while connected",
         null,
         link,
         each -> each.connected() ? 1 : 0);
     gauge(
         "holdfast.remote.inflight",
-        "Calls that have no outcome yet",
+        "Requests in flight",
         "requests",
         requester,
         Requester::inFlight);
     gauge(
         "holdfast.remote.breaker.open",
-        "1 while calls fail at once, since the server has not answered lately",
+        "1 while the circuit breaker is open",
         null,
         requester,
         each -> each.isRefusing() ? 1 : 0);
-    gauge("holdfast.remote.watch.open", "Watches that run", null, watches, Watches::open);
+    gauge("holdfast.remote.watch.open", "Open watches", null, watches, Watches::open);
   }
 
   private <T> void gauge(

@@ -14,17 +14,17 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to reach a server and how patient to be. Immutable; made by {@link #to}. Never prints its
- * credentials.
+ * The connection, timeout and retry settings of a {@link RemoteStore}. Create them with {@link #to}. Immutable. {@code toString} omits credentials.
  */
 public final class RemoteOptions {
   /**
-   * The longest request time-out: a server remembers the answers to our requests for 2 minutes
-   * (guarantee G5), and a retry after that might be done twice.
-   */
+ * The maximum request timeout. Servers deduplicate requests for 2 minutes (guarantee G5), so a later retry could be applied twice.
+ */
   public static final Duration LONGEST_REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
-  /** Of any other time here; a longer one is a mistake in a unit. */
+  /**
+ * The limit for all other durations. A larger value probably has the wrong unit.
+ */
   private static final Duration LONGEST_TIME = Duration.ofHours(1);
 
   private final Builder set;
@@ -34,20 +34,22 @@ public final class RemoteOptions {
   }
 
   /**
-   * Starts options for the servers at {@code urls}, such as {@code nats://127.0.0.1:4222}; several
-   * are members of one cluster, tried in random order.
-   *
-   * @throws InvalidArgumentException when there is none, or one that is no URL of a server
-   */
+ * Creates a builder for the given servers.
+ * @param urls one or more nodes of the same cluster, such as {@code nats://127.0.0.1:4222}; they are tried in random order
+ * @return a builder with default settings
+ * @throws InvalidArgumentException if there is no URL or one is malformed
+ */
   public static Builder to(String... urls) {
     if (urls.length == 0) {
       throw new InvalidArgumentException(
-          "no server named: give at least one URL such as nats://127.0.0.1:4222");
+          "no server specified: give at least one URL such as nats://127.0.0.1:4222");
     }
     return new Builder(Arrays.stream(urls).map(ServerUrl::of).toList());
   }
 
-  /** The servers, as they were given. */
+  /**
+ * {@return the server URLs as given, including any credentials}
+ */
   public List<String> urls() {
     return set.servers.stream().map(ServerUrl::text).toList();
   }
@@ -56,96 +58,110 @@ public final class RemoteOptions {
     return set.servers;
   }
 
-  /** The servers in one text, without the credentials that their URLs may carry. */
+  /**
+ * Returns the comma-separated URLs with credentials masked.
+ */
   String shownUrls() {
     return String.join(",", set.servers.stream().map(ServerUrl::toString).toList());
   }
 
-  /** The name that servers show for this connection. */
+  /**
+ * {@return the connection name reported to servers}
+ */
   public String connectionName() {
     return set.connectionName;
   }
 
-  /** Where callbacks run and delays are counted; empty: the store makes its own and closes it. */
+  /**
+ * {@return the scheduler for callbacks and timers, or empty if the store creates its own}
+ */
   public Optional<Scheduler> scheduler() {
     return Optional.ofNullable(set.scheduler);
   }
 
   /**
-   * Longest time from a call to its outcome, retries included; at most {@link
-   * #LONGEST_REQUEST_TIMEOUT}.
-   */
+ * {@return the timeout of a call, including retries}
+ */
   public Duration requestTimeout() {
     return set.requestTimeout;
   }
 
   /**
-   * Longest wait for one answer before the request is sent again, where that is safe; one longer
-   * than the request time-out means a single attempt. A server that misses it is pinged, and left
-   * for another one when nothing comes from it for 1.5 s more.
-   */
+ * {@return how long to wait for a reply before retrying}
+ */
   public Duration attemptTimeout() {
     return set.attemptTimeout;
   }
 
-  /** Longest time for the first connection. */
+  /**
+ * {@return the timeout for connecting to a server}
+ */
   public Duration connectTimeout() {
     return set.connectTimeout;
   }
 
   /**
-   * Pause before the first retry or reconnect, at least 10 ms; it doubles from then on. Each pause
-   * is chosen at random between half and one and a half of that, so that clients that lost a server
-   * together do not come back together.
-   */
+ * {@return the delay before the first retry or reconnect}
+ */
   public Duration firstBackoff() {
     return set.firstBackoff;
   }
 
-  /** Longest pause between retries or reconnects. */
+  /**
+ * {@return the maximum delay between retries or reconnects}
+ */
   public Duration longestBackoff() {
     return set.longestBackoff;
   }
 
   /**
-   * Most requests in flight; further ones are refused, renewals and releases excepted (guarantee
-   * G35).
-   */
+ * {@return the maximum number of concurrent requests}
+ */
   public int maxInFlight() {
     return set.maxInFlight;
   }
 
-  /** When the circuit breaker opens. */
+  /**
+ * {@return the circuit breaker settings}
+ */
   public BreakerOptions breaker() {
     return set.breaker;
   }
 
   /**
-   * How often the server shows that a watch is alive; silence for two and a half of them counts as
-   * dead (guarantee G23).
-   */
+ * {@return the interval of heartbeats on an idle watch}
+ */
   public Duration watchHeartbeat() {
     return set.watchHeartbeat;
   }
 
-  /** Whether the connection is to be with the node that leads, see {@link Builder#preferLeader}. */
+  /**
+ * {@return whether the client connects to the Raft leader}
+ * @see Builder#preferLeader
+ */
   public boolean prefersLeader() {
     return set.preferLeader;
   }
 
-  /** Who is to hear of the connection; a new one at each call. */
+  /**
+ * Creates the metrics listener for one connection.
+ */
   RemoteListener listener() {
     var registry = set.meters;
     return registry == null ? RemoteListener.NONE : new RemoteMeters(registry, set.connectionName);
   }
 
-  /** What was set, or else what the first URL that has credentials says. */
+  /**
+ * Returns the configured credentials, or else those of the first URL that has any.
+ */
   Optional<ClientLogin> login() {
     return Optional.ofNullable(set.login)
         .or(() -> set.servers.stream().flatMap(server -> server.login().stream()).findFirst());
   }
 
-  /** How to encrypt, by what was set or by the URLs; empty: in clear. */
+  /**
+ * Returns the configured TLS context, the default one if a URL requires TLS, or empty.
+ */
   Optional<SSLContext> tls() {
     SSLContext context = set.tls;
     return context == null && set.servers.stream().anyMatch(ServerUrl::encrypted)
@@ -153,7 +169,7 @@ public final class RemoteOptions {
         : Optional.ofNullable(context);
   }
 
-  /** Whether TLS begins before the server's greeting. */
+  
   boolean tlsFirst() {
     return set.tlsFirst;
   }
@@ -164,31 +180,32 @@ public final class RemoteOptions {
   }
 
   /**
-   * When calls fail at once instead of waiting for a server that does not answer.
-   *
-   * <p>Renewals, releases and the upkeep of watches pass it (guarantee G35), and an answer that
-   * refuses is an answer.
-   *
-   * @param window newest calls that are looked at, 1 to {@link #WIDEST_WINDOW}
-   * @param failurePercent share of them without an answer at which the breaker opens, 1 to 100
-   * @param openFor how long it then refuses calls before it lets up to three through again, by
-   *     which it closes or opens anew; positive, at most an hour
-   */
+ * The settings of the circuit breaker, which fails calls immediately while the server is unresponsive. <p>Lease renewals, lock releases and watch maintenance bypass it (guarantee G35). A reply that rejects a request does not count as a failure.
+ * @param window the number of recent calls to evaluate, 1 to {@link #WIDEST_WINDOW}
+ * @param failurePercent the percentage of unanswered calls that opens the breaker, 1 to 100
+ * @param openFor how long the breaker stays open before allowing up to three trial calls; positive and at most one hour
+ */
   public record BreakerOptions(int window, int failurePercent, Duration openFor) {
-    /** The widest window, in calls. */
+    /**
+ * The maximum window size, in calls.
+ */
     public static final int WIDEST_WINDOW = 10_000;
 
-    /** Half of 20 calls; two seconds. */
+    /**
+ * The default: opens for two seconds when half of the last 20 calls were unanswered.
+ */
     public static final BreakerOptions DEFAULT = new BreakerOptions(20, 50, Duration.ofSeconds(2));
 
-    /** Checks the ranges. */
+    /**
+ * Validates the settings.
+ * @throws InvalidArgumentException if a value is out of range
+ */
     public BreakerOptions {
       boolean counts =
           window >= 1 && window <= WIDEST_WINDOW && failurePercent >= 1 && failurePercent <= 100;
       if (!counts || !positive(openFor) || openFor.compareTo(LONGEST_TIME) > 0) {
         throw new InvalidArgumentException(
-            "circuit breaker needs a window of 1 to 10000 calls, 1 to 100 percent and a positive"
-                + " time of at most an hour, got "
+            "circuit breaker needs a window of 1 to 10000 calls, 1 to 100 percent and a positive time of at most an hour, got "
                 + window
                 + ", "
                 + failurePercent
@@ -202,7 +219,9 @@ public final class RemoteOptions {
     return !duration.isNegative() && !duration.isZero();
   }
 
-  /** Collects options. Not thread-safe. */
+  /**
+ * A builder of {@link RemoteOptions}. Not thread-safe.
+ */
   public static final class Builder implements Cloneable {
     private final List<ServerUrl> servers;
     private String connectionName = "holdfast";
@@ -225,59 +244,78 @@ public final class RemoteOptions {
       this.servers = servers;
     }
 
-    /** See {@link RemoteOptions#connectionName}. */
+    /**
+ * Sets the name used for this connection on the server, in thread names and in metrics.
+ * @param name the name; the default is {@code holdfast}
+ * @return this builder
+ */
     public Builder connectionName(String name) {
       connectionName = name;
       return this;
     }
 
-    /** See {@link RemoteOptions#scheduler}; it stays the caller's to close. */
+    /**
+ * Sets the scheduler for callbacks and timers. By default the store creates and closes its own.
+ * @param callers the scheduler, which the caller must close after the store
+ * @return this builder
+ */
     public Builder scheduler(Scheduler callers) {
       scheduler = callers;
       return this;
     }
 
     /**
-     * See {@link RemoteOptions#requestTimeout}.
-     *
-     * @throws InvalidArgumentException when it is not positive or too long
-     */
+ * Sets the timeout of a call, including retries.
+ * @param limit the timeout; the default is 5 seconds
+ * @return this builder
+ * @throws InvalidArgumentException if it is not positive or exceeds {@link RemoteOptions#LONGEST_REQUEST_TIMEOUT}
+ */
     public Builder requestTimeout(Duration limit) {
       if (limit.compareTo(LONGEST_REQUEST_TIMEOUT) > 0) {
         throw new InvalidArgumentException(
-            "request time-out must be at most "
+            "request timeout must be at most "
                 + DurationText.of(LONGEST_REQUEST_TIMEOUT)
                 + ", got "
                 + DurationText.of(limit)
-                + ": the server forgets the answers to older requests, so that a retry could be"
-                + " done twice; call again after a time-out instead");
+                + ": the server deduplicates requests for a limited time, so a later retry could be applied twice");
       }
-      requestTimeout = checked("request time-out", limit);
-      return this;
-    }
-
-    /** See {@link RemoteOptions#attemptTimeout}. */
-    public Builder attemptTimeout(Duration limit) {
-      attemptTimeout = checked("attempt time-out", limit);
-      return this;
-    }
-
-    /** See {@link RemoteOptions#connectTimeout}. */
-    public Builder connectTimeout(Duration limit) {
-      connectTimeout = checked("connect time-out", limit);
+      requestTimeout = checked("request timeout", limit);
       return this;
     }
 
     /**
-     * See {@link RemoteOptions#firstBackoff} and {@link RemoteOptions#longestBackoff}.
-     *
-     * @throws InvalidArgumentException when one is not positive or above an hour, or the first is
-     *     the longer
-     */
+ * Sets how long to wait for a reply before resending a request that is safe to retry. A value above the request timeout disables resending. After this timeout the client also pings the server, and fails over if it receives nothing for another 1.5 seconds.
+ * @param limit the timeout; the default is 1.5 seconds
+ * @return this builder
+ * @throws InvalidArgumentException if it is not positive or exceeds one hour
+ */
+    public Builder attemptTimeout(Duration limit) {
+      attemptTimeout = checked("attempt timeout", limit);
+      return this;
+    }
+
+    /**
+ * Sets the timeout for connecting to a server.
+ * @param limit the timeout; the default is 5 seconds
+ * @return this builder
+ * @throws InvalidArgumentException if it is not positive or exceeds one hour
+ */
+    public Builder connectTimeout(Duration limit) {
+      connectTimeout = checked("connect timeout", limit);
+      return this;
+    }
+
+    /**
+ * Sets the backoff for retries and reconnects. The delay doubles after each attempt and varies randomly by up to 50%, so that clients do not reconnect all at once.
+ * @param first the initial delay, raised to at least 10 ms; the default is 50 ms
+ * @param longest the maximum delay; the default is 2 seconds
+ * @return this builder
+ * @throws InvalidArgumentException if a delay is not positive or exceeds one hour, or {@code first} exceeds {@code longest}
+ */
     public Builder backoff(Duration first, Duration longest) {
       if (first.compareTo(longest) > 0) {
         throw new InvalidArgumentException(
-            "first backoff must be at most the longest, "
+            "first backoff must not exceed the longest backoff of "
                 + DurationText.of(longest)
                 + ", got "
                 + DurationText.of(first));
@@ -287,7 +325,12 @@ public final class RemoteOptions {
       return this;
     }
 
-    /** See {@link RemoteOptions#maxInFlight}. */
+    /**
+ * Limits concurrent requests. Further calls fail with {@link io.holdfast.kv.OverloadedException}, except for lease renewals and lock releases (guarantee G35).
+ * @param requests the limit; the default is 4096
+ * @return this builder
+ * @throws InvalidArgumentException if it is less than 1
+ */
     public Builder maxInFlight(int requests) {
       if (requests < 1) {
         throw new InvalidArgumentException(
@@ -297,13 +340,22 @@ public final class RemoteOptions {
       return this;
     }
 
-    /** See {@link RemoteOptions#breaker}. */
+    /**
+ * Configures the circuit breaker.
+ * @param options the settings; the default is {@link BreakerOptions#DEFAULT}
+ * @return this builder
+ */
     public Builder breaker(BreakerOptions options) {
       breaker = options;
       return this;
     }
 
-    /** See {@link RemoteOptions#watchHeartbeat}; at least 100 ms, at most an hour. */
+    /**
+ * Sets the interval of heartbeats on an idle watch. A watch that receives nothing for 2.5 intervals is restarted (guarantee G23).
+ * @param interval the interval; the default is 2 seconds
+ * @return this builder
+ * @throws InvalidArgumentException if it is less than 100 ms or exceeds one hour
+ */
     public Builder watchHeartbeat(Duration interval) {
       if (interval.compareTo(Duration.ofMillis(100)) < 0) {
         throw new InvalidArgumentException(
@@ -313,57 +365,65 @@ public final class RemoteOptions {
       return this;
     }
 
-    /** Logs in as {@code user}. */
+    /**
+ * Authenticates with a user name and password.
+ * @param user the user name
+ * @param password the plain-text password
+ * @return this builder
+ */
     public Builder user(String user, String password) {
       login = new ClientLogin.Password(user, password);
       return this;
     }
 
-    /** Logs in with a token. */
+    /**
+ * Authenticates with a token.
+ * @param token the plain-text token
+ * @return this builder
+ */
     public Builder token(String token) {
       login = new ClientLogin.Token(token);
       return this;
     }
 
     /**
-     * Logs in with the nkey whose seed, {@code SU…}, is on a line of {@code file}. When that has
-     * changed, it is read again for the next connection.
-     *
-     * @throws InvalidArgumentException when there is none
-     */
+ * Authenticates with an nkey. If the file changes, the next connection uses the new key.
+ * @param file a file with the seed ({@code SU…}) on a line of its own
+ * @return this builder
+ * @throws InvalidArgumentException if the file is unreadable or has no valid seed
+ */
     public Builder nkey(Path file) {
       login = ClientLogin.Key.ofSeed(file);
       return this;
     }
 
     /**
-     * Logs in with a file of credentials (a JWT and a seed), as NATS servers with an operator want
-     * it; a Holdfast server takes none. When it has changed, it is read again for the next
-     * connection.
-     *
-     * @throws InvalidArgumentException when it cannot be read
-     */
+ * Authenticates with a NATS credentials file, for NATS servers in operator mode. Holdfast servers do not accept these credentials. If the file changes, the next connection reloads it.
+ * @param file a file with a user JWT and a seed
+ * @return this builder
+ * @throws InvalidArgumentException if the file is unreadable or malformed
+ */
     public Builder credentials(Path file) {
       login = ClientLogin.Key.ofCredentials(file);
       return this;
     }
 
     /**
-     * Uses TLS with the keys and trust of {@code context}, which has to check the server's name
-     * itself.
-     */
+ * Enables TLS with a custom context.
+ * @param context the context, which must verify the server's host name itself
+ * @return this builder
+ */
     public Builder tls(SSLContext context) {
       tls = context;
       return this;
     }
 
     /**
-     * Uses TLS with these files, and checks the server's name. When they have changed, they are
-     * read again for the next connection. Without it a URL that begins with {@code tls://} means
-     * {@link ClientTls#SYSTEM}.
-     *
-     * @throws InvalidArgumentException when a file cannot be used
-     */
+ * Enables TLS with host name verification. If the files change, the next connection reloads them. By default, {@code tls://} URLs use {@link ClientTls#SYSTEM}.
+ * @param files the trusted CAs and optional client certificate
+ * @return this builder
+ * @throws InvalidArgumentException if a file is unreadable or invalid
+ */
     public Builder tls(ClientTls files) {
       tls = files.context();
       tlsFirst = files.first();
@@ -371,27 +431,27 @@ public final class RemoteOptions {
     }
 
     /**
-     * Connects to the node of a Holdfast cluster that leads, and follows the lead, as long as that
-     * node can be reached: writes and strong reads there need one way less between machines. For
-     * what waits for one answer after another, such as locks. By default clients spread over all
-     * nodes, which suits many watches better.
-     */
+ * Connects to the Raft leader of a Holdfast cluster whenever it is reachable, and follows leader changes. This saves a network hop on writes and linearizable reads, which helps sequential workloads such as locks. By default clients spread over all nodes, which is better for many watches.
+ * @return this builder
+ */
     public Builder preferLeader() {
       preferLeader = true;
       return this;
     }
 
     /**
-     * Shows calls, connection and watches in {@code registry}, tagged with {@link
-     * RemoteOptions#connectionName}, by which stores that share a registry must differ. Default:
-     * nowhere, at no cost.
-     */
+ * Enables metrics for requests, the connection and watches. Stores that share a registry need different {@linkplain #connectionName connection names}. Metrics are off by default.
+ * @param registry the registry for the meters
+ * @return this builder
+ */
     public Builder meters(MeterRegistry registry) {
       meters = registry;
       return this;
     }
 
-    /** The finished options. */
+    /**
+ * {@return immutable options with the current settings}
+ */
     public RemoteOptions build() {
       return new RemoteOptions(copy());
     }

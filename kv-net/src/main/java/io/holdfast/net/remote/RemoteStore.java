@@ -23,19 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store on a server, reached over the NATS protocol. Thread-safe.
- *
- * <p>On a Holdfast server it is as strong as that server: linearizable, with transactions, owned
- * keys and every write exactly once. On any other NATS server it is what its key/value clients are:
- * puts, creates and updates on a condition, watches; {@link #capabilities} says which, and what is
- * missing is refused by name. What the version of such a server lacks is refused by name, too, but
- * for several filters of a watch, which are then applied here. It counts headers towards the size
- * of a value, and does not tell a watch that history between was dropped.
- *
- * <p>Each call has its outcome within the request time-out. While the server is away calls fail
- * with {@link io.holdfast.kv.UnavailableException}, or {@link
- * io.holdfast.kv.IndeterminateException} for a write whose answer was lost; the connection comes
- * back by itself and watches go on. Callbacks run on the scheduler's threads.
+ * A key/value store client for a Holdfast or NATS server. Thread-safe. <p>With a Holdfast server it provides linearizable operations, transactions, lease-owned keys and exactly-once writes. With a standard NATS server it provides puts, conditional writes and watches; see {@link #capabilities}. An unsupported operation fails with an error that names the missing feature, except that multiple watch filters are applied on the client if necessary. A standard server counts headers toward the value size and does not notify watches of lost history. <p>Every call completes within the request timeout. While the server is unreachable, calls fail with {@link io.holdfast.kv.UnavailableException}, or with {@link io.holdfast.kv.IndeterminateException} if a write's reply was lost. The client reconnects and resumes watches automatically. Callbacks run on the scheduler's threads.
  */
 public final class RemoteStore implements KeyValueStore {
   private final Link link;
@@ -88,13 +76,13 @@ public final class RemoteStore implements KeyValueStore {
   }
 
   /**
-   * Connects and finds out what the server offers. Waits, at most for the connect and the request
-   * time-out.
-   *
-   * @throws io.holdfast.kv.UnavailableException when no server answers
-   * @throws io.holdfast.kv.UnauthorisedException when it refuses the credentials
-   * @throws InterruptedException when the caller is interrupted; nothing stays open then
-   */
+ * Connects to a server and detects its capabilities. Waits up to the connect timeout for each server, plus the request timeout.
+ * @param options the servers and connection settings
+ * @return the store, which the caller must close
+ * @throws io.holdfast.kv.UnavailableException if no server is reachable
+ * @throws io.holdfast.kv.UnauthorisedException if the credentials are rejected
+ * @throws InterruptedException if interrupted; no connection is left open
+ */
   public static KeyValueStore connect(RemoteOptions options) throws InterruptedException {
     Link link = LastingLink.connect(options);
     try {
@@ -105,7 +93,9 @@ public final class RemoteStore implements KeyValueStore {
     }
   }
 
-  /** A store over a link that is already there. */
+  /**
+ * Creates a store on an existing transport.
+ */
   static RemoteStore over(Link link, RemoteOptions options) throws InterruptedException {
     Optional<Scheduler> callers = options.scheduler();
     if (callers.isPresent()) {
@@ -129,13 +119,15 @@ public final class RemoteStore implements KeyValueStore {
         link, requester, scheduler, options, Waiting.on(probe(requester)), closeScheduler);
   }
 
-  /** What the server says about itself; empty when it does not know our extension. */
+  /**
+ * Requests the server's extension info. The result is empty for a standard NATS server.
+ */
   private static CompletionStage<Optional<InfoReply>> probe(Requester requester) {
     return Edge.of(
         requester
             .make(
                 Call.read(
-                    "ask what the server is",
+                    "get server info",
                     new Outgoing(ExtensionSubject.info(), InfoQuestion.BODY)))
             .thenApply(
                 reply ->

@@ -30,14 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A watch over the network: a row of consumers on the server, each of which goes on after the last
- * revision that was delivered (guarantees G20 to G23). A lost delivery, silence for two heartbeats
- * and a half or a new connection ends one consumer and begins the next; lost history or another
- * life of the bucket makes it list again.
- *
- * <p>Confined to its mailbox: messages, answers and timers arrive there as tasks, and the listener
- * is called there. Shared are only the future, {@code closed}, which every call to the listener
- * looks at first, and the position's revision.
+ * A watch built on successive server consumers, each resuming after the last delivered revision (guarantees G20 to G23). A missed delivery, a reconnect or 2.5 heartbeat intervals of silence replace the consumer. Lost history or a recreated bucket triggers a resync. <p>State and listener calls are confined to the mailbox. Only the future, the revision and {@code closed}, which is checked before each listener call, are shared.
  */
 final class RemoteWatch implements Watch {
   private static final Logger log = LoggerFactory.getLogger(RemoteWatch.class);
@@ -60,13 +53,17 @@ final class RemoteWatch implements Watch {
   private int failures;
   private int beginnings;
 
-  /** Whether the server is asked how far its consumer has come. */
+  /**
+ * Whether a consumer info request is in flight.
+ */
   private boolean asking;
 
   private final SilenceTimer silence;
   private Cancellation pause = () -> {};
 
-  /** {@code told} runs the mailbox, and so the listener. */
+  /**
+ * {@code told} runs the mailbox and therefore the listener.
+ */
   RemoteWatch(
       Watches home, String bucket, WatchOptions options, WatchListener listener, Executor told) {
     this.home = home;
@@ -86,12 +83,16 @@ final class RemoteWatch implements Watch {
     mailbox.execute(this::begin);
   }
 
-  /** The old connection's deliveries may be lost. */
+  /**
+ * Restarts the watch, because deliveries may have been lost with the old connection.
+ */
   void reconnected() {
     mailbox.execute(this::begin);
   }
 
-  /** Completes once it is known where the watch begins, or that this cannot be found out now. */
+  /**
+ * Returns a future that completes when the start revision is known or its lookup has failed.
+ */
   CompletableFuture<Void> positioned() {
     return positioned;
   }
@@ -109,7 +110,9 @@ final class RemoteWatch implements Watch {
     mailbox.execute(this::release);
   }
 
-  /** Ends it by the store's doing, and tells the listener. */
+  /**
+ * Terminates the watch and notifies the listener.
+ */
   void end(HoldfastException why) {
     mailbox.execute(() -> ended(why));
   }
@@ -141,13 +144,12 @@ final class RemoteWatch implements Watch {
       position.relist(found);
       home.events().resynced();
       log.info(
-          "Watch of bucket '{}' lists again: it had come to revision {}, and the bucket, now at {},"
-              + " has lost history",
+          "Resyncing the watch of bucket '{}': history after revision {} is unavailable (the bucket is at {})",
           bucket,
           seen,
           found.lastRevision());
       tell(
-          "lost history",
+          "a resync event",
           () -> listener.onResync(new CompactedException(bucket, Math.max(1, found.traceFloor()))));
     }
     positioned.complete(null);
@@ -198,9 +200,8 @@ final class RemoteWatch implements Watch {
   }
 
   /**
-   * The bucket may have become another between the look at it and the consumer, which would then go
-   * on in the middle of what is new.
-   */
+ * Checks that the bucket was not recreated just before the consumer was created, which would skip the new bucket's first entries.
+ */
   private void lookAgain(boolean nothingWaits) {
     int beginning = beginnings;
     home.streams()
@@ -218,7 +219,7 @@ final class RemoteWatch implements Watch {
       return;
     }
     if (position.isOvertaken(found)) {
-      log.info("Watch of bucket '{}' finds another one of that name and begins again", bucket);
+      log.info("Restarting the watch of bucket '{}': the bucket was recreated or lost history", bucket);
       begin();
       return;
     }
@@ -247,21 +248,23 @@ final class RemoteWatch implements Watch {
         delivered(current, message, AckSubject.parse(message.replyTo()));
       }
     } catch (RuntimeException e) {
-      log.warn("Watch of bucket '{}' got something it cannot read and begins again", bucket, e);
+      log.warn("Restarting the watch of bucket '{}' after a malformed message", bucket, e);
       again();
     }
   }
 
   private void control(ConsumerFeed current, Incoming message) {
     if (!current.control(message)) {
-      log.info("Watch of bucket '{}' missed a delivery and begins again", bucket);
+      log.info("Restarting the watch of bucket '{}' after a missed delivery", bucket);
       begin();
     } else if (ConsumerFeed.isHeartbeat(message)) {
       looked(ConsumerFeed.looked(message), ConsumerFeed.isStalled(message));
     }
   }
 
-  /** A server that stalls has not sent all that it will, so its silence completes no listing. */
+  /**
+ * A consumer stalled by flow control has more to send, so its heartbeat does not complete the initial state.
+ */
   private void looked(long revision, boolean stalled) {
     if (!stalled && revision >= standing.lastRevision()) {
       synced(standing.lastRevision());
@@ -273,7 +276,7 @@ final class RemoteWatch implements Watch {
 
   private void delivered(ConsumerFeed current, Incoming message, AckSubject delivery) {
     if (!current.isNext(delivery)) {
-      log.info("Watch of bucket '{}' missed a delivery and begins again", bucket);
+      log.info("Restarting the watch of bucket '{}' after a missed delivery", bucket);
       begin();
       return;
     }
@@ -289,17 +292,15 @@ final class RemoteWatch implements Watch {
     boolean exact = home.server().holdfast() || position.synced();
     if (exact ? delivery.pending() == 0 : current.completes(delivery)) {
       synced(Math.max(standing.lastRevision(), delivery.revision()));
-      tell("a whole state", () -> listener.onCaughtUp(position.revision()));
+      tell("a sync event", () -> listener.onCaughtUp(position.revision()));
     } else if (delivery.revision() >= standing.lastRevision()) {
       askWhetherAll(current);
     }
   }
 
   /**
-   * Everything that was there at the beginning has been passed, and still entries are said to wait.
-   * Either they do, as others write; or the server counts some that were replaced meanwhile, and
-   * would go on to do so for as long as entries come (seen of nats-server 2.9.10).
-   */
+ * Requests consumer info when the initial revision has been passed but entries are still reported as pending. Under continuous writes, nats-server 2.9.10 keeps counting entries that were overwritten.
+ */
   private void askWhetherAll(ConsumerFeed current) {
     if (position.synced() || asking || home.server().holdfast()) {
       return;
@@ -313,7 +314,9 @@ final class RemoteWatch implements Watch {
         .whenComplete((reply, failure) -> ifCurrent(beginning, () -> answered(current, reply)));
   }
 
-  /** Without an answer the next delivery asks again. */
+  /**
+ * If the request failed, the next delivery repeats it.
+ */
   private void answered(ConsumerFeed current, @Nullable Reply reply) {
     asking = false;
     if (reply != null && reply.error().isEmpty() && current.isAll(reply.result())) {
@@ -327,12 +330,12 @@ final class RemoteWatch implements Watch {
     }
     position.sync();
     position.advance(revision);
-    tell("a whole state", () -> listener.onSynced(position.revision()));
+    tell("a sync event", () -> listener.onSynced(position.revision()));
   }
 
   /**
-   * Hands {@code task} to the mailbox; done there unless another beginning or the end came first.
-   */
+ * Runs {@code task} in the mailbox unless the watch has since restarted or closed.
+ */
   private void ifCurrent(int beginning, Runnable task) {
     mailbox.execute(
         () -> {
@@ -344,7 +347,7 @@ final class RemoteWatch implements Watch {
 
   private void isSilentFor(Duration longest) {
     log.info(
-        "Watch of bucket '{}' heard nothing for {} and begins again",
+        "Restarting the watch of bucket '{}': no message or heartbeat for {}",
         bucket,
         DurationText.of(longest));
     home.link().checkServer();
@@ -361,7 +364,7 @@ final class RemoteWatch implements Watch {
       ended(why);
       return;
     }
-    log.debug("Watch of bucket '{}' could not begin and tries again: {}", bucket, why.getMessage());
+    log.debug("Cannot start the watch of bucket '{}', will retry: {}", bucket, why.getMessage());
     again();
   }
 
@@ -381,7 +384,7 @@ final class RemoteWatch implements Watch {
     release();
     beginnings++;
     if (!closed) {
-      tell("the end of its watch", () -> listener.onClosed(why));
+      tell("the close event", () -> listener.onClosed(why));
       closed = true;
       home.ended(this);
     }

@@ -6,15 +6,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a call: a JSON object, or the news that nobody serves the subject. Immutable.
- *
- * @param fields of the answer; null when nobody serves the subject
- * @param error the error it carries, if any
- * @param attempts how many of the attempts made until this answer came may have had an effect, this
- *     one included; at least 1
+ * The reply to a call: a JSON object or "no responders".
+ * @param fields the parsed body, or null for "no responders"
+ * @param error the error in the body, if any
+ * @param attempts the number of attempts that may have taken effect, including this one
  */
 record Reply(@Nullable JsonFields fields, Optional<WireError> error, int attempts) {
-  /** Reads an answer. */
+  
   static Reply of(Link.Incoming message, int attempts) {
     if (message.noResponders()) {
       return new Reply(null, Optional.empty(), attempts);
@@ -23,15 +21,17 @@ record Reply(@Nullable JsonFields fields, Optional<WireError> error, int attempt
     return new Reply(fields, WireError.in(fields), attempts);
   }
 
-  /** Whether nobody serves the subject. */
+  
   boolean unserved() {
     return fields == null;
   }
 
-  /** The fields of a result; only after errors have been dealt with. */
+  /**
+ * Returns the body. The caller must have handled errors first.
+ */
   JsonFields result() {
     if (fields == null) {
-      throw new IllegalStateException("nobody served the request");
+      throw new IllegalStateException("the request had no responders");
     }
     return fields;
   }

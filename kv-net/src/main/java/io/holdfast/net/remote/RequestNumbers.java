@@ -5,11 +5,7 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Numbers the writes of one store's life, so that a repeated write is applied once (guarantee G5).
- *
- * <p>Thread-safe: guarded by its lock, so that the number given and the lowest one still open are
- * those of one moment. A number is open from {@link #next} until {@link #settle}; no number ever
- * claims that an open one is settled.
+ * Assigns request numbers so that the server can deduplicate retried writes (guarantee G5). <p>A number is open from {@link #next} until {@link #settle}. Each request also carries the lowest open number. Both are read under one lock, so an open request is never reported as settled.
  */
 final class RequestNumbers {
   private final String client;
@@ -21,12 +17,16 @@ final class RequestNumbers {
   /** Guarded by the lock. */
   private long last;
 
-  /** Numbers for {@code client}, a random name that no other store has used. */
+  /**
+ * {@code client} must be a random id that is unique to this store instance.
+ */
   RequestNumbers(String client) {
     this.client = client;
   }
 
-  /** The next number, open from now on. */
+  /**
+ * Allocates and opens the next number.
+ */
   MessageId.Request next() {
     lock.lock();
     try {
@@ -38,7 +38,9 @@ final class RequestNumbers {
     }
   }
 
-  /** The outcome of {@code request} is known, or nobody will ask for it again. Idempotent. */
+  /**
+ * Marks a request as one that will not be retried. Idempotent.
+ */
   void settle(MessageId.Request request) {
     lock.lock();
     try {

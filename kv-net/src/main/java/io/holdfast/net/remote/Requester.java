@@ -25,20 +25,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes calls over a link: each has one outcome within the request time-out, is repeated where that
- * is safe, and is refused at once where the circuit breaker or the limit on requests in flight says
- * so. Outcomes are told on the scheduler's threads, or where {@link #direct} was asked, on the
- * thread that brings the answer.
- *
- * <p>Thread-safe and lock-free: the set of exchanges in flight is concurrent, {@code closed} is set
- * before the set is emptied, and whoever adds to the set looks at {@code closed} and sets the alarm
- * afterwards, so that no exchange is left behind.
+ * Sends calls with a timeout, safe retries, a circuit breaker and an in-flight limit. Futures complete on the scheduler, or on the receiving thread for {@link #direct} calls. <p>Thread-safe. No call is left pending: closing sets {@code closed} before aborting the registered calls, and each call checks {@code closed} and sets the timer after registering.
  */
 final class Requester implements Caller, Link.Listener {
   private static final double BACKOFF_GROWTH = 2;
   private static final double JITTER = 0.5;
 
-  /** Calls that a breaker lets through after its rest, to see how they fare. */
+  /**
+ * The number of trial calls while the circuit breaker is half-open.
+ */
   private static final int PROBES = 3;
 
   /**
@@ -99,7 +94,7 @@ final class Requester implements Caller, Link.Listener {
     this.alarm = new Alarm(scheduler, this::wakeOverdue);
   }
 
-  /** The pauses between tries, in milliseconds: they double, with jitter, up to the longest. */
+  
   static IntervalFunction backoff(RemoteOptions options) {
     long first = Math.max(10, options.firstBackoff().toMillis());
     long longest = Math.max(first + 1, options.longestBackoff().toMillis());
@@ -121,7 +116,9 @@ final class Requester implements Caller, Link.Listener {
             .build());
   }
 
-  /** Whether no answer came: one that forbids a call shows that the server is there. */
+  /**
+ * Only unanswered calls count as failures; a rejection shows that the server is up.
+ */
   private static boolean isSilence(Throwable failure) {
     return failure instanceof UnavailableException || failure instanceof IndeterminateException;
   }
@@ -132,8 +129,8 @@ final class Requester implements Caller, Link.Listener {
   }
 
   /**
-   * Makes calls whose outcomes are told on the thread that brings them: nothing may block there.
-   */
+ * Returns a sender whose futures complete on the receiving thread. Their callbacks must not block.
+ */
   Caller direct() {
     return call -> make(call, direct);
   }
@@ -221,13 +218,14 @@ final class Requester implements Caller, Link.Listener {
           call.what()
               + ": the server at "
               + link.url()
-              + " has not answered lately, so nothing was sent; the circuit breaker lets calls"
-              + " through again soon");
+              + " did not respond to recent requests, so the circuit breaker is open; nothing was sent, retry later");
     }
     return null;
   }
 
-  /** Wakes the exchanges whose time has come, and has the alarm ring for the next one. */
+  /**
+ * Wakes the overdue calls and sets the timer for the next deadline.
+ */
   private void wakeOverdue() {
     long now = scheduler.clock().nanos();
     long next = Long.MAX_VALUE;
@@ -289,7 +287,7 @@ final class Requester implements Caller, Link.Listener {
         });
   }
 
-  /** Who hears of this connection. */
+  
   RemoteListener events() {
     return events;
   }
@@ -298,18 +296,20 @@ final class Requester implements Caller, Link.Listener {
     return ordinary.inFlight.get() + direct.inFlight.get();
   }
 
-  /** Whether the circuit breaker lets no call through. */
+  
   boolean isRefusing() {
     return breaker.getState() == CircuitBreaker.State.OPEN;
   }
 
-  /** Fails what is in flight and everything after. Idempotent. */
+  /**
+ * Fails all pending and future calls. Idempotent.
+ */
   void close() {
     closed = true;
     exchanges.forEach(exchange -> exchange.end("the store was closed"));
   }
 
   private StoreClosedException closedError(Call call) {
-    return new StoreClosedException(call.what() + ": the store over " + link.url() + " is closed");
+    return new StoreClosedException(call.what() + ": the store connected to " + link.url() + " is closed");
   }
 }

@@ -6,27 +6,38 @@ import io.holdfast.kv.InvalidArgumentException;
 import java.util.regex.Pattern;
 
 /**
- * What the server can do, by the version that it tells. A NATS server ignores fields that it does
- * not know, so what is too new for it would be dropped without a word: it is refused here by name,
- * or done without where the result is the same. Thread-safe: immutable, and the version is that of
- * the server that the link is connected to now.
+ * Derives the supported features from the version of the currently connected server. NATS servers silently ignore unknown fields, so the client must reject or emulate features that are too new. Thread-safe.
  */
 final class ServerFeatures {
   private static final Pattern VERSION = Pattern.compile("v?(\\d{1,6})\\.(\\d{1,6})(\\D.*)?");
 
-  /** A feature and the NATS version that brought it (source: the NATS ADRs named). */
+  /**
+ * A feature and the NATS version that introduced it, according to the cited NATS ADRs.
+ */
   enum Feature {
-    /** Of a consumer (ADR-34); before, everything is asked for and filtered here. */
+    /**
+ * Multiple consumer filters (ADR-34). For older servers the client filters locally.
+ */
     SEVERAL_FILTERS("several filters", 2, 10),
-    /** Of a stream (ADR-33). */
-    METADATA("metadata of a bucket", 2, 10),
-    /** Of a stream's files. */
+    /**
+ * Stream metadata (ADR-33).
+ */
+    METADATA("bucket metadata", 2, 10),
+    /**
+ * Stream compression.
+ */
     COMPRESSION("compression", 2, 10),
-    /** Of a message (ADR-43). */
+    /**
+ * Per-message TTLs (ADR-43).
+ */
     KEY_TTL("a time to live per key", 2, 11),
-    /** In place of entries that a limit removes (ADR-43). */
+    /**
+ * Markers for entries removed by a limit (ADR-43).
+ */
     LIMIT_MARKERS("limit markers", 2, 11),
-    /** Of publishes (ADR-50). */
+    /**
+ * Atomic batch publishing (ADR-50).
+ */
     ATOMIC_BATCHES("atomic batches", 2, 12);
 
     private final String title;
@@ -43,18 +54,22 @@ final class ServerFeatures {
   private final Link link;
   private final boolean holdfast;
 
-  /** Of the server that {@code link} leads to; one that speaks our extension has everything. */
+  
   ServerFeatures(Link link, boolean holdfast) {
     this.link = link;
     this.holdfast = holdfast;
   }
 
-  /** Whether it speaks our extension. */
+  /**
+ * Returns whether the server supports the Holdfast extension, and with it every feature.
+ */
   boolean holdfast() {
     return holdfast;
   }
 
-  /** Whether the server has it; a version that is no number is taken for a new one. */
+  /**
+ * Returns whether a feature is supported. An unparseable version is assumed to be recent.
+ */
   boolean has(Feature feature) {
     var version = VERSION.matcher(link.serverVersion());
     if (holdfast || !version.matches()) {
@@ -66,11 +81,10 @@ final class ServerFeatures {
   }
 
   /**
-   * Lets what needs {@code feature} go on.
-   *
-   * @param what the operation and the thing it is done to
-   * @throws InvalidArgumentException when the server is too old, naming both versions
-   */
+ * Checks that a feature is supported.
+ * @param what describes the operation in the error message
+ * @throws InvalidArgumentException if the server is too old
+ */
   void require(Feature feature, String what) {
     if (!has(feature)) {
       throw new InvalidArgumentException(
@@ -79,21 +93,19 @@ final class ServerFeatures {
               + link.serverVersion()
               + " at "
               + link.url()
-              + " does not know "
+              + " does not support "
               + feature.title
-              + ", which came with "
+              + ", which requires version "
               + feature.major
               + "."
               + feature.minor
-              + ": use a newer server, or do without");
+              + ": upgrade the server or avoid this feature");
     }
   }
 
   /**
-   * Lets a bucket that the server can keep as it is asked for go on. That it permits a time to live
-   * per key is the default and no wish: such a bucket is made without, and refuses each write that
-   * asks for one.
-   */
+ * Checks that the server supports a bucket configuration. Per-key TTLs are on by default, so they are checked on each write that uses one instead.
+ */
   void requireFor(BucketConfig config, String what) {
     if (!config.metadata().isEmpty()) {
       require(Feature.METADATA, what);
@@ -109,7 +121,7 @@ final class ServerFeatures {
     }
   }
 
-  /** How finely the server counts a key's time to live. */
+  
   TtlPrecision ttlPrecision() {
     if (!has(Feature.KEY_TTL)) {
       return TtlPrecision.NONE;
@@ -117,7 +129,7 @@ final class ServerFeatures {
     return holdfast ? TtlPrecision.MILLIS : TtlPrecision.SECONDS;
   }
 
-  /** The server's version, for people. */
+  
   String version() {
     return link.serverVersion();
   }

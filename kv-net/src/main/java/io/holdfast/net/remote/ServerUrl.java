@@ -9,11 +9,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Where a server is, checked where it enters. Immutable.
- *
- * @param text as it was given
- * @param host name or address, an IPv6 address without its brackets
- * @param port 1 to 65535
+ * A validated server URL.
+ * @param text the URL as given
+ * @param host the host name or address, without IPv6 brackets
  */
 record ServerUrl(String text, String host, int port) {
   private static final String EXPECTED = "expected nats://HOST:PORT, such as nats://127.0.0.1:4222";
@@ -24,10 +22,9 @@ record ServerUrl(String text, String host, int port) {
   private static final String DEFAULT_PORT = "4222";
 
   /**
-   * Reads {@code text}. The scheme may be missing, the port too.
-   *
-   * @throws InvalidArgumentException naming the URL, what is wrong with it, and what is expected
-   */
+ * Parses a URL. The scheme and port are optional.
+ * @throws InvalidArgumentException if the URL is malformed
+ */
   static ServerUrl of(String text) {
     if (text.isBlank()) {
       throw new InvalidArgumentException("the server's URL is empty: " + EXPECTED);
@@ -61,7 +58,7 @@ record ServerUrl(String text, String host, int port) {
     }
     String host = colon < 0 ? address : address.substring(0, colon);
     if (!HOST.matcher(host).matches()) {
-      throw wrong(text, host.isEmpty() ? "it names no host" : "'" + host + "' is no host name");
+      throw wrong(text, host.isEmpty() ? "the host is missing" : "'" + host + "' is not a valid host name");
     }
     return new ServerUrl(text, host, port(text, colon < 0 ? "" : address.substring(colon)));
   }
@@ -69,11 +66,11 @@ record ServerUrl(String text, String host, int port) {
   private static ServerUrl bracketed(String text, String address) {
     int end = address.indexOf(']');
     if (end < 0 || !ADDRESS_OF_IPV6.matcher(address.substring(1, end)).matches()) {
-      throw wrong(text, "'" + address + "' is no IPv6 address in brackets");
+      throw wrong(text, "'" + address + "' is not a valid IPv6 address in brackets");
     }
     String rest = address.substring(end + 1);
     if (!rest.isEmpty() && rest.charAt(0) != ':') {
-      throw wrong(text, "'" + rest + "' follows the address, where only ':' and a port may");
+      throw wrong(text, "'" + rest + "' follows the address, but only ':' and a port are allowed there");
     }
     return new ServerUrl(text, address.substring(1, end), port(text, rest));
   }
@@ -90,11 +87,9 @@ record ServerUrl(String text, String host, int port) {
   }
 
   /**
-   * The user and password, or the token, in it. They are for every node: those that a server tells
-   * of come without.
-   *
-   * @throws InvalidArgumentException when it has a '%' that begins no code
-   */
+ * Returns the credentials in the URL. They apply to all nodes, because advertised addresses have none.
+ * @throws InvalidArgumentException if they contain an invalid percent escape
+ */
   Optional<ClientLogin> login() {
     String authority = authority(text);
     int end = authority.lastIndexOf('@');
@@ -110,24 +105,30 @@ record ServerUrl(String text, String host, int port) {
 
   private String decoded(String part) {
     try {
-      // Only in forms a plus means a space.
+      // URLDecoder would turn '+' into a space, which is correct only for forms.
       return URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw wrong(text, "its credentials have a '%' that begins no code; write %25 for it");
+      throw wrong(text, "its credentials contain an invalid percent escape; write '%' as %25");
     }
   }
 
-  /** Whether both have the same host and port, however they are written. */
+  /**
+ * Returns whether both URLs have the same host and port, ignoring case.
+ */
   boolean isSameServer(ServerUrl other) {
     return host.equalsIgnoreCase(other.host) && port == other.port;
   }
 
-  /** The server at {@code address}, {@code HOST:PORT}, reached as this one is. */
+  /**
+ * Returns a URL with the same scheme for {@code address}, given as {@code HOST:PORT}.
+ */
   ServerUrl sibling(String address) {
     return of(text.substring(0, afterScheme(text)) + address);
   }
 
-  /** Whether it asks for TLS with a certificate that is checked. */
+  /**
+ * Returns whether the scheme requires TLS with certificate verification.
+ */
   boolean encrypted() {
     String lower = text.toLowerCase(Locale.ROOT);
     return lower.startsWith("tls://") || lower.startsWith("wss://");
@@ -142,7 +143,9 @@ record ServerUrl(String text, String host, int port) {
     return text.replaceFirst("^((?:[^:/]*://)?).*@", "$1***@");
   }
 
-  /** The URL without the credentials that it may carry. */
+  /**
+ * Returns the URL with credentials masked.
+ */
   @Override
   public String toString() {
     return withoutLogin(text);

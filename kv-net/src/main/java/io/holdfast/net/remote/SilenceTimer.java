@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Tells once nothing has been heard for so long. Confined to the mailbox in which it also tells.
+ * Runs a callback when no message has arrived within a timeout. Confined to the mailbox, which also runs the callback.
  */
 final class SilenceTimer {
   private final Scheduler scheduler;
@@ -28,7 +28,9 @@ final class SilenceTimer {
     lastHeardNanos = scheduler.clock().nanos();
   }
 
-  /** Watches from now on, until it has told or is told to {@link #stop}. */
+  /**
+ * Starts the timer, which fires at most once.
+ */
   void watch() {
     stop();
     int current = watching;
@@ -38,7 +40,7 @@ final class SilenceTimer {
             Duration.ofNanos(Math.max(1, left)), () -> mailbox.execute(() -> look(current)));
   }
 
-  /** Tells no more. */
+  
   void stop() {
     timer.cancel();
     watching++;

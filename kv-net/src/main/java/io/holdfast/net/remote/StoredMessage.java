@@ -15,14 +15,18 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A stream's message read as an entry (source: NATS ADR-8): what it is shows in its headers. */
+/**
+ * Converts stream messages to entries, using the headers defined in NATS ADR-8.
+ */
 final class StoredMessage {
   private static final Pattern GO_DURATION_PART =
       Pattern.compile("(\\d+(?:\\.\\d+)?)(ns|us|µs|ms|s|m|h)");
 
   private StoredMessage() {}
 
-  /** What a consumer of {@code bucket} delivered; without its value unless {@code values}. */
+  /**
+ * Converts a consumer delivery, including its value only if {@code values} is set.
+ */
   static Entry delivered(BucketId bucket, Incoming message, AckSubject delivery, boolean values) {
     String key = message.subject().substring(StreamJson.keyPrefix(bucket.name()).length());
     var headers = Headers.NONE;
@@ -72,7 +76,9 @@ final class StoredMessage {
     return reason.equals("MaxAge") ? MarkerReason.EXPIRED : MarkerReason.CLIENT;
   }
 
-  /** Null also for what is no lease: an application's own header must not end a whole watch. */
+  /**
+ * Ignores a malformed lease header, so that an application's header cannot break a watch.
+ */
   private static @Nullable LeaseRef owner(Headers headers) {
     try {
       return headers.first("Holdfast-Lease").map(LeaseRef::parse).orElse(null);
@@ -81,7 +87,9 @@ final class StoredMessage {
     }
   }
 
-  /** The time to live in {@code Nats-TTL}: seconds, a Go duration, or {@code never}. */
+  /**
+ * Parses {@code Nats-TTL}: seconds, a Go duration or {@code never}. A malformed value means no TTL.
+ */
   private static Ttl ttl(Headers headers) {
     String text = headers.first("Nats-TTL").orElse("").toLowerCase(Locale.ROOT);
     if (text.isEmpty()) {

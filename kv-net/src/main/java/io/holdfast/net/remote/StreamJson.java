@@ -18,8 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * A bucket as the JetStream stream beneath it (source: NATS ADR-8). Durations there are
- * nanoseconds.
+ * Converts between buckets and JetStream stream JSON (NATS ADR-8), where durations are nanoseconds.
  */
 final class StreamJson {
   static final String STREAM_PREFIX = "KV_";
@@ -32,12 +31,16 @@ final class StreamJson {
     return STREAM_PREFIX + bucket;
   }
 
-  /** What every subject of a bucket's keys begins with. */
+  /**
+ * Returns the subject prefix of a bucket's keys.
+ */
   static String keyPrefix(String bucket) {
     return "$KV." + bucket + ".";
   }
 
-  /** The configuration as the body of STREAM.CREATE and STREAM.UPDATE. */
+  /**
+ * Encodes the body of {@code STREAM.CREATE} or {@code STREAM.UPDATE}.
+ */
   static Bytes body(BucketConfig config) {
     return JsonBody.of(
         body -> {
@@ -84,7 +87,9 @@ final class StreamJson {
         });
   }
 
-  /** The configuration in a stream info. */
+  /**
+ * Decodes the {@code config} object of a stream info.
+ */
   static BucketConfig config(JsonFields config) {
     String name = config.text("name").substring(STREAM_PREFIX.length());
     Map<String, String> metadata =
@@ -160,9 +165,8 @@ final class StreamJson {
   }
 
   /**
-   * A stream info as a status; incarnation and trace floor come from elsewhere where the server
-   * tells them.
-   */
+ * Converts a stream info to a bucket status, adding the two values that JetStream does not report.
+ */
   static BucketStatus status(JsonFields info, long incarnation, long traceFloor) {
     JsonFields state = info.object("state");
     long lastRevision = state.number("last_seq", 0);
@@ -179,13 +183,15 @@ final class StreamJson {
         traceFloor);
   }
 
-  /** When the stream was created; the epoch when the server does not say. */
+  /**
+ * Returns the stream's creation time, or the epoch if it is missing.
+ */
   static Instant created(JsonFields info) {
     String text = info.optionalText("created").orElse("");
     try {
       return text.isEmpty() ? Instant.EPOCH : Instant.parse(text);
     } catch (DateTimeParseException e) {
-      throw info.wrong("created", "a time in RFC 3339");
+      throw info.wrong("created", "an RFC 3339 timestamp");
     }
   }
 

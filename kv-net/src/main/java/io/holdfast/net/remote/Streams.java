@@ -22,8 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Buckets as streams of the JetStream API, and as they stand. Thread-safe: holds nothing that
- * changes.
+ * Creates, updates, deletes and inspects buckets through the JetStream stream API. Thread-safe.
  */
 final class Streams {
   static final String API = "$JS.API.";
@@ -39,11 +38,9 @@ final class Streams {
   }
 
   /**
-   * What a watch needs to know about a bucket before it begins or goes on.
-   *
-   * @param fresh whether {@code lastRevision} is no older than the question: a replica that lags
-   *     may tell less than others have shown
-   */
+ * The bucket state that a watch needs to start or resume.
+ * @param fresh whether {@code lastRevision} is known to be current, which it is not if a lagging replica may have replied
+ */
   record Standing(long incarnation, long lastRevision, long traceFloor, boolean fresh) {}
 
   CompletionStage<Void> create(BucketConfig config) {
@@ -51,7 +48,9 @@ final class Streams {
         "create bucket '" + config.name() + "'", "STREAM.CREATE.", config, Effect.REPEATABLE);
   }
 
-  /** Asked once: a second request that comes late would undo the update of another. */
+  /**
+ * Updates a bucket. Not resent, because a late duplicate could undo another client's update.
+ */
   CompletionStage<Void> update(BucketConfig config) {
     return change("update bucket '" + config.name() + "'", "STREAM.UPDATE.", config, Effect.ONCE);
   }
@@ -71,9 +70,8 @@ final class Streams {
   }
 
   /**
-   * True if it existed. Asked once: a second request that comes late would delete the bucket that
-   * another has created by then.
-   */
+ * Deletes a bucket and returns whether it existed. Not resent, because a late duplicate could delete a recreated bucket.
+ */
   CompletionStage<Boolean> delete(String bucket) {
     var message = new Outgoing(API + "STREAM.DELETE." + StreamJson.stream(bucket), Bytes.EMPTY);
     return requester
@@ -103,7 +101,7 @@ final class Streams {
   }
 
   CompletionStage<Standing> standing(String bucket, Lane lane) {
-    String what = "look at bucket '" + bucket + "'";
+    String what = "look up bucket '" + bucket + "'";
     if (!server.holdfast()) {
       var message = new Outgoing(API + "STREAM.INFO." + StreamJson.stream(bucket), Bytes.EMPTY);
       return requester
@@ -122,9 +120,8 @@ final class Streams {
   }
 
   /**
-   * A foreign server knows no incarnation and no trace floor: the stream's creation stands in for
-   * the first. Where the stream has replicas, one that lags may answer.
-   */
+ * A standard server has no incarnation or trace floor, so the creation time serves as the incarnation. For a replicated stream, a lagging replica may reply.
+ */
   private static Standing plainStanding(JsonFields info) {
     boolean alone =
         info.optionalObject("config").map(config -> config.number("num_replicas", 0)).orElse(0L)
@@ -165,7 +162,9 @@ final class Streams {
         .thenApply(done -> all.stream().flatMap(each -> each.join().stream()).toList());
   }
 
-  /** A bucket may be deleted between the list of names and the look at it. */
+  /**
+ * Returns an empty list if the bucket was deleted after its name was listed.
+ */
   private CompletionStage<List<BucketStatus>> statusIfThere(String name) {
     return status(name)
         .handle((status, failure) -> failure == null ? List.of(status) : noneIfGone(failure));
@@ -185,7 +184,9 @@ final class Streams {
         .thenApply(reply -> result(reply, bucket));
   }
 
-  /** The fields of a result, or the exception for the error. */
+  /**
+ * Returns the body of a successful reply, or throws its error.
+ */
   static JsonFields result(Reply reply, String bucket) {
     if (reply.unserved()) {
       throw WireErrors.noBucket(bucket);

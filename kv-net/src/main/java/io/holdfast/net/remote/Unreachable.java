@@ -21,24 +21,21 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out why no server could be reached. The client library gives the same answer whether a name
- * is misspelt, a port is closed or a network is silent; so each server is tried once more.
- *
- * @param limit longest look at one server
- * @param tls how it was to be encrypted; null: not at all
- * @param tlsFirst whether TLS was to begin before the greeting
+ * Diagnoses a failed connection by probing each server. jnats reports the same error for an unknown host, a closed port and a timeout.
+ * @param limit the connect timeout
+ * @param tls the TLS context, or null for no TLS
+ * @param tlsFirst whether the TLS handshake precedes {@code INFO}
  */
 record Unreachable(
     List<ServerUrl> servers, Duration limit, @Nullable SSLContext tls, boolean tlsFirst) {
-  private static final String REFUSED = "it refuses the client's certificate";
+  private static final String REFUSED = "the server rejected the client's certificate";
 
   private static final int LONGEST_LINE = 8192;
   private static final Duration LONGEST_LOOK = Duration.ofSeconds(1);
 
   /**
-   * What to tell the caller. Waits, for each server up to a second. What the library said is left
-   * out: it has the URLs with their credentials.
-   */
+ * Probes each server with a timeout of up to one second and returns the exception to throw. Omits the jnats error, which contains credentials.
+ */
   HoldfastException explain() {
     List<String> reasons = servers.stream().map(this::reason).distinct().toList();
     String text =
@@ -65,13 +62,13 @@ record Unreachable(
       probe.setSoTimeout((int) Math.max(1, patience.toMillis()));
       return listening(server, probe);
     } catch (SocketTimeoutException e) {
-      return "host '" + server.host() + "' is silent, check that it runs and can be reached";
+      return "host '" + server.host() + "' did not respond, check that it is running and reachable";
     } catch (ConnectException e) {
       return "nothing listens on port "
           + server.port()
           + " of host '"
           + server.host()
-          + "', start the server or name the right one";
+          + "', start the server or correct the URL";
     } catch (IOException e) {
       return "host '" + server.host() + "' cannot be reached (" + e.getMessage() + ")";
     }
@@ -81,15 +78,14 @@ record Unreachable(
     String greeting = tls != null && tlsFirst ? "" : line(probe);
     if (tls == null) {
       return greeting.contains("\"tls_required\":true")
-          ? "it demands TLS: write tls:// in the URL, and name the authorities of its certificate if"
-              + " they are your own"
-          : "something listens there, but it has not greeted as a NATS server within "
+          ? "the server requires TLS: use a tls:// URL, and specify the CA file if the CA is private"
+          : "the port is open, but no NATS handshake completed within "
               + DurationText.of(limit);
     }
     if (!tlsFirst && !greeting.contains("\"tls_")) {
       return greeting.isEmpty()
-          ? "something listens there, but it has not greeted; a server may want TLS at once"
-          : "it does not encrypt: write nats:// in the URL and leave out what is for TLS";
+          ? "the port is open, but the server sent no INFO; it may require the TLS handshake first"
+          : "the server does not support TLS: use a nats:// URL and remove the TLS options";
     }
     return handshake(server, probe, tls);
   }
@@ -99,22 +95,21 @@ record Unreachable(
         tls.getSocketFactory().createSocket(probe, server.host(), server.port(), true)) {
       ((SSLSocket) layered).startHandshake();
       return keeps(layered)
-          ? "it answers now, try again"
-          : REFUSED + ", or demands one: name a certificate and its key";
+          ? "the server is reachable now, try again"
+          : REFUSED + ", or requires one: specify a valid certificate and its key";
     } catch (IOException e) {
       String told = String.valueOf(e.getMessage());
       return told.contains("alert") && told.contains("certificate")
-          ? REFUSED + ", or demands one (" + told + "): name a certificate and its key"
-          : "TLS with it fails: "
+          ? REFUSED + ", or requires one (" + told + "): specify a valid certificate and its key"
+          : "the TLS handshake failed: "
               + told
-              + "; check the authorities, and the name in its certificate";
+              + "; check the CA file and the host name in the server's certificate";
     }
   }
 
   /**
-   * Whether the server keeps a client whose side of the handshake is done. With TLS 1.3 it looks at
-   * our certificate only then, and may have closed before anything is sent.
-   */
+ * Returns whether the server keeps the connection open. With TLS 1.3 it verifies the client certificate only after the client has finished its handshake.
+ */
   private static boolean keeps(Socket layered) throws IOException {
     try {
       layered.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -124,7 +119,9 @@ record Unreachable(
     }
   }
 
-  /** The first line that it says; empty when it says nothing. */
+  /**
+ * Reads the server's first line, or returns an empty string if it sends nothing.
+ */
   private static String line(Socket probe) {
     var line = new StringBuilder();
     try {

@@ -5,13 +5,14 @@ import io.holdfast.net.remote.ConsumerRequest.Policy;
 import io.holdfast.net.remote.Streams.Standing;
 
 /**
- * How far a watch has come, and from where it goes on (guarantees G20 to G22). Confined to the
- * watch's mailbox, but for {@link #revision}.
+ * Tracks a watch's progress and decides where it resumes (guarantees G20 to G22). Confined to the watch's mailbox, except for {@link #revision}.
  */
 final class WatchPosition {
   private final Start start;
 
-  /** Everything matching up to here has been delivered; 0 before a listing's first entry. */
+  /**
+ * All matching entries up to this revision have been delivered. 0 before the first entry of a listing.
+ */
   private volatile long revision;
 
   /** The last revision that the bucket is known to have had. */
@@ -34,9 +35,8 @@ final class WatchPosition {
   }
 
   /**
-   * Where to begin, or to go on, in a bucket that stands so; true when what was seen so far has to
-   * be forgotten.
-   */
+ * Updates the position from the bucket's state on each start. Returns true if the watch must resync.
+ */
   boolean arrive(Standing standing) {
     boolean forget;
     if (incarnation < 0) {
@@ -51,9 +51,8 @@ final class WatchPosition {
   }
 
   /**
-   * Whether a bucket that stands so is another, or has lost what comes next, or what there was
-   * before.
-   */
+ * Returns whether the bucket was recreated, compacted past this position or rolled back.
+ */
   boolean isOvertaken(Standing standing) {
     return incarnation != standing.incarnation()
         || (!freshListing() && (lost(standing) || wentBack(standing)));
@@ -69,7 +68,9 @@ final class WatchPosition {
     }
   }
 
-  /** Forgets what was seen and lists the newest entries. */
+  /**
+ * Resets the position so that the watch reloads the latest entries.
+ */
   void relist(Standing standing) {
     incarnation = standing.incarnation();
     revision = 0;
@@ -82,9 +83,8 @@ final class WatchPosition {
   }
 
   /**
-   * As after a restore. Compared with what the bucket had, not with {@link #revision}, which may be
-   * one of the future that the caller waits for.
-   */
+ * Detects a rollback, such as a restore. Does not use {@link #revision}, because a watch may start at a future revision.
+ */
   private boolean wentBack(Standing standing) {
     return standing.fresh() && standing.lastRevision() < known;
   }
@@ -94,9 +94,8 @@ final class WatchPosition {
   }
 
   /**
-   * How a consumer that goes on from here begins; {@link Policy#FROM} begins after {@link
-   * #revision}.
-   */
+ * Returns the start policy of the next consumer. {@link Policy#FROM} starts after {@link #revision}.
+ */
   Policy policy(boolean relisted) {
     if (!freshListing()) {
       return Policy.FROM;
@@ -104,7 +103,9 @@ final class WatchPosition {
     return start instanceof Start.History && !relisted ? Policy.ALL : Policy.LATEST;
   }
 
-  /** An entry was delivered, or everything up to {@code reached} is known to be. */
+  /**
+ * Records that all matching entries up to {@code reached} have been delivered.
+ */
   void advance(long reached) {
     if (reached > revision) {
       revision = reached;
@@ -112,7 +113,9 @@ final class WatchPosition {
     }
   }
 
-  /** The initial state is complete. */
+  /**
+ * Marks the initial state as complete.
+ */
   void sync() {
     synced = true;
   }

@@ -19,9 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The watches of one store and what they share. Thread-safe and lock-free: the set is concurrent,
- * {@code closed} is set before the set is emptied, and a watch that joins looks at {@code closed}
- * afterwards, so that none is left behind.
+ * Owns the watches of one store and their shared dependencies. Thread-safe. No watch outlives the store: closing sets {@code closed} first, and each new watch checks it after registering.
  */
 final class Watches implements Link.Listener {
   private final Link link;
@@ -50,12 +48,16 @@ final class Watches implements Link.Listener {
     this.server = server;
   }
 
-  /** A watch whose listener is called on the scheduler's threads. */
+  /**
+ * Starts a watch whose listener runs on the scheduler.
+ */
   Watch open(String bucket, WatchOptions watchOptions, WatchListener listener) {
     return open(bucket, watchOptions, listener, new Callbacks(scheduler));
   }
 
-  /** A watch whose listener is called on the threads of {@code told}. */
+  /**
+ * Starts a watch whose listener runs on {@code told}.
+ */
   Watch open(String bucket, WatchOptions watchOptions, WatchListener listener, Executor told) {
     var watch = new RemoteWatch(this, bucket, watchOptions, listener, told);
     if (watchOptions.start() instanceof Start.Updates) {
@@ -70,19 +72,20 @@ final class Watches implements Link.Listener {
   }
 
   /**
-   * Completes once every watch for updates that was opened before knows where it begins, or has
-   * failed to.
-   */
+ * Returns a stage that completes when all earlier updates-only watches have looked up their start revision or failed to.
+ */
   CompletionStage<Void> positioned() {
     return Objects.requireNonNull(positioned.get());
   }
 
-  /** How many run. */
+  /**
+ * Returns the number of open watches.
+ */
   int open() {
     return running.size();
   }
 
-  /** Who hears of these watches. */
+  
   RemoteListener events() {
     return requester.events();
   }
@@ -99,14 +102,16 @@ final class Watches implements Link.Listener {
   @Override
   public void refused(String text) {}
 
-  /** Ends every watch. Idempotent. */
+  /**
+ * Terminates all watches. Idempotent.
+ */
   void close() {
     closed = true;
     running.forEach(watch -> watch.end(storeClosed()));
   }
 
   private HoldfastException storeClosed() {
-    return new StoreClosedException("the store over " + link.url() + " was closed");
+    return new StoreClosedException("the store connected to " + link.url() + " was closed");
   }
 
   Link link() {
@@ -125,7 +130,7 @@ final class Watches implements Link.Listener {
     return scheduler;
   }
 
-  /** What the server can do. */
+  
   ServerFeatures server() {
     return server;
   }

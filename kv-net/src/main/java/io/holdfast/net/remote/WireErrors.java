@@ -17,26 +17,26 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every error of the wire as one of ours: the only place that knows the numbers (sources: {@code
- * docs/wire-extension.md} and the JetStream API's error list).
+ * Translates server error codes into exceptions. The codes are from {@code docs/wire-extension.md} and the JetStream API's error list.
  */
 final class WireErrors {
-  /** What stands for the words of a server that nobody serves a request, where that passes. */
+  /**
+ * Represents a temporary "no responders" status.
+ */
   static final WireError UNSERVED =
       new WireError(
-          503, 0, "nobody serves this now; is there a leader, and does the server have JetStream?");
+          503, 0, "no responders; check that JetStream is enabled and the cluster has a leader");
 
   private static final Pattern WRONG_SEQUENCE = Pattern.compile("wrong last sequence: (\\d{1,18})");
 
   private WireErrors() {}
 
   /**
-   * What the failed request was about.
-   *
-   * @param key empty where none is concerned
-   * @param expected the revision that a write expected; 0: none
-   * @param owner the lease that was to own the key
-   */
+ * The target of a failed request.
+ * @param key the key, or empty for a bucket operation
+ * @param expected the revision that a write expected, or 0
+ * @param owner the lease that should own the key, or null
+ */
   record Subject(String bucket, String key, long expected, @Nullable LeaseRef owner) {
     static Subject bucket(String bucket) {
       return new Subject(bucket, "", 0, null);
@@ -54,7 +54,7 @@ final class WireErrors {
     }
   }
 
-  /** Our error for {@code error}. */
+  
   static HoldfastException of(WireError error, Subject about) {
     String told = about + ": " + error.description() + " (" + error.errCode() + ")";
     return switch (error.errCode()) {
@@ -67,12 +67,12 @@ final class WireErrors {
       case 10071, 10164 ->
           new WrongRevisionException(about.bucket(), about.key(), about.expected(), actual(error));
       case 20005, 20008, 10008, 10023, 10039, 10076, 10158 ->
-          new UnavailableException(told + ": nothing was done, try again");
-      case 20006, 20009 -> new IndeterminateException(told + ": read it back before deciding");
+          new UnavailableException(told + ": the request had no effect and can be retried");
+      case 20006, 20009 -> new IndeterminateException(told + ": read the current state before retrying");
       case 20007, 10047, 10054, 10077, 10097, 10026, 10027 ->
           new LimitExceededException(told, error.limit(), error.found());
       case 20010, 10167 ->
-          new OverloadedException(told + ": nothing was done, try again after a pause");
+          new OverloadedException(told + ": the request had no effect, retry after a delay");
       case 20014 -> new UnauthorisedException(told);
       case 20001, 20011, 20012, 20013 -> new InvalidArgumentException(told);
       default ->
@@ -80,22 +80,28 @@ final class WireErrors {
     };
   }
 
-  /** Nobody has such a bucket. */
+  
   static NotFoundException noBucket(String bucket) {
     return NotFoundException.ofBucket(bucket);
   }
 
-  /** A create found the key live. */
+  /**
+ * Returns the exception for creating a key that already exists.
+ */
   static AlreadyExistsException exists(Subject about) {
     return AlreadyExistsException.ofKey(about.bucket(), about.key(), 0);
   }
 
-  /** Whether a conditional publish found another revision. */
+  /**
+ * Returns whether a conditional publish found a different revision.
+ */
   static boolean isWrongRevision(WireError error) {
     return error.errCode() == 10071 || error.errCode() == 10164;
   }
 
-  /** Whether the server says that it did nothing and that trying again may help. */
+  /**
+ * Returns whether the request had no effect and a retry may succeed.
+ */
   static boolean isPassing(WireError error) {
     return switch (error.errCode()) {
       case 20008, 20010, 10008, 10023, 10158, 10167 -> true;
@@ -103,12 +109,14 @@ final class WireErrors {
     };
   }
 
-  /** Whether the server was too busy. */
+  
   static boolean isOverload(WireError error) {
     return error.errCode() == 20010 || error.errCode() == 10167;
   }
 
-  /** Whether the server does not know what became of the request. */
+  /**
+ * Returns whether the server reported an unknown outcome.
+ */
   static boolean isUnknown(WireError error) {
     return error.errCode() == 20009;
   }

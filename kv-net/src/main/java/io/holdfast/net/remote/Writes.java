@@ -6,14 +6,14 @@ import io.holdfast.kv.Transaction;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** How writes reach a kind of server. Thread-safe. */
+/**
+ * The write operations, implemented once per server type. Thread-safe.
+ */
 interface Writes {
   /**
-   * Writes one operation and tells its revision.
-   *
-   * @param expectation a {@link Condition.KeyAbsent} or {@link Condition.KeyAt} on the operation's
-   *     key; null: none
-   */
+ * Writes one operation and returns its revision.
+ * @param expectation a {@link Condition.KeyAbsent} or {@link Condition.KeyAt} for the operation's key, or null
+ */
   CompletionStage<Long> write(String bucket, Operation operation, @Nullable Condition expectation);
 
   /** Commits a transaction. */

@@ -6,8 +6,7 @@ import io.holdfast.net.protocol.ServerFrame;
 import java.net.InetSocketAddress;
 
 /**
- * The {@link ServerInfo} of a server whose port is known only once it listens. Thread-safe: one
- * volatile reference, replaced once.
+ * Supplies the {@link ServerInfo}, whose port is known only after binding. Thread-safe.
  */
 final class Listening implements Greeting {
   private final String serverId;
@@ -20,7 +19,9 @@ final class Listening implements Greeting {
     this.info = new ServerInfo(serverId, options.host(), options.port(), options);
   }
 
-  /** It listens at {@code address}. */
+  /**
+ * Records the bound address.
+ */
   void at(InetSocketAddress address) {
     info = new ServerInfo(serverId, options.host(), address.getPort(), options);
   }

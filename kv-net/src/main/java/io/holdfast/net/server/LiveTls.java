@@ -6,13 +6,14 @@ import io.holdfast.net.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates that the next client meets. Thread-safe: one volatile reference to an immutable
- * value; written by whoever reloads, one at a time.
+ * Holds the TLS context for new connections. Reads are thread-safe; callers must serialize reloads.
  */
 final class LiveTls {
   private volatile @Nullable ServerTls current;
 
-  /** Reads the files; null: no TLS. */
+  /**
+ * Loads the certificate files. Null options disable TLS.
+ */
   LiveTls(@Nullable TlsOptions options) {
     current = options == null ? null : ServerTls.load(options);
   }
@@ -21,14 +22,15 @@ final class LiveTls {
     return current;
   }
 
-  /** Reads the files again, which may have other names now. */
+  /**
+ * Reloads the certificate files, whose paths may have changed.
+ */
   void reload(@Nullable TlsOptions options) {
     ServerTls before = current;
     if ((before == null) != (options == null)
         || (before != null && options != null && !sameWay(before.options(), options))) {
       throw new InvalidArgumentException(
-          "TLS cannot be turned on or off, nor begin at another time, while the server runs: stop"
-              + " it and start it again");
+          "cannot turn TLS or client verification on or off, or change the handshake mode, while the server is running: restart it");
     }
     if (options != null) {
       current = ServerTls.load(options);

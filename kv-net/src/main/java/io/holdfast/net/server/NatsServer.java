@@ -38,11 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a store to NATS clients: the client protocol, the JetStream API that key/value buckets
- * need, and plain publishing, subscribing and requests between the clients of this node.
- * Thread-safe.
- *
- * <p>It does not own the store: close the server first, then the store.
+ * Serves a store over the NATS protocol. Supports the JetStream API for key/value buckets, and publish, subscribe and request between the clients of this node. Thread-safe. <p>The server does not own the store. Close the server first, then the store.
  */
 public final class NatsServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NatsServer.class);
@@ -80,28 +76,29 @@ public final class NatsServer implements AutoCloseable {
   }
 
   /**
-   * Starts a server.
-   *
-   * @param store what it serves; it must outlive the server
-   * @param extensions further services inside the server, asked in this order before the JetStream
-   *     API
-   * @throws InvalidArgumentException when the host is unknown, or beyond loopback without users,
-   *     TLS and {@link ServerOptions#insecure} (guarantee G41), or a TLS file cannot be used
-   * @throws io.holdfast.kv.UnavailableException when the address cannot be listened on, such as a
-   *     port in use
-   */
+ * Starts a standalone server.
+ * @param options the server settings
+ * @param store the store to serve, which must outlive the server
+ * @param extensions additional services, consulted in order before the JetStream API
+ * @return the running server
+ * @throws InvalidArgumentException if the host is unknown, a TLS file is invalid, or a non-loopback host lacks authentication or TLS and {@link ServerOptions#insecure} is not set (guarantee G41)
+ * @throws io.holdfast.kv.UnavailableException if the address cannot be bound
+ */
   public static NatsServer start(
       ServerOptions options, LocalStore store, RequestService... extensions) {
     return start(options, store, () -> 1, extensions);
   }
 
   /**
-   * Starts a server for one node of a cluster; see {@link #start(ServerOptions, LocalStore,
-   * RequestService...)}.
-   *
-   * @param clusterSize returns the current number of members, which is how many replicas a client
-   *     may ask for; must not block
-   */
+ * Starts a server for one node of a cluster.
+ * @param options the server settings
+ * @param store the store to serve, which must outlive the server
+ * @param clusterSize supplies the current member count, which limits the replicas of a bucket; must not block
+ * @param extensions additional services, consulted in order before the JetStream API
+ * @return the running server
+ * @throws InvalidArgumentException as for {@link #start(ServerOptions, LocalStore, RequestService...)}
+ * @throws io.holdfast.kv.UnavailableException if the address cannot be bound
+ */
   public static NatsServer start(
       ServerOptions options,
       LocalStore store,
@@ -159,35 +156,36 @@ public final class NatsServer implements AutoCloseable {
   }
 
   /**
-   * What {@link #start} with these options is going to listen on.
-   *
-   * @throws InvalidArgumentException when the host is unknown, or beyond loopback without users,
-   *     TLS and {@link ServerOptions#insecure} (guarantee G41), or a TLS file cannot be used
-   */
+ * Resolves the address that {@link #start} would bind.
+ * @param options the server settings
+ * @return the address
+ * @throws InvalidArgumentException if the host is unknown, or a non-loopback host lacks authentication or TLS and {@link ServerOptions#insecure} is not set (guarantee G41)
+ */
   public static ListenAddress listenAddress(ServerOptions options) {
     return new ListenAddress(
         "", options.host(), new InetSocketAddress(resolve(options), options.port()));
   }
 
-  /** Where it listens, with the real port. */
+  /**
+ * {@return the bound address, including the actual port}
+ */
   public InetSocketAddress address() {
     return (InetSocketAddress) listener.localAddress();
   }
 
-  /** How many clients are connected now. */
+  /**
+ * {@return the number of connected clients}
+ */
   public int connections() {
     return clients.count();
   }
 
   /**
-   * Uses other rules and certificates from now on; connections of those whom the rules would not
-   * let in any more, or with other permissions, are closed. Blocks while files are read.
-   *
-   * @param encryption as before, null when there was none; its files are read again. Whether there
-   *     is TLS, and when it begins, stays as it was at the start
-   * @throws InvalidArgumentException when a file cannot be used, or a host beyond loopback would be
-   *     without users (guarantee G41); then everything stays as it was
-   */
+ * Replaces the access rules and reloads the TLS files. Disconnects clients whose credentials or permissions have changed. If this method throws, nothing changes.
+ * @param access the new access rules
+ * @param encryption the TLS settings, or null if the server has no TLS
+ * @throws InvalidArgumentException if a file is invalid, the TLS mode differs from the one at startup, or a non-loopback host would lose authentication (guarantee G41)
+ */
   public synchronized void reload(AccessRules access, @Nullable TlsOptions encryption) {
     requireSecure(address().getAddress(), options, access, encryption);
     tls.reload(encryption);
@@ -195,20 +193,23 @@ public final class NatsServer implements AutoCloseable {
     clients.recheck(gate);
   }
 
-  /** Tells clients, now and later, where else the same is served, {@code host:port}. */
+  /**
+ * Advertises failover addresses to current and future clients.
+ * @param addresses the servers of the cluster, as {@code host:port}
+ */
   public void advertise(List<String> addresses) {
     clients.alternatives(addresses);
   }
 
   /**
-   * Lets clients go without a rush: no new ones, those connected are told ({@code INFO} with {@code
-   * ldm}), have {@code grace} to go by themselves, and are then sent away one after another over
-   * {@code spread}. Blocks until then; {@link #close} is still to be called.
-   */
+ * Disconnects clients gracefully and blocks until done. Stops accepting connections, announces lame duck mode, and then closes the remaining connections one by one. Call {@link #close} afterwards.
+ * @param grace how long clients have to disconnect on their own
+ * @param spread the period over which the remaining connections are closed
+ * @throws InterruptedException if interrupted while waiting
+ */
   public void drain(Duration grace, Duration spread) throws InterruptedException {
     log.info(
-        "No new clients from here on; {} have {} ms to go elsewhere, then they are sent away over"
-            + " {} ms",
+        "Draining {} clients: waiting {} for them to disconnect, then closing the remaining connections over {}",
         clients.count(),
         grace.toMillis(),
         spread.toMillis());
@@ -223,16 +224,17 @@ public final class NatsServer implements AutoCloseable {
   }
 
   /**
-   * Stops: no new clients, a farewell ({@code INFO} with {@code ldm}) to those connected, then
-   * every connection is closed. Idempotent; takes at most a few seconds.
-   */
+ * Stops accepting connections, announces lame duck mode and closes all connections. Takes at most a few seconds. Idempotent.
+ */
   @Override
   public void close() {
-    // A loop that shuts down closes its channels first, so the farewells must be out before.
+    // Notify clients first, because shutting down an event loop closes its channels.
     close(() -> clients.dismissAll(Duration.ofSeconds(CLOSE_SECONDS)));
   }
 
-  /** The same without a farewell: connections break, as when a process is killed. */
+  /**
+ * Stops the server without notifying clients, as if the process had been killed.
+ */
   public void abort() {
     close(() -> {});
   }
@@ -241,7 +243,7 @@ public final class NatsServer implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    log.info("No new clients from here on; {} have to go elsewhere", clients.count());
+    log.info("Stopped accepting connections; disconnecting {} clients", clients.count());
     listener.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
     jetStream.close();
     farewell.run();
@@ -275,19 +277,18 @@ public final class NatsServer implements AutoCloseable {
       throw new InvalidArgumentException(
           "host '"
               + options.host()
-              + "' can be reached from other machines, and nothing "
+              + "' can be reached from other machines, but connections are not "
               + missing
-              + " their connections; configure users and TLS, listen on 127.0.0.1, or allow it with"
-              + " --insecure (in a program: insecure) if the network is trusted");
+              + "; configure users and TLS, listen on 127.0.0.1, or allow it with --insecure (or the builder's insecure option) if the network is trusted");
     }
   }
 
   private static String missing(AccessRules access, @Nullable TlsOptions tls) {
     boolean encrypted = tls != null && tls.start() != TlsOptions.Start.OFFERED;
     if (access.requireLogin()) {
-      return encrypted ? "" : "encrypts";
+      return encrypted ? "" : "encrypted";
     }
-    return encrypted ? "authenticates" : "authenticates or encrypts";
+    return encrypted ? "authenticated" : "authenticated or encrypted";
   }
 
   private static String serverId() {

@@ -11,19 +11,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What the server tells each client about itself in {@code INFO}. Immutable.
- *
- * @param serverId unique per server process
- * @param host that clients connect to
- * @param port that clients connect to
+ * The server details sent to clients in {@code INFO}.
+ * @param serverId an id that is unique to this server instance
  */
 record ServerInfo(String serverId, String host, int port, ServerOptions options) {
-  /** The protocol behaviour we provide: that of a NATS server of this version. */
+  /**
+ * The nats-server version whose protocol behaviour this server implements.
+ */
   static final String VERSION = "2.12.0";
 
   private static final int EXTENSION_VERSION = 1;
 
-  /** The {@code INFO} for one client. */
+  /**
+ * Returns the {@code INFO} frame for one client.
+ */
   ServerFrame.Info frame(Hello hello) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("server_id", serverId);

@@ -3,17 +3,27 @@ package io.holdfast.net.server;
 import io.holdfast.net.connection.ConnectionEvents;
 import java.util.function.IntSupplier;
 
-/** Hears what a server does, for meters. Thread-safe; called on event loops: it must be quick. */
+/**
+ * Receives server events for metrics. Implementations must be thread-safe and must not block.
+ */
 interface ServerListener extends ConnectionEvents {
-  /** Hears nothing, and costs nothing. */
+  /**
+ * A listener that ignores all events.
+ */
   ServerListener NONE = new ServerListener() {};
 
-  /** What a server has at a moment. */
+  /**
+ * The sources of the server's gauges.
+ */
   record Counts(IntSupplier connections, IntSupplier subscriptions, IntSupplier consumers) {}
 
-  /** The server serves from now on. */
+  /**
+ * Called when the server starts accepting connections.
+ */
   default void opened(Counts counts) {}
 
-  /** The server is closed. */
+  /**
+ * Called when the server has closed.
+ */
   default void closed() {}
 }

@@ -21,11 +21,12 @@ import java.util.function.IntSupplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The meters of a server. Two handlers in each client's pipeline count what passes; without meters
- * they are not there. Thread-safe, as meters are; the handlers hold nothing that changes.
+ * The Micrometer meters of a server. Adds two counting handlers to each client's pipeline, only if metrics are enabled. Thread-safe.
  */
 final class ServerMeters implements ServerListener {
-  /** What went wrong between the server and a client, as its meter is tagged. */
+  /**
+ * The values of the error counter's {@code kind} tag.
+ */
   private enum ErrorKind {
     PROTOCOL,
     SUBJECT,
@@ -77,7 +78,7 @@ final class ServerMeters implements ServerListener {
       errors.put(
           kind,
           Counter.builder("holdfast.server.errors")
-              .description("Errors told to clients, and clients given up")
+              .description("Errors sent to clients and forced disconnects")
               .tag("kind", kind.tag())
               .register(registry));
     }
@@ -100,7 +101,7 @@ final class ServerMeters implements ServerListener {
         "holdfast.server.connections", "Clients connected", counts, each -> of(each.connections()));
     gauge(
         "holdfast.server.subscriptions",
-        "Their subscriptions",
+        "Client subscriptions",
         counts,
         each -> of(each.subscriptions()));
     gauge("holdfast.server.consumers", "Push consumers", counts, each -> of(each.consumers()));
@@ -112,7 +113,7 @@ final class ServerMeters implements ServerListener {
 
   private void gauge(
       String name, String description, Counts counts, ToDoubleFunction<Counts> reading) {
-    // Strong: nobody else keeps the counts.
+    // Nothing else references the counts, so a weak reference would be cleared.
     gauges.add(
         Gauge.builder(name, counts, reading)
             .description(description)
@@ -138,7 +139,9 @@ final class ServerMeters implements ServerListener {
     gauges.clear();
   }
 
-  /** Counts bytes; passes buffers on untouched. */
+  /**
+ * Counts received and sent bytes.
+ */
   @Sharable
   private final class ByteMeter extends ChannelDuplexHandler {
     @Override
@@ -150,7 +153,7 @@ final class ServerMeters implements ServerListener {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the promise that was given
+    @SuppressWarnings("FutureReturnValueIgnored") // the result is the caller's promise
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
       if (message instanceof ByteBuf bytes) {
         bytesOut.increment(bytes.readableBytes());
@@ -159,7 +162,9 @@ final class ServerMeters implements ServerListener {
     }
   }
 
-  /** Counts frames; passes them on. */
+  /**
+ * Counts messages and errors.
+ */
   @Sharable
   private final class FrameMeter extends ChannelDuplexHandler {
     @Override
@@ -173,7 +178,7 @@ final class ServerMeters implements ServerListener {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the promise that was given
+    @SuppressWarnings("FutureReturnValueIgnored") // the result is the caller's promise
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
       if (message instanceof ServerFrame.Deliver) {
         messagesOut.increment();

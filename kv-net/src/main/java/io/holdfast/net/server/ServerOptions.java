@@ -11,30 +11,25 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link NatsServer} is to run. Immutable; made by {@link #builder}.
- *
- * @param host the name or address to listen on
- * @param port to listen on; 0: any free one
- * @param serverName told to clients
- * @param insecure whether a host beyond loopback is accepted although nobody has to show who he is
- *     or nothing encrypts (guarantee G41)
- * @param access who may connect
- * @param tls how connections are encrypted; null: not at all
- * @param maxPayload largest headers and body of one message together, in bytes
- * @param maxControlLine longest control line, in bytes
- * @param maxConnections most clients at a time
- * @param maxPerAddress most of them from one address
- * @param maxSubscriptions most subscriptions of one client
- * @param maxPendingBytes backlog at which a slow client is disconnected, in bytes
- * @param writeDeadline how long a client with a backlog may take nothing of it before it is
- *     disconnected
- * @param pingInterval silence after which a client is pinged; after two unanswered pings it is
- *     disconnected
- * @param maxReplicas most replicas a bucket may ask for; a larger cluster raises it to its size
- * @param ioThreads event loops
- * @param consumers the file in which consumers are remembered over a restart; null: they end with
- *     the server
- * @param meters where connections and traffic are shown; null: nowhere, at no cost
+ * The settings of a {@link NatsServer}. Create them with {@link #builder}.
+ * @param host the host name or address to listen on
+ * @param port the port to listen on, or 0 for any free port
+ * @param serverName the name reported to clients
+ * @param insecure whether a non-loopback host is allowed without authentication or TLS (guarantee G41)
+ * @param access the users and their permissions
+ * @param tls the TLS settings, or null for no TLS
+ * @param maxPayload the maximum size of a message's headers and body, in bytes
+ * @param maxControlLine the maximum length of a control line, in bytes
+ * @param maxConnections the maximum number of clients
+ * @param maxPerAddress the maximum number of clients from one address
+ * @param maxSubscriptions the maximum number of subscriptions per client
+ * @param maxPendingBytes the backlog at which a slow client is disconnected
+ * @param writeDeadline how long a client with a backlog may read nothing before it is disconnected
+ * @param pingInterval the idle time before a ping; two unanswered pings disconnect the client
+ * @param maxReplicas the highest replica count that a bucket may request; a larger cluster raises it to its size
+ * @param ioThreads the number of event loops
+ * @param consumers the file that persists consumers across restarts, or null for none
+ * @param meters the registry for connection and traffic metrics, or null for none
  */
 public record ServerOptions(
     String host,
@@ -56,9 +51,12 @@ public record ServerOptions(
     @Nullable Path consumers,
     @Nullable MeterRegistry meters) {
 
-  /** Checks the ranges. */
+  /**
+ * Validates the settings.
+ * @throws InvalidArgumentException if a value is out of range
+ */
   public ServerOptions {
-    check(!host.isBlank(), "host is empty, name an address of this machine");
+    check(!host.isBlank(), "host is empty; specify an address of this machine");
     check(port >= 0 && port <= 65_535, "port must be 0 to 65535, got " + port);
     check(maxPayload >= 1024, "max payload must be at least 1024 bytes, got " + maxPayload);
     check(
@@ -67,7 +65,7 @@ public record ServerOptions(
     check(maxConnections >= 1, "max connections must be positive, got " + maxConnections);
     check(
         maxPerAddress >= 1,
-        "max connections of one address must be positive, got " + maxPerAddress);
+        "max connections per address must be positive, got " + maxPerAddress);
     check(maxSubscriptions >= 1, "max subscriptions must be positive, got " + maxSubscriptions);
     check(
         maxPendingBytes >= 2L * maxPayload,
@@ -88,7 +86,7 @@ public record ServerOptions(
     }
   }
 
-  /** What each client is held to. */
+  
   ConnectionLimits connectionLimits() {
     return new ConnectionLimits(
         maxPayload,
@@ -101,12 +99,16 @@ public record ServerOptions(
         pingInterval);
   }
 
-  /** The defaults: loopback, port 4222. */
+  /**
+ * {@return a builder with default settings, which listen on 127.0.0.1:4222}
+ */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** Collects options. Not thread-safe. */
+  /**
+ * A builder of {@link ServerOptions}. Not thread-safe.
+ */
   public static final class Builder {
     private String host = "127.0.0.1";
     private int port = 4222;
@@ -130,118 +132,191 @@ public record ServerOptions(
 
     private Builder() {}
 
-    /** See {@link ServerOptions#host}. */
+    /**
+ * Sets the host to listen on.
+ * @param nameOrAddress a local host name or address; the default is 127.0.0.1
+ * @return this builder
+ */
     public Builder host(String nameOrAddress) {
       host = nameOrAddress;
       return this;
     }
 
-    /** See {@link ServerOptions#port}. */
+    /**
+ * Sets the port to listen on.
+ * @param number the port, or 0 for any free port; the default is 4222
+ * @return this builder
+ */
     public Builder port(int number) {
       port = number;
       return this;
     }
 
-    /** See {@link ServerOptions#serverName}. */
+    /**
+ * Sets the server name reported to clients.
+ * @param name the name; the default is {@code holdfast}
+ * @return this builder
+ */
     public Builder serverName(String name) {
       serverName = name;
       return this;
     }
 
-    /** See {@link ServerOptions#insecure}. */
+    /**
+ * Allows a non-loopback host without authentication or TLS. Use only on a trusted network.
+ * @param accepted whether to allow it; the default is false
+ * @return this builder
+ */
     public Builder insecure(boolean accepted) {
       insecure = accepted;
       return this;
     }
 
-    /** See {@link ServerOptions#access}. */
+    /**
+ * Sets the users and their permissions.
+ * @param rules the rules; the default is {@link AccessRules#OPEN}
+ * @return this builder
+ */
     public Builder access(AccessRules rules) {
       access = rules;
       return this;
     }
 
-    /** See {@link ServerOptions#tls}. */
+    /**
+ * Configures TLS for client connections.
+ * @param files the settings, or null (the default) for no TLS
+ * @return this builder
+ */
     public Builder tls(@Nullable TlsOptions files) {
       tls = files;
       return this;
     }
 
-    /** See {@link ServerOptions#maxPayload}. */
+    /**
+ * Limits the size of a message's headers and body.
+ * @param bytes the limit, at least 1024; the default is 1 MiB
+ * @return this builder
+ */
     public Builder maxPayload(int bytes) {
       maxPayload = bytes;
       return this;
     }
 
-    /** See {@link ServerOptions#maxControlLine}. */
+    /**
+ * Limits the length of a protocol control line.
+ * @param bytes the limit, at least 512; the default is 4096
+ * @return this builder
+ */
     public Builder maxControlLine(int bytes) {
       maxControlLine = bytes;
       return this;
     }
 
-    /** See {@link ServerOptions#maxConnections}. */
+    /**
+ * Limits the number of connected clients.
+ * @param clients the positive limit; the default is 4096
+ * @return this builder
+ */
     public Builder maxConnections(int clients) {
       maxConnections = clients;
       return this;
     }
 
-    /** See {@link ServerOptions#maxPerAddress}. */
+    /**
+ * Limits the number of clients from one IP address.
+ * @param clients the positive limit; the default is 256
+ * @return this builder
+ */
     public Builder maxPerAddress(int clients) {
       maxPerAddress = clients;
       return this;
     }
 
-    /** See {@link ServerOptions#maxSubscriptions}. */
+    /**
+ * Limits the number of subscriptions per client.
+ * @param perClient the positive limit; the default is 65,536
+ * @return this builder
+ */
     public Builder maxSubscriptions(int perClient) {
       maxSubscriptions = perClient;
       return this;
     }
 
-    /** See {@link ServerOptions#maxPendingBytes}. */
+    /**
+ * Sets the backlog at which a slow client is disconnected.
+ * @param bytes the limit, at least twice the maximum payload; the default is 64 MiB
+ * @return this builder
+ */
     public Builder maxPendingBytes(long bytes) {
       maxPendingBytes = bytes;
       return this;
     }
 
-    /** See {@link ServerOptions#writeDeadline}. */
+    /**
+ * Sets how long a client with a backlog may read nothing before it is disconnected.
+ * @param longest the timeout, at least 10 ms; the default is 10 seconds
+ * @return this builder
+ */
     public Builder writeDeadline(Duration longest) {
       writeDeadline = longest;
       return this;
     }
 
-    /** See {@link ServerOptions#pingInterval}. */
+    /**
+ * Sets the idle time after which a client is pinged. Two unanswered pings disconnect it.
+ * @param silence the interval, at least 10 ms; the default is 2 minutes
+ * @return this builder
+ */
     public Builder pingInterval(Duration silence) {
       pingInterval = silence;
       return this;
     }
 
-    /** See {@link ServerOptions#maxReplicas}. */
+    /**
+ * Sets the highest replica count that a bucket may request. A larger cluster raises it to its size.
+ * @param nodes the positive limit; the default is 1
+ * @return this builder
+ */
     public Builder maxReplicas(int nodes) {
       maxReplicas = nodes;
       return this;
     }
 
     /**
-     * See {@link ServerOptions#consumers}. Its directory is made when it is missing, and has to be
-     * this server's alone.
-     */
+ * Persists consumers across restarts. By default they are kept only in memory.
+ * @param file the file to use; its directory is created if necessary and must not be shared with another server
+ * @return this builder
+ */
     public Builder consumers(Path file) {
       consumers = file;
       return this;
     }
 
-    /** See {@link ServerOptions#ioThreads}. */
+    /**
+ * Sets the number of event loops.
+ * @param threads the positive count; the default is the number of processors, up to 4
+ * @return this builder
+ */
     public Builder ioThreads(int threads) {
       ioThreads = threads;
       return this;
     }
 
-    /** See {@link ServerOptions#meters}. Gauges describe one server. */
+    /**
+ * Enables connection and traffic metrics, which are off by default.
+ * @param registry the registry; its gauges can describe only one server
+ * @return this builder
+ */
     public Builder meters(MeterRegistry registry) {
       meters = registry;
       return this;
     }
 
-    /** The finished options. */
+    /**
+ * Builds the options.
+ * @return immutable options with the current settings
+ * @throws InvalidArgumentException if a value is out of range
+ */
     public ServerOptions build() {
       return new ServerOptions(
           host,

@@ -1,6 +1,5 @@
 /**
- * The NATS-protocol server as a whole: it listens, and puts together the connections of its clients
- * ({@code connection}) and the services that answer them ({@code jetstream} and further ones).
+ * The NATS protocol server. Start with {@link io.holdfast.net.server.NatsServer}.
  */
 @NullMarked
 package io.holdfast.net.server;

@@ -12,29 +12,25 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * A certificate and the key that belongs to it. Immutable.
- *
- * @param chain the certificate, and those that lead to its root
+ * A certificate chain, leaf first, and its private key.
  */
 record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
   /**
-   * Reads both files, PEM. Blocks.
-   *
-   * @throws InvalidKeyException also when the key is another one's, as between the two writes of a
-   *     renewal: otherwise only the other end of a connection would notice
-   */
+ * Loads both PEM files.
+ * @throws InvalidKeyException if the key does not match the certificate, as can happen during a renewal; otherwise only the peer would notice
+ */
   static CertifiedKey read(Path certificate, Path key)
       throws GeneralSecurityException, IOException {
     var read = new CertifiedKey(Pem.certificates(certificate), Pem.key(key));
     if (!read.belongTogether()) {
-      throw new InvalidKeyException("the key is not the one of the certificate");
+      throw new InvalidKeyException("the key does not match the certificate");
     }
     return read;
   }
 
   private boolean belongTogether() throws GeneralSecurityException {
     PublicKey certified = chain.get(0).getPublicKey();
-    // RSA, DSA or EC: Netty reads no others.
+    // Netty reads only RSA, DSA and EC keys.
     String kind = certified.getAlgorithm();
     var text = new byte[] {1};
     var signature = Signature.getInstance("SHA256with" + (kind.equals("EC") ? "ECDSA" : kind));
@@ -46,7 +42,9 @@ record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
     return signature.verify(signed);
   }
 
-  /** Never made: Netty lends its readers only to those who extend this class. */
+  /**
+ * Exposes Netty's protected PEM readers. Never instantiated.
+ */
   private abstract static class Pem extends SslContext {
     static List<X509Certificate> certificates(Path file) throws GeneralSecurityException {
       return List.of(toX509Certificates(file.toFile()));

@@ -9,9 +9,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trusts whom another one trusts, but only under the name that was connected to. The NATS client
- * library does not ask for that check, so it is turned on where the certificate is looked at.
- * Immutable.
+ * A trust manager that adds host name verification, which jnats does not enable. Immutable.
  */
 final class CheckedNames extends X509ExtendedTrustManager {
   private static final String BY_NAME = "HTTPS";
@@ -26,7 +24,7 @@ final class CheckedNames extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket)
       throws CertificateException {
     if (!(socket instanceof SSLSocket encrypted)) {
-      throw new CertificateException("the server's name cannot be checked without its connection");
+      throw new CertificateException("cannot verify the server's host name without a TLS socket or engine");
     }
     SSLParameters parameters = encrypted.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm(BY_NAME);
@@ -45,7 +43,7 @@ final class CheckedNames extends X509ExtendedTrustManager {
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String kind) throws CertificateException {
-    throw new CertificateException("the server's name cannot be checked without its connection");
+    throw new CertificateException("cannot verify the server's host name without a TLS socket or engine");
   }
 
   @Override

@@ -24,50 +24,61 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client encrypts: whom it trusts and what it shows. The name of the server is always checked
- * (guarantee G42). Immutable.
- *
- * @param authorities file with the certificates that servers' must come from, PEM; null: those that
- *     this JVM trusts
- * @param certificate file with the client's certificate and those that lead to its root, PEM; null:
- *     it shows none
- * @param key file with the key of that certificate, PEM (PKCS #8, not encrypted)
- * @param first whether TLS begins at once instead of after the server's greeting
+ * The TLS settings of a client. The server's host name is always verified (guarantee G42).
+ * @param authorities a PEM file of trusted CA certificates, or null for the JVM's trust store
+ * @param certificate a PEM file with the client's certificate chain, or null for none
+ * @param key a PEM file with that certificate's unencrypted PKCS #8 key, or null for none
+ * @param first whether the TLS handshake precedes the server's {@code INFO}
  */
 public record ClientTls(
     @Nullable Path authorities, @Nullable Path certificate, @Nullable Path key, boolean first) {
-  /** What this JVM trusts; no certificate of its own. */
+  /**
+ * Settings that use the JVM's trust store and no client certificate.
+ */
   public static final ClientTls SYSTEM = new ClientTls(null, null, null, false);
 
-  /** Checks that certificate and key go together. */
+  /**
+ * Validates the settings.
+ * @throws InvalidArgumentException if only one of the certificate and key is given
+ */
   public ClientTls {
     if ((certificate == null) != (key == null)) {
       throw new InvalidArgumentException(
-          "a client's certificate needs its key, and the key its certificate: name both files");
+          "a client certificate and its key must be used together: specify both files");
     }
   }
 
-  /** The same; servers' certificates must come from one of these. */
+  /**
+ * Returns a copy that trusts only the given CAs.
+ * @param file a PEM file of CA certificates
+ * @return the new settings
+ */
   public ClientTls trust(Path file) {
     return new ClientTls(file, certificate, key, first);
   }
 
-  /** The same; the client shows this certificate. */
+  /**
+ * Returns a copy that presents a client certificate.
+ * @param certificateFile a PEM file with the certificate chain
+ * @param keyFile a PEM file with the unencrypted PKCS #8 key
+ * @return the new settings
+ */
   public ClientTls show(Path certificateFile, Path keyFile) {
     return new ClientTls(authorities, certificateFile, keyFile, first);
   }
 
-  /** The same; TLS begins at once, for servers that are set to handshake first. */
+  /**
+ * {@return a copy that starts TLS immediately, for servers configured to handshake first}
+ */
   public ClientTls atOnce() {
     return new ClientTls(authorities, certificate, key, true);
   }
 
   /**
-   * Reads the files. Connections of this context use them as they are when they begin: it looks for
-   * newer ones each time, and keeps what it has while those cannot be used. Blocks.
-   *
-   * @throws InvalidArgumentException when one cannot be used
-   */
+ * Loads the files into a TLS context. The context reloads changed files for each new connection, and keeps the previous ones if they are invalid.
+ * @return the context
+ * @throws InvalidArgumentException if a file is unreadable or invalid
+ */
   public SSLContext context() {
     List<Path> files = Stream.of(authorities, certificate, key).filter(Objects::nonNull).toList();
     var newest = new KeyFiles<>(files, this::read);
@@ -101,7 +112,7 @@ public record ClientTls(
         return found;
       }
     }
-    throw new GeneralSecurityException("this JVM cannot check certificates");
+    throw new GeneralSecurityException("this JVM has no X.509 trust manager");
   }
 
   private static KeyStore store(Path file) throws GeneralSecurityException, IOException {

@@ -13,8 +13,7 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * Stands for whichever context is the newest when a connection begins. The NATS client library has
- * one context for all connections, and asks it for each. Thread-safe when the supplier is.
+ * Delegates each new connection to the latest context, because jnats keeps one context for all reconnects. Thread-safe if the supplier is.
  */
 final class NewestContext extends SSLContext {
   NewestContext(Supplier<SSLContext> newest) {
@@ -31,7 +30,7 @@ final class NewestContext extends SSLContext {
     @Override
     protected void engineInit(KeyManager[] keys, TrustManager[] trusted, SecureRandom random)
         throws KeyManagementException {
-      throw new KeyManagementException("the context has its keys from files");
+      throw new KeyManagementException("this context loads its keys from files and cannot be reinitialized");
     }
 
     @Override

@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Certificates and keys as they were read from their files, ready to be used for connections.
- * Immutable, and so thread-safe.
+ * A server's loaded TLS certificates and key. Immutable.
  */
 public final class ServerTls {
   private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
@@ -30,10 +29,11 @@ public final class ServerTls {
   }
 
   /**
-   * Reads the files. Blocks.
-   *
-   * @throws InvalidArgumentException when one is missing, or is not what it should be
-   */
+ * Loads the certificate files.
+ * @param options the TLS settings
+ * @return the loaded context
+ * @throws InvalidArgumentException if a file is unreadable or invalid
+ */
   public static ServerTls load(TlsOptions options) {
     Path authorities = options.authorities();
     PemFiles.require("certificate", options.certificate());
@@ -54,12 +54,16 @@ public final class ServerTls {
     }
   }
 
-  /** How it is to be used. */
+  /**
+ * {@return the settings that this context was loaded from}
+ */
   public TlsOptions options() {
     return options;
   }
 
-  /** Does the handshake, then encrypts, for one connection. */
+  /**
+ * Creates the TLS handler for one connection.
+ */
   SslHandler handler(ByteBufAllocator allocator) {
     SslHandler handler = context.newHandler(allocator);
     handler.setHandshakeTimeout(options.timeout().toMillis(), TimeUnit.MILLISECONDS);

@@ -12,21 +12,24 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands first in a connection until it is clear how it goes on: encrypted, when the client's first
- * byte begins a TLS record, or in clear. No byte passes before. Confined to the connection's event
- * loop.
- *
- * <p>It owns what came in until then, and hands it over to whoever takes its place.
+ * Detects from a connection's first byte whether the client uses TLS. It then installs TLS, allows plain text or rejects the client. Buffered input passes to the next handler only after that decision. Confined to the connection's event loop.
  */
 public final class TlsGate extends ByteToMessageDecoder {
   private static final int TLS_RECORD = 0x16;
 
-  /** What the gate asks of the connection that it stands in. Called on its event loop. */
+  /**
+ * The callbacks of a {@link TlsGate}, invoked on the event loop.
+ */
   public interface Connection {
-    /** The client may be greeted, in clear or not as the way then is. */
+    /**
+ * Sends the initial {@code INFO}, encrypted if TLS is already established.
+ */
     void greet();
 
-    /** The client did not do what it had to; {@code text} null: it is told nothing. */
+    /**
+ * Disconnects the client.
+ * @param text the error to send, or null to close silently
+ */
     void refuse(@Nullable String text);
   }
 
@@ -35,13 +38,20 @@ public final class TlsGate extends ByteToMessageDecoder {
   private boolean greeted;
   private @Nullable Future<?> timer;
 
-  /** A gate for one connection. */
+  /**
+ * Creates the handler for one connection.
+ * @param tls the server's TLS context
+ * @param connection the callbacks for this connection
+ */
   public TlsGate(ServerTls tls, Connection connection) {
     this.tls = tls;
     this.connection = connection;
   }
 
-  /** To be called once the connection is active. */
+  /**
+ * Starts negotiation. Call once the channel is active.
+ * @param ctx this handler's context
+ */
   public void open(ChannelHandlerContext ctx) {
     TlsOptions options = tls.options();
     if (options.start() != TlsOptions.Start.HANDSHAKE_FIRST) {
@@ -108,7 +118,9 @@ public final class TlsGate extends ByteToMessageDecoder {
     stopTimer();
   }
 
-  /** Waits for the end of the handshake, then leaves. */
+  /**
+ * Waits for the handshake to finish, then removes itself from the pipeline.
+ */
   private final class Handshake extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {

@@ -7,16 +7,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a server encrypts. Immutable.
- *
- * @param certificate file with the server's certificate and those that lead to its root, PEM
- * @param key file with its private key, PEM (PKCS #8, not encrypted)
- * @param authorities file with the certificates of those whom clients' certificates must come from,
- *     PEM; null: clients need none
- * @param start when TLS begins
- * @param fallback with {@link Start#HANDSHAKE_FIRST}: how long to wait for the client's first byte
- *     before it is greeted in clear; zero: for ever, as long as {@code timeout}
- * @param timeout longest time for the handshake
+ * The TLS settings of a server.
+ * @param certificate a PEM file with the server's certificate chain
+ * @param key a PEM file with its unencrypted PKCS #8 key
+ * @param authorities a PEM file of CAs for client certificates, or null if clients need no certificate
+ * @param start when the handshake takes place
+ * @param fallback with {@link Start#HANDSHAKE_FIRST}, how long to wait for a handshake before sending {@code INFO} in plain text; zero disables the fallback
+ * @param timeout the handshake timeout
  */
 public record TlsOptions(
     Path certificate,
@@ -25,20 +22,33 @@ public record TlsOptions(
     Start start,
     Duration fallback,
     Duration timeout) {
-  /** The longest time for a handshake unless said otherwise (guarantee G42). */
+  /**
+ * The default handshake timeout (guarantee G42).
+ */
   public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** When TLS begins. */
+  /**
+ * When the TLS handshake takes place.
+ */
   public enum Start {
-    /** After {@code INFO} in clear; who goes on in clear is turned away. */
+    /**
+ * After a plain-text {@code INFO}. Clients that do not start TLS are rejected.
+ */
     REQUIRED,
-    /** After {@code INFO} in clear, if the client wants it. */
+    /**
+ * After a plain-text {@code INFO}, if the client chooses TLS.
+ */
     OFFERED,
-    /** At once; {@code INFO} is encrypted already. */
+    /**
+ * Immediately, so that {@code INFO} is encrypted too.
+ */
     HANDSHAKE_FIRST
   }
 
-  /** Checks the ranges. */
+  /**
+ * Validates the settings.
+ * @throws InvalidArgumentException if the fallback is negative or the timeout is less than 1 ms
+ */
   public TlsOptions {
     if (fallback.isNegative()) {
       throw new InvalidArgumentException(
@@ -46,31 +56,54 @@ public record TlsOptions(
     }
     if (timeout.toMillis() < 1) {
       throw new InvalidArgumentException(
-          "TLS time-out must be at least 1 ms, got " + DurationText.of(timeout));
+          "TLS timeout must be at least 1 ms, got " + DurationText.of(timeout));
     }
   }
 
-  /** Required after {@code INFO}; clients need no certificate. */
+  /**
+ * Creates settings that require TLS after {@code INFO}, without client certificates.
+ * @param certificate a PEM file with the server's certificate chain
+ * @param key a PEM file with its unencrypted PKCS #8 key
+ * @return the settings
+ */
   public static TlsOptions of(Path certificate, Path key) {
     return new TlsOptions(certificate, key, null, Start.REQUIRED, Duration.ZERO, TIMEOUT);
   }
 
-  /** The same, and clients need a certificate that one of these signed. */
+  /**
+ * Returns a copy that requires client certificates.
+ * @param authoritiesFile a PEM file of the CAs that may sign them
+ * @return the new settings
+ */
   public TlsOptions verify(Path authoritiesFile) {
     return new TlsOptions(certificate, key, authoritiesFile, start, fallback, timeout);
   }
 
-  /** The same with another beginning. */
+  /**
+ * Returns a copy with a different handshake mode.
+ * @param when when the handshake takes place
+ * @return the new settings
+ */
   public TlsOptions start(Start when) {
     return new TlsOptions(certificate, key, authorities, when, fallback, timeout);
   }
 
-  /** The same; a client that has said nothing for {@code delay} is greeted in clear. */
+  /**
+ * Returns a copy with a fallback for clients that do not support {@link Start#HANDSHAKE_FIRST}.
+ * @param delay how long to wait for a handshake before sending {@code INFO} in plain text
+ * @return the new settings
+ * @throws InvalidArgumentException if the delay is negative
+ */
   public TlsOptions fallback(Duration delay) {
     return new TlsOptions(certificate, key, authorities, start, delay, timeout);
   }
 
-  /** The same with another longest time for a handshake. */
+  /**
+ * Returns a copy with a different handshake timeout.
+ * @param longest the timeout
+ * @return the new settings
+ * @throws InvalidArgumentException if it is less than 1 ms
+ */
   public TlsOptions timeout(Duration longest) {
     return new TlsOptions(certificate, key, authorities, start, fallback, longest);
   }

@@ -80,7 +80,7 @@ class SecretTest {
   @Test
   @Tag("G43")
   void shouldNotShowItself() {
-    assertEquals("Secret[in clear]", Secret.of("opensesame").toString());
+    assertEquals("Secret[plain text]", Secret.of("opensesame").toString());
     assertFalse(User.withPassword("u", "opensesame", Permissions.ALL).toString().contains("open"));
   }
 }

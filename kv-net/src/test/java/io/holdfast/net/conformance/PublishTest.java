@@ -218,7 +218,7 @@ class PublishTest {
     Answer refused = wire.publish("$KV.B.k", "precious", "KV-Operation: DEL");
 
     assertEquals("400/10003", refused.errorCodes());
-    assertTrue(refused.text("error.description").contains("has no value"), refused.json());
+    assertTrue(refused.text("error.description").contains("must have an empty body"), refused.json());
   }
 
   @Test

@@ -273,10 +273,10 @@ class TlsTest {
     AccessRules users = AccessRules.ofUsers(List.of(User.withPassword("u", "p", Permissions.ALL)));
 
     ServedStore.start(server -> server.host("0.0.0.0").tls(tls).access(users)).close();
-    refusesToListen(server -> server.host("0.0.0.0").tls(tls), "authenticates");
-    refusesToListen(server -> server.host("0.0.0.0").access(users), "encrypts");
+    refusesToListen(server -> server.host("0.0.0.0").tls(tls), "authenticated");
+    refusesToListen(server -> server.host("0.0.0.0").access(users), "encrypted");
     refusesToListen(
-        server -> server.host("0.0.0.0").access(users).tls(tls.start(Start.OFFERED)), "encrypts");
+        server -> server.host("0.0.0.0").access(users).tls(tls.start(Start.OFFERED)), "encrypted");
   }
 
   @Test

@@ -84,7 +84,7 @@ class NatsServerContractTest extends KeyValueStoreContract {
     if (lacking) {
       var refused =
           refused(InvalidArgumentException.class, () -> store().createBucketAsync(config));
-      assertTrue(refused.toString().contains(" which came with " + needed), refused::toString);
+      assertTrue(refused.toString().contains(" which requires version " + needed), refused::toString);
       refused(NotFoundException.class, () -> store().bucketAsync(config.name()));
     } else {
       BucketConfig made = await(await(store().createBucketAsync(config)).statusAsync()).config();

@@ -222,17 +222,17 @@ class RemoteLoginTest {
     try (var served = ServedStore.start(server -> server.tls(tls("server")))) {
       connect(served, "tls", client -> client.tls(trusting()));
       connect(served, "nats", client -> client.tls(trusting()));
-      refuses(UnavailableException.class, "it demands TLS: write tls://", served, client -> client);
+      refuses(UnavailableException.class, "the server requires TLS: use a tls://", served, client -> client);
       refuses(
           UnavailableException.class,
-          "TLS with it fails: ",
+          "the TLS handshake failed: ",
           served,
           client -> client.tls(ClientTls.SYSTEM));
     }
     try (var clear = ServedStore.start()) {
       refuses(
           UnavailableException.class,
-          "it does not encrypt",
+          "the server does not support TLS",
           clear,
           client -> client.tls(trusting()));
     }
@@ -244,7 +244,7 @@ class RemoteLoginTest {
       var refused =
           assertThrows(UnavailableException.class, () -> connect(served, "tls", client -> client));
       assertTrue(
-          String.valueOf(refused.getMessage()).contains("TLS with it fails"), refused.getMessage());
+          String.valueOf(refused.getMessage()).contains("the TLS handshake failed"), refused.getMessage());
     }
   }
 
@@ -253,7 +253,7 @@ class RemoteLoginTest {
     try (var served = ServedStore.start(server -> server.tls(tls("elsewhere")))) {
       refuses(
           UnavailableException.class,
-          "check the authorities, and the name in its certificate",
+          "check the CA file and the host name in the server's certificate",
           served,
           client -> client.tls(trusting()));
     }
@@ -271,7 +271,7 @@ class RemoteLoginTest {
               client.tls(trusting().show(authority.certificateOf("app"), authority.keyOf("app"))));
       refuses(
           UnauthorisedException.class,
-          "name a certificate and its key",
+          "specify a valid certificate and its key",
           served,
           client -> client.tls(trusting()));
     }

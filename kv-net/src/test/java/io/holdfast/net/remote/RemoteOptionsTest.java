@@ -33,9 +33,9 @@ class RemoteOptionsTest {
     Duration ages = Duration.ofDays(200_000);
     Duration second = Duration.ofSeconds(1);
 
-    assertRefused("request time-out", () -> options.requestTimeout(none));
-    assertRefused("attempt time-out", () -> options.attemptTimeout(ages));
-    assertRefused("connect time-out", () -> options.connectTimeout(ages));
+    assertRefused("request timeout", () -> options.requestTimeout(none));
+    assertRefused("attempt timeout", () -> options.attemptTimeout(ages));
+    assertRefused("connect timeout", () -> options.connectTimeout(ages));
     assertRefused("longest backoff", () -> options.backoff(second, ages));
     assertRefused("first backoff", () -> options.backoff(second, second.minusNanos(1)));
     assertRefused("watch heartbeat", () -> options.watchHeartbeat(ages));

@@ -107,7 +107,7 @@ class RenewedFilesTest {
       served.restart();
 
       assertEquals(List.of(), store.buckets());
-      assertEquals(1, log.lines("the key is not the one of the certificate"), log.all());
+      assertEquals(1, log.lines("the key does not match the certificate"), log.all());
     }
   }
 

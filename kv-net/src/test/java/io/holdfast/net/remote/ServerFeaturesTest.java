@@ -49,8 +49,7 @@ class ServerFeaturesTest {
   @Test
   void shouldNameBothVersionsAndTheThing() {
     assertEquals(
-        "create bucket 'B': the NATS server 2.9.10 at nats://fake:4222 does not know metadata of a"
-            + " bucket, which came with 2.10: use a newer server, or do without",
+        "create bucket 'B': the NATS server 2.9.10 at nats://fake:4222 does not support bucket metadata, which requires version 2.10: upgrade the server or avoid this feature",
         refused("2.9.10", bucket -> bucket.metadata(Map.of("a", "b"))));
   }
 

@@ -39,7 +39,7 @@ class UnreachableTest {
     try (var mute = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       String said = said("nats://127.0.0.1:" + mute.getLocalPort());
 
-      assertTrue(said.contains("something listens there, but it has not greeted"), said);
+      assertTrue(said.contains("the port is open, but no NATS handshake completed"), said);
       assertTrue(said.contains("within 200ms"), said);
     }
   }

@@ -1,5 +1,6 @@
 package io.holdfast.kv.watch;
 
+import io.holdfast.kv.internal.Wildcards;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,7 @@ public final class KeyFilter {
       return true;
     }
     for (int i = 0; i < patterns.size(); i++) {
-      if (key.startsWith(literalPrefixes.get(i)) && matches(patterns.get(i), key)) {
+      if (key.startsWith(literalPrefixes.get(i)) && Wildcards.matches(patterns.get(i), key)) {
         return true;
       }
     }
@@ -92,42 +93,6 @@ public final class KeyFilter {
  * Returns the text before the first wildcard, which is a prefix of every matching key.
  */
   public static String literalPrefix(String pattern) {
-    for (int start = 0; start < pattern.length(); ) {
-      int end = tokenEnd(pattern, start);
-      if (end == start + 1 && (pattern.charAt(start) == '*' || pattern.charAt(start) == '>')) {
-        return pattern.substring(0, start);
-      }
-      start = end + 1;
-    }
-    return pattern;
-  }
+return Wildcards.literalPrefix(pattern); }
 
-  private static boolean matches(String pattern, String key) {
-    int inPattern = 0;
-    int inKey = 0;
-    while (true) {
-      int patternEnd = tokenEnd(pattern, inPattern);
-      int keyEnd = tokenEnd(key, inKey);
-      boolean oneChar = patternEnd == inPattern + 1;
-      if (oneChar && pattern.charAt(inPattern) == '>' && patternEnd == pattern.length()) {
-        return true;
-      }
-      boolean anyToken = oneChar && pattern.charAt(inPattern) == '*';
-      if (!anyToken
-          && (patternEnd - inPattern != keyEnd - inKey
-              || !pattern.regionMatches(inPattern, key, inKey, keyEnd - inKey))) {
-        return false;
-      }
-      if (patternEnd == pattern.length() || keyEnd == key.length()) {
-        return patternEnd == pattern.length() && keyEnd == key.length();
-      }
-      inPattern = patternEnd + 1;
-      inKey = keyEnd + 1;
-    }
   }
-
-  private static int tokenEnd(String text, int start) {
-    int dot = text.indexOf('.', start);
-    return dot < 0 ? text.length() : dot;
-  }
-}

@@ -16,13 +16,13 @@ record KeyFilters(List<String> asked, List<String> wanted) {
     var distinct = wanted.stream().distinct().toList();
     var asked = new ArrayList<String>();
     for (String filter : distinct) {
-      if (distinct.stream().noneMatch(other -> !other.equals(filter) && covers(other, filter))) {
+      if (distinct.stream().noneMatch(other -> !other.equals(filter) && Subjects.covers(other, filter))) {
         asked.add(filter);
       }
     }
     for (int i = 0; i < asked.size(); i++) {
       for (int j = i + 1; j < asked.size(); j++) {
-        if (overlap(asked.get(i).split("\\.", -1), asked.get(j).split("\\.", -1))) {
+        if (Subjects.overlap(asked.get(i), asked.get(j))) {
           return new KeyFilters(List.of(">"), List.copyOf(distinct));
         }
       }
@@ -47,36 +47,4 @@ record KeyFilters(List<String> asked, List<String> wanted) {
   }
 
   
-  private static boolean covers(String outer, String inner) {
-    String[] outerTokens = outer.split("\\.", -1);
-    String[] innerTokens = inner.split("\\.", -1);
-    for (int i = 0; i < outerTokens.length; i++) {
-      if (i >= innerTokens.length) {
-        return false;
-      }
-      if (outerTokens[i].equals(">")) {
-        return true;
-      }
-      boolean same = outerTokens[i].equals(innerTokens[i]);
-      if (innerTokens[i].equals(">") || !(same || outerTokens[i].equals("*"))) {
-        return false;
-      }
-    }
-    return outerTokens.length == innerTokens.length;
   }
-
-  
-  private static boolean overlap(String[] one, String[] other) {
-    int shorter = Math.min(one.length, other.length);
-    for (int i = 0; i < shorter; i++) {
-      if (one[i].equals(">") || other[i].equals(">")) {
-        return true;
-      }
-      boolean wild = one[i].equals("*") || other[i].equals("*");
-      if (!wild && !one[i].equals(other[i])) {
-        return false;
-      }
-    }
-    return one.length == other.length;
-  }
-}

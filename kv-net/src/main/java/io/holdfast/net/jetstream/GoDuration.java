@@ -1,5 +1,8 @@
 package io.holdfast.net.jetstream;
 
+import java.math.BigDecimal;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -8,31 +11,19 @@ import java.util.regex.Pattern;
 /**
  * Parses and formats Go durations, such as {@code 1h30m} or {@code 1.5s}, which NATS uses in headers.
  */
-final class GoDuration {
+public final class GoDuration {
   private static final Pattern PART =
-      Pattern.compile("(\\d{1,10}(?:\\.\\d{0,9})?|\\.\\d{1,9})(ns|us|\u00b5s|\u03bcs|ms|s|m|h)");
-  private static final double MAX_SECONDS = 9e9;
+      Pattern.compile("(\\d{1,19}(?:\\.\\d{0,19})?|\\.\\d{1,19})(ns|us|\u00b5s|\u03bcs|ms|s|m|h)");
+  private static final BigDecimal MAX_NANOS = new BigDecimal("9e18");
 
   private GoDuration() {}
 
-  /** Whole seconds of {@code text}, rounded down; empty when it is not a positive duration. */
-  static OptionalLong wholeSeconds(String text) {
-    double seconds = 0;
-    int at = text.startsWith("+") ? 1 : 0;
-    int start = at;
-    Matcher part = PART.matcher(text);
-    while (at < text.length()) {
-      if (!part.find(at) || part.start() != at) {
-        return OptionalLong.empty();
-      }
-      seconds += Double.parseDouble(part.group(1)) * unitSeconds(part.group(2));
-      at = part.end();
-    }
-    // The small addition keeps 0.1 + 0.9 from becoming 0 whole seconds.
-    return start == text.length() || seconds > MAX_SECONDS
-        ? OptionalLong.empty()
-        : OptionalLong.of((long) (seconds + 1e-9));
-  }
+  /** Parses a duration. Returns empty if it is malformed, negative or longer than about 285 years. */
+public static Optional<Duration> parse(String text) {
+BigDecimal nanos = BigDecimal.ZERO; int at = text.startsWith("+") ? 1 : 0; Matcher part = PART.matcher(text);
+do { if (!part.region(at, text.length()).lookingAt()) { return Optional.empty(); }
+nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit(part.group(2)).toNanos(1)))); at = part.end(); } while (at < text.length());
+return nanos.compareTo(MAX_NANOS) > 0 ? Optional.empty() : Optional.of(Duration.ofNanos(nanos.longValue())); }
 
   /**
  * Formats whole seconds as Go does: {@code 5s}, {@code 1m30s}, {@code 1h0m0s}.
@@ -49,14 +40,14 @@ final class GoDuration {
     return text.append(seconds % 60).append('s').toString();
   }
 
-  private static double unitSeconds(String unit) {
+  private static TimeUnit unit(String unit) {
     return switch (unit) {
-      case "ns" -> 1e-9;
-      case "us", "\u00b5s", "\u03bcs" -> 1e-6;
-      case "ms" -> 1e-3;
-      case "s" -> 1;
-      case "m" -> 60;
-      default -> 3600;
+      case "ns" -> TimeUnit.NANOSECONDS;
+      case "us", "\u00b5s", "\u03bcs" -> TimeUnit.MICROSECONDS;
+      case "ms" -> TimeUnit.MILLISECONDS;
+      case "s" -> TimeUnit.SECONDS;
+      case "m" -> TimeUnit.MINUTES;
+      default -> TimeUnit.HOURS;
     };
   }
 }

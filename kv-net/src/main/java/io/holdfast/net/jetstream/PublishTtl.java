@@ -33,7 +33,7 @@ record PublishTtl(Ttl ttl, Headers headers) {
     }
     OptionalLong plain = PublishHeaders.number(text);
     long seconds =
-        plain.isPresent() ? plain.getAsLong() : GoDuration.wholeSeconds(utf8(text)).orElse(0);
+        plain.isPresent() ? plain.getAsLong() : GoDuration.parse(utf8(text)).orElse(Duration.ZERO).toSeconds();
     if (seconds < 1 || seconds > Long.MAX_VALUE / 1_000_000_000L) {
       throw new ApiError(400, 10165, "invalid per-message TTL");
     }

@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.net.jetstream.GoDuration;
 import io.holdfast.kv.BucketId;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
@@ -19,9 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Converts stream messages to entries, using the headers defined in NATS ADR-8.
  */
 final class StoredMessage {
-  private static final Pattern GO_DURATION_PART =
-      Pattern.compile("(\\d+(?:\\.\\d+)?)(ns|us|µs|ms|s|m|h)");
-
+  
   private StoredMessage() {}
 
   /**
@@ -101,22 +100,4 @@ final class StoredMessage {
     if (text.chars().allMatch(c -> c >= '0' && c <= '9') && text.length() < 10) {
       return new Ttl(Duration.ofSeconds(Long.parseLong(text)).toNanos());
     }
-    var part = GO_DURATION_PART.matcher(text);
-    double nanos = 0;
-    while (part.find()) {
-      nanos += Double.parseDouble(part.group(1)) * unitNanos(part.group(2));
-    }
-    return new Ttl((long) nanos);
-  }
-
-  private static double unitNanos(String unit) {
-    return switch (unit) {
-      case "ns" -> 1;
-      case "us", "µs" -> 1e3;
-      case "ms" -> 1e6;
-      case "s" -> 1e9;
-      case "m" -> 60e9;
-      default -> 3600e9;
-    };
-  }
-}
+    return GoDuration.parse(text).map(duration -> new Ttl(duration.toNanos())).orElse(Ttl.NONE); } }

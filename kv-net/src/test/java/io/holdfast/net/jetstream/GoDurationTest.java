@@ -24,14 +24,14 @@ class GoDurationTest {
   })
   @Tag("W99")
   void shouldReadWholeSeconds(String text, long seconds) {
-    assertEquals(seconds, GoDuration.wholeSeconds(text).orElseThrow());
+    assertEquals(seconds, GoDuration.parse(text).orElseThrow().toSeconds());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "abc", "-1s", "10", "1x", "s", "1s2", "99999999999h", "1 s"})
   @Tag("W99")
   void shouldRefuseWhatIsNoDuration(String text) {
-    assertTrue(GoDuration.wholeSeconds(text).isEmpty());
+    assertTrue(GoDuration.parse(text).isEmpty());
   }
 
   @ParameterizedTest
@@ -39,4 +39,6 @@ class GoDurationTest {
   void shouldPrintAsGoDoes(long seconds, String text) {
     assertEquals(text, GoDuration.format(Duration.ofSeconds(seconds)));
   }
-}
+
+@ParameterizedTest @CsvSource({"1.5s,1500000000", "0.1s0.9s,1000000000", "+2us,2000", "10000000000ns,10000000000"})
+void shouldKeepNanosecondPrecision(String text, long nanos) { assertEquals(Duration.ofNanos(nanos), GoDuration.parse(text).orElseThrow()); } }

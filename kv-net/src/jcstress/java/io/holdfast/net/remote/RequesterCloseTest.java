@@ -25,7 +25,7 @@ public class RequesterCloseTest {
 
   private final Requester requester =
       new Requester(
-          new FakeLink(), new CallingThreads(), RemoteOptions.to("nats://fake:4222").build());
+          new FakeLink(), new CallingThreads(), RemoteOptions.to("nats://fake:4222").build(), RemoteListener.NONE);
   private CompletableFuture<Reply> outcome = new CompletableFuture<>();
 
   @Actor

@@ -1,5 +1,6 @@
 package io.holdfast.net.access;
 
+import io.holdfast.kv.internal.DaemonThreads;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -32,15 +33,10 @@ final class SlowChecks implements AutoCloseable {
     int most = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     threads =
         new ThreadPoolExecutor(
-            most, most, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this::daemon);
+            most, most, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("holdfast-net-logins"));
     threads.allowCoreThreadTimeOut(true);
   }
 
-  private Thread daemon(Runnable task) {
-    var thread = new Thread(task, "holdfast-net-logins");
-    thread.setDaemon(true);
-    return thread;
-  }
 
   /**
  * Queues a check. Returns false if the queue is full or the executor is closed.

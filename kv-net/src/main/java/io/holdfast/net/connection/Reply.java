@@ -1,5 +1,6 @@
 package io.holdfast.net.connection;
 
+import java.util.concurrent.Executor;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import java.util.concurrent.CompletionStage;
@@ -52,4 +53,7 @@ public interface Reply {
   default <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
     return write;
   }
+
+/** Returns the event loop of the requesting connection, or {@code fallback} if there is none. */
+default Executor eventLoopOr(Executor fallback) { return fallback; }
 }

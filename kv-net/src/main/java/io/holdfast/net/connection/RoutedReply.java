@@ -1,5 +1,6 @@
 package io.holdfast.net.connection;
 
+import java.util.concurrent.Executor;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.net.protocol.Message;
@@ -48,4 +49,6 @@ record RoutedReply(Router router, Connection requester, Message request, boolean
     requester.input().track(request.size(), write);
     return write;
   }
+
+@Override public Executor eventLoopOr(Executor fallback) { return requester::later; }
 }

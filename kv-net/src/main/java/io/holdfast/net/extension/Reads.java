@@ -1,5 +1,6 @@
 package io.holdfast.net.extension;
 
+import io.holdfast.net.connection.internal.BarrierReads;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
@@ -55,9 +56,9 @@ final class Reads {
   }
 
   CompletionStage<Bytes> get(String bucket, GetRequest request, Reply reply) {
-    return fence(bucket, request.consistency())
-        .thenComposeAsync(
-            fenced -> {
+    return BarrierReads.after(fence(bucket, request.consistency()), reply.eventLoopOr(readers), () -> readEntry(bucket, request, reply)).thenCompose(encoded -> encoded); }
+
+private CompletionStage<Bytes> readEntry(String bucket, GetRequest request, Reply reply) {
               BucketView view = bucket(bucket);
               checkFresh(view, request.consistency());
               // Read the revision first, so that the entry is at least as recent as it.
@@ -71,8 +72,6 @@ final class Reads {
               // No size check: an entry that could be written can be read.
               var result = new EntriesReply(view.id().incarnation(), revision, entries);
               return encode(result.size(true), reply, () -> result.toReply(true));
-            },
-            readers);
   }
 
   CompletionStage<Bytes> list(
@@ -144,7 +143,7 @@ final class Reads {
         .toReply();
   }
 
-  private CompletionStage<Void> fence(String bucket, Consistency consistency) {
+  private CompletableFuture<Void> fence(String bucket, Consistency consistency) {
     if (consistency instanceof Consistency.Local) {
       return CompletableFuture.completedFuture(null);
     }

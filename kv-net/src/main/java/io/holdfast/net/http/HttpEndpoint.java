@@ -1,5 +1,6 @@
 package io.holdfast.net.http;
 
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.holdfast.net.ListenAddress;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -126,7 +127,7 @@ public final class HttpEndpoint implements AutoCloseable {
       channel.closeFuture().addListener(closed -> connections.decrementAndGet());
       channel
           .pipeline()
-          .addLast(new HeadDecoder())
+          .addLast(new RequestHeadGuard()).addLast(new HttpServerCodec(RequestHeadGuard.MAX_BYTES, RequestHeadGuard.MAX_BYTES, RequestHeadGuard.MAX_BYTES))
           .addLast(new PageHandler(pages, lifetimeMillis, tooMany));
     }
   }

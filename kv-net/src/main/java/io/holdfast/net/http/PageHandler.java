@@ -1,5 +1,12 @@
 package io.holdfast.net.http;
 
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -21,20 +28,11 @@ import org.slf4j.LoggerFactory;
  */
 // Write futures can be ignored because a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class PageHandler extends SimpleChannelInboundHandler<RequestHead> {
+final class PageHandler extends SimpleChannelInboundHandler<Object> {
   private static final Logger log = LoggerFactory.getLogger(PageHandler.class);
   private static final Set<String> METHODS = Set.of("GET", "HEAD");
   private static final long LINGER_MILLIS = 500;
-  private static final Map<Integer, String> PHRASES =
-      Map.of(
-          200, "OK",
-          400, "Bad Request",
-          404, "Not Found",
-          405, "Method Not Allowed",
-          413, "Content Too Large",
-          431, "Request Header Fields Too Large",
-          500, "Internal Server Error",
-          503, "Service Unavailable");
+  private static final int MAX_METHOD_LENGTH = 16; private static final Set<HttpVersion> VERSIONS = Set.of(HttpVersion.HTTP_1_0, HttpVersion.HTTP_1_1);
 
   private final Map<String, Page> pages;
   private final long lifetimeMillis;
@@ -54,28 +52,25 @@ final class PageHandler extends SimpleChannelInboundHandler<RequestHead> {
   public void channelActive(ChannelHandlerContext ctx) {
     ctx.executor().schedule(() -> ctx.close(), lifetimeMillis, TimeUnit.MILLISECONDS);
     if (tooMany) {
-      send(ctx, Answer.text(503, "too many connections: retry later"), true);
+      send(ctx, Answer.text(503, "too many connections: retry later"));
     }
     ctx.fireChannelActive();
   }
 
   @Override
-  protected void channelRead0(ChannelHandlerContext ctx, RequestHead head) {
-    if (tooMany) {
-      return;
-    }
-    if (head instanceof RequestHead.Refused refused) {
-      send(ctx, Answer.text(refused.status(), refused.reason()), true);
-    } else if (head instanceof RequestHead.Wanted wanted) {
-      boolean withBody = !wanted.method().equals("HEAD");
-      answer(wanted)
-          .whenComplete((answer, failure) -> send(ctx, settled(wanted, answer, failure), withBody));
-    }
-  }
+  protected void channelRead0(ChannelHandlerContext ctx, Object message) { if (tooMany) { return; }
+if (message instanceof Answer rejection) { send(ctx, rejection); } else if (message instanceof HttpRequest request) {
+String path = new QueryStringDecoder(request.uri()).rawPath();
+answer(request, path).whenComplete((answer, failure) -> send(ctx, settled(path, answer, failure))); } }
 
-  private CompletionStage<Answer> answer(RequestHead.Wanted wanted) {
-    Page page = pages.get(wanted.path());
-    if (!METHODS.contains(wanted.method())) {
+private static boolean hasBody(HttpRequest request) { return request.headers().contains(HttpHeaderNames.TRANSFER_ENCODING) || !request.headers().getAll(HttpHeaderNames.CONTENT_LENGTH).stream().allMatch("0"::equals); }
+
+private static boolean isWellFormed(HttpRequest request) { return request.decoderResult().isSuccess() && VERSIONS.contains(request.protocolVersion()) && request.method().name().length() <= MAX_METHOD_LENGTH && request.uri().startsWith("/"); }
+
+private CompletionStage<Answer> answer(HttpRequest request, String path) {
+if (hasBody(request)) { return CompletableFuture.completedFuture(Answer.text(413, "request bodies are not supported")); }
+if (!isWellFormed(request)) { return CompletableFuture.completedFuture(Answer.text(400, "malformed request: expected 'GET /path HTTP/1.1' and valid headers")); }
+Page page = pages.get(path); if (!METHODS.contains(request.method().name())) {
       return CompletableFuture.completedFuture(
           Answer.text(405, "only GET and HEAD are supported"));
     }
@@ -91,32 +86,19 @@ final class PageHandler extends SimpleChannelInboundHandler<RequestHead> {
   }
 
   private static Answer settled(
-      RequestHead.Wanted wanted, @Nullable Answer answer, @Nullable Throwable failure) {
+      String path, @Nullable Answer answer, @Nullable Throwable failure) {
     if (answer != null) {
       return answer;
     }
-    log.error("HTTP request for {} failed", wanted.path(), failure);
+    log.error("HTTP request for {} failed", path, failure);
     return Answer.text(500, "internal error; see the server log");
   }
 
-  private static void send(ChannelHandlerContext ctx, Answer answer, boolean withBody) {
-    ByteBuf out = ctx.alloc().buffer(256 + (withBody ? answer.body().length() : 0));
-    out.writeCharSequence(
-        "HTTP/1.1 "
-            + answer.status()
-            + ' '
-            + PHRASES.getOrDefault(answer.status(), "Unknown")
-            + "\r\nContent-Type: "
-            + answer.contentType()
-            + "\r\nContent-Length: "
-            + answer.body().length()
-            + (answer.status() == 405 ? "\r\nAllow: GET, HEAD" : "")
-            + "\r\nCache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\nConnection: close\r\n\r\n",
-        StandardCharsets.US_ASCII);
-    if (withBody) {
-      out.writeBytes(answer.body().asByteBuffer());
-    }
-    ctx.writeAndFlush(out).addListener(sent -> linger(ctx.channel()));
+  /** Sends the response. The codec omits the body for a {@code HEAD} request. */
+private static void send(ChannelHandlerContext ctx, Answer answer) {
+var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()), Unpooled.wrappedBuffer(answer.body().toArray()));
+response.headers().set("Content-Type", answer.contentType()).setInt("Content-Length", answer.body().length()).set("Cache-Control", "no-store").set("X-Content-Type-Options", "nosniff").set("Connection", "close");
+if (answer.status() == 405) { response.headers().set("Allow", "GET, HEAD"); } ctx.writeAndFlush(response).addListener(sent -> linger(ctx.channel()));
   }
 
   /**

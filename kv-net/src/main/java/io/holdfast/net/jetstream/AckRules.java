@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,8 @@ record AckRules(
   /**
  * Parses the settings from a consumer configuration.
  */
-  static AckRules read(RequestBody config) {
-    String name = config.text("ack_policy");
+  static AckRules read(JsonFields config) {
+    String name = config.textOrEmpty("ack_policy");
     AckPolicy policy = name.isEmpty() ? AckPolicy.NONE : AckPolicy.named(name);
     if (policy == null) {
       throw ApiError.invalidJson("unknown ack_policy '" + name + "'");
@@ -58,7 +59,7 @@ record AckRules(
     return asked < 0 ? MOST_PENDING : (int) Math.min(MOST_PENDING, asked);
   }
 
-  private static List<Duration> backoff(RequestBody config) {
+  private static List<Duration> backoff(JsonFields config) {
     var backoff = new ArrayList<Duration>();
     for (long nanos : config.numbers("backoff")) {
       if (nanos < 0) {

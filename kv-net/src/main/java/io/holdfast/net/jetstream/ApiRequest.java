@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.kv.Bytes;
 import io.holdfast.net.connection.Reply;
 
@@ -10,7 +11,7 @@ import io.holdfast.net.connection.Reply;
  */
 record ApiRequest(String arguments, Bytes payload, Reply reply) {
   
-  RequestBody body() {
+  JsonFields body() {
     return RequestBody.parse(payload);
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.watch.BucketView;
@@ -52,11 +53,11 @@ final class ConsumerApi {
 
   CompletionStage<Map<String, Object>> create(ApiRequest request) {
     StreamName stream = request.stream();
-    RequestBody body = request.body();
-    if (!body.text("stream_name").equals(stream.stream())) {
+    JsonFields body = request.body();
+    if (!body.textOrEmpty("stream_name").equals(stream.stream())) {
       throw ApiError.nameMismatch();
     }
-    RequestBody config = body.object("config");
+    JsonFields config = body.objectOrEmpty("config");
     String further = request.furtherArguments();
     int dot = further.indexOf('.');
     String subjectName = dot < 0 ? further : further.substring(0, dot);
@@ -68,7 +69,7 @@ final class ConsumerApi {
         .bucket(stream, bucket -> bucket)
         .thenCompose(
             bucket -> {
-              String action = body.text("action");
+              String action = body.textOrEmpty("action");
               // A long scan on an event loop would delay the lease renewals of other connections.
               return scansMany(stream, bucket, wanted)
                   ? request.reply().scan(() -> create(stream, bucket, wanted, action, listings))
@@ -97,7 +98,7 @@ final class ConsumerApi {
     }
   }
 
-  private static void checkFilter(String subjectFilter, RequestBody config) {
+  private static void checkFilter(String subjectFilter, JsonFields config) {
     if (subjectFilter.isEmpty()) {
       return;
     }
@@ -105,14 +106,14 @@ final class ConsumerApi {
       throw new ApiError(
           400, 10137, "consumer with multiple subject filters cannot use subject based API");
     }
-    if (!config.text("filter_subject").equals(subjectFilter)) {
+    if (!config.textOrEmpty("filter_subject").equals(subjectFilter)) {
       throw new ApiError(
           400, 10131, "consumer create request did not match filtered subject from create subject");
     }
   }
 
-  private static String name(String subjectName, RequestBody config) {
-    String name = config.text("name").isEmpty() ? config.text("durable_name") : config.text("name");
+  private static String name(String subjectName, JsonFields config) {
+    String name = config.textOrEmpty("name").isEmpty() ? config.textOrEmpty("durable_name") : config.textOrEmpty("name");
     if (!subjectName.isEmpty() && !name.isEmpty() && !subjectName.equals(name)) {
       throw new ApiError(
           400, 10017, "consumer name in subject does not match durable name in request");
@@ -244,11 +245,11 @@ final class ConsumerApi {
 
   CompletionStage<Map<String, Object>> names(ApiRequest request) {
     StreamName stream = request.stream();
-    RequestBody body = request.body();
+    JsonFields body = request.body();
     return reads.bucket(
         stream,
         bucket ->
-            StreamApi.paged(
+            Pagination.paged(
                 "consumers",
                 NAMES_PAGE,
                 body,
@@ -258,17 +259,17 @@ final class ConsumerApi {
 
   CompletionStage<Map<String, Object>> list(ApiRequest request) {
     StreamName stream = request.stream();
-    RequestBody body = request.body();
+    JsonFields body = request.body();
     return reads.bucket(stream, bucket -> consumers.of(stream)).thenCompose(all -> page(body, all));
   }
 
   /**
  * Queries only the consumers on the requested page, because counting pending messages is expensive.
  */
-  private CompletableFuture<Map<String, Object>> page(RequestBody body, List<ServedConsumer> all) {
+  private CompletableFuture<Map<String, Object>> page(JsonFields body, List<ServedConsumer> all) {
     var asked = new ArrayList<CompletableFuture<ConsumerState>>();
     Map<String, Object> page =
-        StreamApi.paged(
+        Pagination.paged(
             "consumers",
             LIST_PAGE,
             body,

@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
 import io.holdfast.net.protocol.Subjects;
@@ -67,10 +68,10 @@ record ConsumerConfig(
  * Parses the {@code config} object of a create request.
  * @throws ApiError if the configuration is invalid or unsupported
  */
-  static ConsumerConfig read(StreamName stream, String name, RequestBody config) {
+  static ConsumerConfig read(StreamName stream, String name, JsonFields config) {
     refuseUnsupported(config);
     checkTypes(config);
-    String deliverSubject = config.text("deliver_subject");
+    String deliverSubject = config.textOrEmpty("deliver_subject");
     if (deliverSubject.isEmpty()) {
       refuseForPull(config);
     } else {
@@ -94,7 +95,7 @@ record ConsumerConfig(
         deliverSubject,
         policy,
         config.number("opt_start_seq", 0),
-        config.text("opt_start_time"),
+        config.textOrEmpty("opt_start_time"),
         filters,
         config.flag("headers_only"),
         config.flag("flow_control"),
@@ -106,16 +107,16 @@ record ConsumerConfig(
         ConsumerEcho.of(echo(name, policy, inactive, acks, pull, config)));
   }
 
-  private static void refuseUnsupported(RequestBody config) {
-    if (!config.text("durable_name").isEmpty()) {
+  private static void refuseUnsupported(JsonFields config) {
+    if (!config.textOrEmpty("durable_name").isEmpty()) {
       throw ApiError.consumerRefused(
           "durable consumers are not supported because consumers are not replicated; use 'name' instead of 'durable_name'");
     }
-    if (!config.text("deliver_group").isEmpty()) {
+    if (!config.textOrEmpty("deliver_group").isEmpty()) {
       throw ApiError.consumerRefused(
           "deliver groups are not supported; remove deliver_group");
     }
-    String replay = config.text("replay_policy");
+    String replay = config.textOrEmpty("replay_policy");
     if (!replay.isEmpty() && !replay.equals("instant")) {
       throw ApiError.consumerRefused(
           "replay policy '" + replay + "' is not supported; use 'instant'");
@@ -129,13 +130,13 @@ record ConsumerConfig(
   /**
  * Validates fields that are only echoed, because clients may be unable to parse other types.
  */
-  private static void checkTypes(RequestBody config) {
-    config.text("description");
+  private static void checkTypes(JsonFields config) {
+    config.textOrEmpty("description");
     config.flag("mem_storage");
-    config.namesAndTexts("metadata");
+    RequestBody.stringMap(config, "metadata");
   }
 
-  private static void refuseForPull(RequestBody config) {
+  private static void refuseForPull(JsonFields config) {
     if (config.number("idle_heartbeat", 0) > 0) {
       throw new ApiError(400, 10088, "consumer idle heartbeat requires a push based consumer");
     }
@@ -156,8 +157,8 @@ record ConsumerConfig(
     }
   }
 
-  private static List<String> filters(RequestBody config) {
-    String single = config.text("filter_subject");
+  private static List<String> filters(JsonFields config) {
+    String single = config.textOrEmpty("filter_subject");
     List<String> several = config.texts("filter_subjects");
     if (!single.isEmpty() && !several.isEmpty()) {
       throw new ApiError(
@@ -189,8 +190,8 @@ record ConsumerConfig(
     return filters;
   }
 
-  private static String policy(RequestBody config, List<String> filters) {
-    String policy = config.text("deliver_policy").isEmpty() ? "all" : config.text("deliver_policy");
+  private static String policy(JsonFields config, List<String> filters) {
+    String policy = config.textOrEmpty("deliver_policy").isEmpty() ? "all" : config.textOrEmpty("deliver_policy");
     if (!POLICIES.contains(policy)) {
       throw ApiError.invalidJson("unknown deliver_policy '" + policy + "'");
     }
@@ -219,7 +220,7 @@ record ConsumerConfig(
       Duration inactive,
       AckRules acks,
       PullLimits pull,
-      RequestBody config) {
+      JsonFields config) {
     Map<String, Object> echo = new LinkedHashMap<>();
     echo.put("name", name);
     copy("deliver_subject", config, echo);
@@ -237,7 +238,7 @@ record ConsumerConfig(
     copy("filter_subject", config, echo);
     copy("filter_subjects", config, echo);
     echo.put("replay_policy", "instant");
-    if (config.text("deliver_subject").isEmpty()) {
+    if (config.textOrEmpty("deliver_subject").isEmpty()) {
       echo.put("max_waiting", pull.maxWaiting());
     }
     echo.put("inactive_threshold", inactive.toNanos());
@@ -246,7 +247,7 @@ record ConsumerConfig(
     return echo;
   }
 
-  private static void copy(String field, RequestBody from, Map<String, Object> to) {
+  private static void copy(String field, JsonFields from, Map<String, Object> to) {
     Object value = from.raw(field);
     if (value != null && !Boolean.FALSE.equals(value) && !"".equals(value)) {
       to.put(field, value);

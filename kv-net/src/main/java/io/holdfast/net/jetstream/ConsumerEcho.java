@@ -31,7 +31,7 @@ final class ConsumerEcho {
 
   
   Map<String, Object> fields() {
-    return RequestBody.parse(json).fields();
+    return RequestBody.parse(json).toMap();
   }
 
   /**

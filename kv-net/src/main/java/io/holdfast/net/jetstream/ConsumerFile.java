@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
 import java.io.ByteArrayOutputStream;
@@ -70,7 +71,7 @@ final class ConsumerFile {
       return false;
     }
     try {
-      RequestBody json = RequestBody.parse(Bytes.utf8(line.substring(CHECKSUM_DIGITS)));
+      JsonFields json = RequestBody.parse(Bytes.utf8(line.substring(CHECKSUM_DIGITS)));
       RememberedConsumer.Id id = RememberedConsumer.Id.in(json);
       if (json.has("config")) {
         consumers.put(id, RememberedConsumer.read(json));

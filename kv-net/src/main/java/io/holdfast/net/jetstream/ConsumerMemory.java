@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.kv.internal.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,7 +54,7 @@ final class ConsumerMemory {
     this.file = file;
     this.writer =
         new ScheduledThreadPoolExecutor(
-            1, ConsumerMemory::daemon, new ThreadPoolExecutor.DiscardPolicy());
+            1, DaemonThreads.named("holdfast-net-consumers"), new ThreadPoolExecutor.DiscardPolicy());
     writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
@@ -225,9 +226,4 @@ final class ConsumerMemory {
     }
   }
 
-  private static Thread daemon(Runnable task) {
-    var thread = new Thread(task, "holdfast-net-consumers");
-    thread.setDaemon(true);
-    return thread;
-  }
 }

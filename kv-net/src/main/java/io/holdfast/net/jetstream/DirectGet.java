@@ -48,8 +48,7 @@ final class DirectGet implements RequestService {
       status(reply, refusal(error));
       return;
     }
-    reads
-        .afterFence(() -> answer(name, wanted, reply))
+    reads.forRequest(reply).afterFence(() -> answer(name, wanted, reply))
         .exceptionally(
             failure -> {
               reply.noResponders();

@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.protocol.Subjects;
 import java.util.List;
 
@@ -59,11 +60,11 @@ sealed interface DirectRequest {
  */
   static DirectRequest parse(ApiRequest call) {
     String subject = call.furtherArguments();
-    RequestBody body = RequestBody.parse(call.payload());
+    JsonFields body = RequestBody.parse(call.payload());
     MessageSelector selector = MessageSelector.parse(body);
     List<String> subjects = body.texts("multi_last");
     checkTime(selector.startTime());
-    checkTime(body.text("up_to_time"));
+    checkTime(body.textOrEmpty("up_to_time"));
     long batch = body.number("batch", 0);
     long asked = body.number("max_bytes", 0);
     long maxBytes = asked <= 0 ? DEFAULT_MAX_BYTES : asked;
@@ -93,12 +94,12 @@ sealed interface DirectRequest {
   private static DirectRequest newestOfMany(
       MessageSelector selector,
       List<String> subjects,
-      RequestBody body,
+      JsonFields body,
       long batch,
       long maxBytes,
       boolean bare) {
     long upToSequence = body.number("up_to_seq", 0);
-    String upToTime = body.text("up_to_time");
+    String upToTime = body.textOrEmpty("up_to_time");
     boolean one =
         !selector.lastBySubject().isEmpty()
             || !selector.nextBySubject().isEmpty()

@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.connection.RequestService;
 import io.holdfast.net.connection.Router;
@@ -78,12 +79,12 @@ public final class JetStream implements AutoCloseable {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_WAITING_SCANS),
-            task -> daemon(task, "holdfast-net-scans"));
+            DaemonThreads.named("holdfast-net-scans"));
     scans.allowCoreThreadTimeOut(true);
     var listings =
         new ScheduledThreadPoolExecutor(
             1,
-            task -> daemon(task, "holdfast-net-listings"),
+            DaemonThreads.named("holdfast-net-listings"),
             new ThreadPoolExecutor.DiscardPolicy());
     listings.setRemoveOnCancelPolicy(true);
     listings.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -183,9 +184,4 @@ public final class JetStream implements AutoCloseable {
     return loops.next();
   }
 
-  private static Thread daemon(Runnable task, String name) {
-    var thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
-  }
 }

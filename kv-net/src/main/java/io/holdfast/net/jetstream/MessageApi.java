@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.command.Command;
@@ -23,7 +24,7 @@ final class MessageApi {
   }
 
   CompletionStage<Map<String, Object>> get(ApiRequest request) {
-    RequestBody body = request.body();
+    JsonFields body = request.body();
     StreamName name = request.onlyStream();
     MessageSelector selector = MessageSelector.parse(body);
     if (selector.isEmpty()
@@ -33,7 +34,7 @@ final class MessageApi {
       throw ApiError.badRequest("");
     }
     boolean withHeaders = !body.flag("no_hdr");
-    return reads.bucket(
+    return reads.forRequest(request.reply()).bucket(
         name,
         bucket -> {
           Entry entry = selector.find(name, bucket);
@@ -61,7 +62,7 @@ final class MessageApi {
 
   CompletionStage<Map<String, Object>> delete(ApiRequest request) {
     StreamName name = request.onlyStream();
-    long sequence = request.body().sequence("seq");
+    long sequence = RequestBody.sequence(request.body(), "seq");
     return store
         .submit(new Command.RemoveRevision(name.bucket(), sequence))
         .thenApply(outcome -> deleted(outcome, sequence));

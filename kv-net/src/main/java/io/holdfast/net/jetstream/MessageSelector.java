@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.net.protocol.Subjects;
@@ -14,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 record MessageSelector(
     long sequence, String lastBySubject, String nextBySubject, String startTime) {
-  static MessageSelector parse(RequestBody body) {
+  static MessageSelector parse(JsonFields body) {
     return new MessageSelector(
-        body.sequence("seq"),
-        body.text("last_by_subj"),
-        body.text("next_by_subj"),
-        body.text("start_time"));
+        RequestBody.sequence(body, "seq"),
+        body.textOrEmpty("last_by_subj"),
+        body.textOrEmpty("next_by_subj"),
+        body.textOrEmpty("start_time"));
   }
 
   

@@ -14,24 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A consumer that delivers in response to pull requests, round-robin with one message each. Read-ahead is small, so nothing accumulates for a client that stops reading (guarantee G24).
  */
-final class PullConsumer implements ServedConsumer {
-  private static final int SLICE_ENTRIES = 64;
+final class PullConsumer extends ServedConsumer {
   private static final long LONGEST_SLEEP_NANOS = TimeUnit.HOURS.toNanos(1);
 
-  private final StreamName stream;
-  private final ConsumerConfig config;
-  private final Router router;
-  private final ScheduledExecutorService home;
-  private final ConsumerListener listener;
-  private final Instant created;
-  private final Deliveries deliveries;
   private final WaitingRequests waiting;
-  private final Absence absence;
-  private final AtomicBoolean woken = new AtomicBoolean();
-  private final Runnable wakeUp = this::wake;
 
-  private @Nullable ReadAhead source;
-  private boolean ended;
+  private @Nullable ReadAhead readAhead;
   private @Nullable Future<?> timer;
 
   PullConsumer(
@@ -41,80 +29,31 @@ final class PullConsumer implements ServedConsumer {
       Router router,
       ScheduledExecutorService home,
       ConsumerListener listener) {
-    this.stream = stream;
-    this.config = config;
-    this.created = created;
-    this.router = router;
-    this.home = home;
-    this.listener = listener;
-    this.deliveries = new Deliveries(stream, config);
+    super(stream, config, created, router, home, listener);
     this.waiting = new WaitingRequests(router, config.pull().maxWaiting());
-    this.absence = new Absence(home, config.inactiveThreshold(), this::rest, this::endNow);
   }
 
-  @Override
-  public StreamName stream() {
-    return stream;
-  }
+
+
+
+
+
+
+
 
   @Override
-  public ConsumerConfig config() {
-    return config;
-  }
-
-  @Override
-  public Instant created() {
-    return created;
-  }
-
-  @Override
-  public ScheduledExecutorService home() {
-    return home;
-  }
-
-  @Override
-  public void start(ConsumerFeed feed) {
-    if (ended) {
-      feed.close();
-      return;
-    }
-    source = new ReadAhead(feed, deliveries);
-    deliveries.startAfter(feed.position());
-    listener.progressed(this);
-    wake();
-  }
-
-  @Override
-  public void resume(RememberedConsumer from, ConsumerFeed feed) {
-    start(feed);
-    deliveries.resumeAfter(from.consumerSequence(), from.streamSequence());
-  }
-
-  @Override
-  public @Nullable RememberedConsumer remember() {
-    return source == null || !listener.finds(this) ? null : remembered(deliveries, source.feed());
-  }
-
-  @Override
-  public void wake() {
-    if (woken.compareAndSet(false, true)) {
-      home.execute(this::turn);
-    }
-  }
-
-  @Override
-  public void take(Acknowledgement acknowledgement, Reply reply) {
-    home.execute(
+  void take(Acknowledgement acknowledgement, Reply reply) {
+    home().execute(
         () -> {
           deliveries.take(acknowledgement, System.nanoTime());
-          listener.progressed(this);
+          reportProgress();
           absence.over();
           String replyTo = reply.subject();
           if (acknowledgement.kind() == Acknowledgement.Kind.DONE_AND_NEXT) {
             if (replyTo != null) {
               askNow(replyTo, acknowledgement.request());
             }
-          } else if (config.acks().policy() != AckPolicy.NONE) {
+          } else if (config().acks().policy() != AckPolicy.NONE) {
             reply.send(Bytes.EMPTY);
           }
           wake();
@@ -125,11 +64,11 @@ final class PullConsumer implements ServedConsumer {
  * Submits a pull request whose messages go to {@code replyTo}. Thread-safe.
  */
   void ask(String replyTo, Bytes request) {
-    home.execute(() -> askNow(replyTo, request));
+    home().execute(() -> askNow(replyTo, request));
   }
 
   private void askNow(String replyTo, Bytes body) {
-    if (ended) {
+    if (isClosed()) {
       router.send(ControlMessages.status(replyTo, "409 Consumer Deleted"));
       return;
     }
@@ -141,7 +80,7 @@ final class PullConsumer implements ServedConsumer {
       router.send(ControlMessages.status(replyTo, "400 " + bad.description()));
       return;
     }
-    String refusal = request.refusal(config.pull());
+    String refusal = request.refusal(config().pull());
     if (refusal == null && !waiting.add(new WaitingRequest(replyTo, request, System.nanoTime()))) {
       refusal = "409 Exceeded MaxWaiting";
     }
@@ -152,24 +91,18 @@ final class PullConsumer implements ServedConsumer {
   }
 
   @Override
-  public ConsumerState state() {
-    long pending = source == null ? 0 : source.pending();
-    return ConsumerState.of(this, created, deliveries, pending, waiting.size(), false);
+  ConsumerState state() {
+    ConsumerFeed feed = feed(); long unread = feed == null ? 0 : feed.pending(); long pending = unread + (readAhead == null ? 0 : readAhead.buffered());
+    return ConsumerState.of(this, created(), deliveries, pending, waiting.size(), false);
   }
 
-  private void turn() {
-    
-    woken.set(false);
-    ReadAhead entries = source;
-    if (ended || entries == null) {
-      return;
-    }
+  @Override void turn(ConsumerFeed source) {if (readAhead == null) { readAhead = new ReadAhead(source, deliveries); } ReadAhead entries = readAhead;
     long now = System.nanoTime();
     waiting.expire(now);
     boolean more = true;
     for (int sent = 0; more && sent < SLICE_ENTRIES; sent++) {
       more = serveOne(entries, now);
-      if (ended) {
+      if (isClosed()) {
         return;
       }
     }
@@ -206,7 +139,7 @@ final class PullConsumer implements ServedConsumer {
     entries.take(next, now);
     turn.interest().deliver(message);
     deliveries.active();
-    listener.progressed(this);
+    reportProgress();
     request.sent(message.size(), now);
     waiting.served(request);
     return true;
@@ -232,30 +165,8 @@ final class PullConsumer implements ServedConsumer {
     if (due != null && !waiting.lackRoom()) {
       nanos = Math.min(nanos, Math.max(0, due - now));
     }
-    timer = home.schedule(wakeUp, nanos, TimeUnit.NANOSECONDS);
+    timer = home().schedule(wakeUp, nanos, TimeUnit.NANOSECONDS);
   }
 
-  private void rest() {
-    if (source != null) {
-      source.rest();
-    }
-  }
 
-  @Override
-  public void endNow() {
-    if (ended) {
-      return;
-    }
-    ended = true;
-    if (timer != null) {
-      timer.cancel(false);
-    }
-    absence.over();
-    waiting.endAll("409 Consumer Deleted");
-    if (source != null) {
-      source.close();
-      source = null;
-    }
-    listener.ended(this);
-  }
-}
+@Override void onClose() { if (timer != null) { timer.cancel(false); } waiting.endAll("409 Consumer Deleted"); readAhead = null; } }

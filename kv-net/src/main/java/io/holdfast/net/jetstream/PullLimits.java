@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import java.time.Duration;
 
 /**
@@ -16,7 +17,7 @@ record PullLimits(int maxWaiting, long maxBatch, Duration maxExpires, long maxBy
   /**
  * Parses the limits from a consumer configuration.
  */
-  static PullLimits read(RequestBody config) {
+  static PullLimits read(JsonFields config) {
     long waiting = config.number("max_waiting", 0);
     if (waiting < 0) {
       throw new ApiError(400, 10087, "consumer max waiting needs to be positive");

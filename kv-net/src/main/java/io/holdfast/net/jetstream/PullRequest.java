@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.kv.Bytes;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -30,7 +31,7 @@ record PullRequest(
       return new PullRequest(
           Math.max(1, batch.getAsLong()), 0, Duration.ZERO, false, Duration.ZERO);
     }
-    RequestBody body;
+    JsonFields body;
     PullRequest request;
     try {
       body = RequestBody.parse(Bytes.utf8(text));

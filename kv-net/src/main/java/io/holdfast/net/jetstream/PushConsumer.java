@@ -16,24 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A consumer that pushes messages to its deliver subject. It reads only while there is a subscriber without a backlog and both flow control and the acknowledgement limit allow it, so it queues nothing (guarantee G24).
  */
-final class PushConsumer implements ServedConsumer {
-  private static final int SLICE_ENTRIES = 64;
+final class PushConsumer extends ServedConsumer {
   private static final long SLICE_BYTES = 256 * 1024;
 
-  private final StreamName stream;
-  private final ConsumerConfig config;
-  private final Router router;
-  private final ScheduledExecutorService home;
-  private final ConsumerListener listener;
-  private final Instant created;
-  private final Deliveries deliveries;
   private final FlowWindow flow;
-  private final Absence absence;
-  private final AtomicBoolean woken = new AtomicBoolean();
-  private final Runnable wakeUp = this::wake;
 
-  private @Nullable ConsumerFeed feed;
-  private boolean ended;
   private long lastSentNanos = System.nanoTime();
   private @Nullable Future<?> heartbeat;
   private @Nullable Future<?> redelivery;
@@ -45,76 +32,27 @@ final class PushConsumer implements ServedConsumer {
       Router router,
       ScheduledExecutorService home,
       ConsumerListener listener) {
-    this.stream = stream;
-    this.config = config;
-    this.created = created;
-    this.router = router;
-    this.home = home;
-    this.listener = listener;
-    this.deliveries = new Deliveries(stream, config);
+    super(stream, config, created, router, home, listener);
     this.flow = new FlowWindow(config.flowControl(), stream.stream(), config.name());
-    this.absence = new Absence(home, config.inactiveThreshold(), this::rest, this::endNow);
   }
 
-  @Override
-  public StreamName stream() {
-    return stream;
-  }
+
+
+
+
+
+
+
 
   @Override
-  public ConsumerConfig config() {
-    return config;
-  }
-
-  @Override
-  public Instant created() {
-    return created;
-  }
-
-  @Override
-  public ScheduledExecutorService home() {
-    return home;
-  }
-
-  @Override
-  public void start(ConsumerFeed source) {
-    if (ended) {
-      source.close();
+  void take(Acknowledgement acknowledgement, Reply reply) {
+    if (config().acks().policy() == AckPolicy.NONE) {
       return;
     }
-    feed = source;
-    deliveries.startAfter(source.position());
-    listener.progressed(this);
-    wake();
-  }
-
-  @Override
-  public void resume(RememberedConsumer from, ConsumerFeed source) {
-    start(source);
-    deliveries.resumeAfter(from.consumerSequence(), from.streamSequence());
-  }
-
-  @Override
-  public @Nullable RememberedConsumer remember() {
-    return feed == null || !listener.finds(this) ? null : remembered(deliveries, feed);
-  }
-
-  @Override
-  public void wake() {
-    if (woken.compareAndSet(false, true)) {
-      home.execute(this::turn);
-    }
-  }
-
-  @Override
-  public void take(Acknowledgement acknowledgement, Reply reply) {
-    if (config.acks().policy() == AckPolicy.NONE) {
-      return;
-    }
-    home.execute(
+    home().execute(
         () -> {
           deliveries.take(acknowledgement, System.nanoTime());
-          listener.progressed(this);
+          reportProgress();
           reply.send(Bytes.EMPTY);
           wake();
         });
@@ -124,7 +62,7 @@ final class PushConsumer implements ServedConsumer {
  * Handles the reply to a flow control request. Thread-safe.
  */
   void flowAnswered(String subject) {
-    home.execute(
+    home().execute(
         () -> {
           if (flow.answered(subject)) {
             wake();
@@ -133,20 +71,14 @@ final class PushConsumer implements ServedConsumer {
   }
 
   @Override
-  public ConsumerState state() {
-    long pending = feed == null ? 0 : feed.pending();
-    boolean bound = !router.interest(config.deliverSubject()).isEmpty();
-    return ConsumerState.of(this, created, deliveries, pending, 0, bound);
+  ConsumerState state() {
+    ConsumerFeed feed = feed(); long pending = feed == null ? 0 : feed.pending();
+    boolean bound = !router.interest(config().deliverSubject()).isEmpty();
+    return ConsumerState.of(this, created(), deliveries, pending, 0, bound);
   }
 
-  private void turn() {
-    
-    woken.set(false);
-    ConsumerFeed source = feed;
-    if (ended || source == null) {
-      return;
-    }
-    Interest interest = router.interest(config.deliverSubject());
+  @Override void turn(ConsumerFeed source) {
+    Interest interest = router.interest(config().deliverSubject());
     if (interest.isEmpty()) {
       awaitInterest();
       return;
@@ -165,7 +97,7 @@ final class PushConsumer implements ServedConsumer {
     if (room > 0 && most > 0) {
       deliver(source, most, Math.min(SLICE_BYTES, room), interest);
     }
-    if (acks != null && !ended) {
+    if (acks != null && !isClosed()) {
       awaitRedelivery(acks);
     }
   }
@@ -221,7 +153,7 @@ final class PushConsumer implements ServedConsumer {
     // If the window is full, the flow control reply wakes this consumer.
     if (due != null && flow.room() > 0) {
       long nanos = Math.max(0, due - System.nanoTime());
-      redelivery = home.schedule(wakeUp, nanos, TimeUnit.NANOSECONDS);
+      redelivery = home().schedule(wakeUp, nanos, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -229,21 +161,21 @@ final class PushConsumer implements ServedConsumer {
     interest.deliver(message);
     String request = flow.sent(message.size());
     if (request != null) {
-      interest.deliver(ControlMessages.flowControl(config.deliverSubject(), request));
+      interest.deliver(ControlMessages.flowControl(config().deliverSubject(), request));
     }
   }
 
   private void sent() {
     deliveries.active();
-    listener.progressed(this);
+    reportProgress();
     lastSentNanos = System.nanoTime();
   }
 
   private void haveInterest() {
     absence.over();
-    if (heartbeat == null && !config.heartbeat().isZero()) {
+    if (heartbeat == null && !config().heartbeat().isZero()) {
       lastSentNanos = System.nanoTime();
-      scheduleHeartbeat(config.heartbeat().toNanos());
+      scheduleHeartbeat(config().heartbeat().toNanos());
     }
   }
 
@@ -256,20 +188,20 @@ final class PushConsumer implements ServedConsumer {
   }
 
   private void scheduleHeartbeat(long nanos) {
-    heartbeat = home.schedule(this::beat, nanos, TimeUnit.NANOSECONDS);
+    heartbeat = home().schedule(this::beat, nanos, TimeUnit.NANOSECONDS);
   }
 
   private void beat() {
     heartbeat = null;
-    if (ended) {
+    if (isClosed()) {
       return;
     }
-    Interest interest = router.interest(config.deliverSubject());
+    Interest interest = router.interest(config().deliverSubject());
     if (interest.isEmpty()) {
       awaitInterest();
       return;
     }
-    long interval = config.heartbeat().toNanos();
+    long interval = config().heartbeat().toNanos();
     long silence = System.nanoTime() - lastSentNanos;
     if (silence >= interval) {
       // A client with a backlog is still receiving data and needs no heartbeat.
@@ -284,34 +216,10 @@ final class PushConsumer implements ServedConsumer {
 
   private Message heartbeatMessage() {
     long delivered = deliveries.streamSequence();
-    long considered = feed == null ? delivered : Math.max(delivered, feed.position());
+    ConsumerFeed feed = feed(); long considered = feed == null ? delivered : Math.max(delivered, feed.position());
     return ControlMessages.heartbeat(
-        config.deliverSubject(), deliveries.consumerSequence(), considered, flow.openRequest());
+        config().deliverSubject(), deliveries.consumerSequence(), considered, flow.openRequest());
   }
 
-  private void rest() {
-    if (feed != null) {
-      feed.rest();
-    }
-  }
 
-  @Override
-  public void endNow() {
-    if (ended) {
-      return;
-    }
-    ended = true;
-    if (heartbeat != null) {
-      heartbeat.cancel(false);
-    }
-    if (redelivery != null) {
-      redelivery.cancel(false);
-    }
-    absence.over();
-    if (feed != null) {
-      feed.close();
-      feed = null;
-    }
-    listener.ended(this);
-  }
-}
+@Override void onClose() { if (heartbeat != null) { heartbeat.cancel(false); } if (redelivery != null) { redelivery.cancel(false); } } }

@@ -33,9 +33,6 @@ final class ReadAhead {
   }
 
   
-  ConsumerFeed feed() {
-    return feed;
-  }
 
   /**
  * Returns whether the stream was deleted.
@@ -116,12 +113,5 @@ final class ReadAhead {
   }
 
   
-  void rest() {
-    feed.rest();
-  }
 
-  void close() {
-    ahead.clear();
-    feed.close();
-  }
-}
+int buffered() { return ahead.size(); } }

@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.watch.BucketView;
 import java.time.Instant;
@@ -30,8 +31,8 @@ record RememberedConsumer(
       return new Id(consumer.stream().bucket(), consumer.config().name());
     }
 
-    static Id in(RequestBody line) {
-      return new Id(line.text("bucket"), line.text("name"));
+    static Id in(JsonFields line) {
+      return new Id(line.textOrEmpty("bucket"), line.textOrEmpty("name"));
     }
 
     Map<String, Object> json() {
@@ -82,22 +83,22 @@ record RememberedConsumer(
   /**
  * Parses a record written by {@link #all}.
  */
-  static RememberedConsumer read(RequestBody line) {
+  static RememberedConsumer read(JsonFields line) {
     return new RememberedConsumer(
         Id.in(line),
         line.number("incarnation", 0),
-        Instant.parse(line.text("created")),
+        Instant.parse(line.textOrEmpty("created")),
         line.number("consumer_seq", 0),
         line.number("stream_seq", 0),
         line.number("newest_only_up_to", 0),
-        Bytes.utf8(line.text("config")));
+        Bytes.utf8(line.textOrEmpty("config")));
   }
 
   /**
  * Applies a later record. Returns null if it deletes the consumer.
  */
-  @Nullable RememberedConsumer after(RequestBody line) {
-    if (!created.toString().equals(line.text("created"))) {
+  @Nullable RememberedConsumer after(JsonFields line) {
+    if (!created.toString().equals(line.textOrEmpty("created"))) {
       return this;
     }
     return line.flag("ended")

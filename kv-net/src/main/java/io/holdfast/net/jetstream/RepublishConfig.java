@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Republish;
 import io.holdfast.kv.subject.SubjectTransform;
@@ -20,13 +21,13 @@ final class RepublishConfig {
  * Returns the republish rule, or null if there is none. The source defaults to all subjects.
  * @throws ApiError 10052 if the mapping is invalid or targets a bucket; republished messages reach only subscribers
  */
-  static @Nullable Republish read(StreamName stream, RequestBody config) {
-    RequestBody body = config.object("republish");
+  static @Nullable Republish read(StreamName stream, JsonFields config) {
+    JsonFields body = config.objectOrEmpty("republish");
     if (body.isEmpty()) {
       return null;
     }
-    String source = body.text("src").isEmpty() ? ALL : body.text("src");
-    String destination = body.text("dest");
+    String source = body.textOrEmpty("src").isEmpty() ? ALL : body.textOrEmpty("src");
+    String destination = body.textOrEmpty("dest");
     SubjectTransform transform;
     try {
       transform = SubjectTransform.of(source, destination);

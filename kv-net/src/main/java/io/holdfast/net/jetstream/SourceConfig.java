@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketSource;
 import io.holdfast.kv.BucketSource.Mapping;
@@ -24,25 +25,25 @@ final class SourceConfig {
  * Parses the sources.
  * @throws ApiError 10052 for an invalid source, or 10144 if one has both a filter and transforms
  */
-  static List<BucketSource> read(StreamName stream, RequestBody config) {
+  static List<BucketSource> read(StreamName stream, JsonFields config) {
     var sources = new ArrayList<BucketSource>();
-    for (RequestBody source : config.objects("sources")) {
+    for (JsonFields source : config.objects("sources")) {
       sources.add(source(stream, source));
     }
     return sources;
   }
 
-  private static BucketSource source(StreamName stream, RequestBody source) {
-    String text = source.text("name");
+  private static BucketSource source(StreamName stream, JsonFields source) {
+    String text = source.textOrEmpty("name");
     StreamName name = StreamName.ofStream(text);
     if (name == null || name.equals(stream)) {
       throw ApiError.invalidConfig("source '" + text + "' must be another key/value bucket");
     }
-    if (!source.object("external").isEmpty()) {
+    if (!source.objectOrEmpty("external").isEmpty()) {
       throw ApiError.invalidConfig("source '" + text + "' is external, which is not supported");
     }
-    List<RequestBody> mappings = source.objects("subject_transforms");
-    if (!source.text("filter_subject").isEmpty()) {
+    List<JsonFields> mappings = source.objects("subject_transforms");
+    if (!source.textOrEmpty("filter_subject").isEmpty()) {
       throw mappings.isEmpty()
           ? mappingMissing(stream, name)
           : new ApiError(
@@ -53,17 +54,17 @@ final class SourceConfig {
     if (mappings.isEmpty()) {
       throw mappingMissing(stream, name);
     }
-    String time = source.text("opt_start_time");
+    String time = source.textOrEmpty("opt_start_time");
     return new BucketSource(
         name.bucket(),
         mappings.stream().map(mapping -> mapping(stream, name, mapping)).toList(),
-        source.sequence("opt_start_seq"),
+        RequestBody.sequence(source, "opt_start_seq"),
         time.isEmpty() ? 0 : Math.max(0, Timestamps.parse(time)));
   }
 
-  private static Mapping mapping(StreamName stream, StreamName source, RequestBody mapping) {
-    String from = mapping.text("src").isEmpty() ? ">" : mapping.text("src");
-    String to = mapping.text("dest");
+  private static Mapping mapping(StreamName stream, StreamName source, JsonFields mapping) {
+    String from = mapping.textOrEmpty("src").isEmpty() ? ">" : mapping.textOrEmpty("src");
+    String to = mapping.textOrEmpty("dest");
     try {
       if (SubjectTransform.of(from, to).range().startsWith(stream.prefix())) {
         return new Mapping(from, to);

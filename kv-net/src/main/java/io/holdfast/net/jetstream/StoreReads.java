@@ -1,5 +1,7 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.connection.Reply;
+import io.holdfast.net.connection.internal.BarrierReads;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
 import java.util.concurrent.CompletableFuture;
@@ -17,10 +19,7 @@ record StoreReads(LocalStore store, Executor loops) {
  * Runs a read once all acknowledged writes are visible, inline if they already are.
  */
   <T> CompletableFuture<T> afterFence(Supplier<T> look) {
-    CompletableFuture<Void> fence = store.readBarrier();
-    return fence.isDone()
-        ? fence.thenApply(passed -> look.get())
-        : fence.thenApplyAsync(passed -> look.get(), loops);
+    return BarrierReads.after(store.readBarrier(), loops, look);
   }
 
   /**
@@ -47,4 +46,7 @@ record StoreReads(LocalStore store, Executor loops) {
   @Nullable BucketView view(StreamName stream) {
     return store.view().bucket(stream.bucket());
   }
+
+/** Returns a reader that continues on the requester's event loop, where the reply is written. */
+StoreReads forRequest(Reply reply) { return new StoreReads(store, reply.eventLoopOr(loops)); }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
@@ -84,9 +85,9 @@ final class StreamApi {
   }
 
   private BucketConfig config(ApiRequest request) {
-    RequestBody body = request.body();
+    JsonFields body = request.body();
     String stream = request.arguments();
-    if (!body.text("name").equals(stream)) {
+    if (!body.textOrEmpty("name").equals(stream)) {
       throw ApiError.nameMismatch();
     }
     StreamName name = StreamName.ofStream(stream);
@@ -120,15 +121,15 @@ final class StreamApi {
   }
 
   CompletionStage<Map<String, Object>> info(ApiRequest request) {
-    RequestBody body = request.body();
-    String filter = body.text("subjects_filter");
+    JsonFields body = request.body();
+    String filter = body.textOrEmpty("subjects_filter");
     StreamName name = request.onlyStream();
     if (filter.isEmpty() && !body.flag("deleted_details")) {
       return reads.bucket(
           name,
           bucket -> {
             Map<String, Object> json = info(bucket);
-            json.putAll(page(0, 0, 0));
+            json.putAll(Pagination.page(0, 0, 0));
             return json;
           });
     }
@@ -138,9 +139,9 @@ final class StreamApi {
   }
 
   private Map<String, Object> detailed(
-      StreamName name, BucketView bucket, RequestBody body, String filter) {
+      StreamName name, BucketView bucket, JsonFields body, String filter) {
     Map<String, Object> json = info(bucket);
-    Map<String, Object> state = new LinkedHashMap<>(RequestBody.objectIn(json, "state"));
+    Map<String, Object> state = JsonFields.of(json, IllegalStateException::new).object("state").toMap();
     json.put("state", state);
     if (body.flag("deleted_details")) {
       List<Long> deleted = StreamInfo.deleted(bucket);
@@ -149,12 +150,12 @@ final class StreamApi {
       }
     }
     if (filter.isEmpty()) {
-      json.putAll(page(0, 0, 0));
+      json.putAll(Pagination.page(0, 0, 0));
       return json;
     }
     String keys = name.keyFilter(filter);
     Map<String, Long> subjects = keys == null ? Map.of() : StreamInfo.subjects(bucket, name, keys);
-    int offset = Math.min(offset(body), subjects.size());
+    int offset = Math.min(Pagination.offset(body), subjects.size());
     Map<String, Long> shown = new LinkedHashMap<>();
     subjects.entrySet().stream()
         .skip(offset)
@@ -163,7 +164,7 @@ final class StreamApi {
     if (!shown.isEmpty()) {
       state.put("subjects", shown);
     }
-    json.putAll(page(subjects.size(), offset, StreamInfo.SUBJECTS_LIMIT));
+    json.putAll(Pagination.page(subjects.size(), offset, StreamInfo.SUBJECTS_LIMIT));
     return json;
   }
 
@@ -192,15 +193,15 @@ final class StreamApi {
   }
 
   CompletionStage<Map<String, Object>> names(ApiRequest request) {
-    RequestBody body = request.body();
+    JsonFields body = request.body();
     return reads.afterFence(
-        () -> paged("streams", NAMES_PAGE, body, matching(body), StreamName::stream));
+        () -> Pagination.paged("streams", NAMES_PAGE, body, matching(body), StreamName::stream));
   }
 
   CompletionStage<Map<String, Object>> list(ApiRequest request) {
-    RequestBody body = request.body();
+    JsonFields body = request.body();
     return reads.afterFence(
-        () -> paged("streams", LIST_PAGE, body, present(matching(body)), this::info));
+        () -> Pagination.paged("streams", LIST_PAGE, body, present(matching(body)), this::info));
   }
 
   /**
@@ -217,8 +218,8 @@ final class StreamApi {
     return present;
   }
 
-  private List<StreamName> matching(RequestBody body) {
-    String subject = body.text("subject");
+  private List<StreamName> matching(JsonFields body) {
+    String subject = body.textOrEmpty("subject");
     var matching = new ArrayList<StreamName>();
     for (String bucket : store.view().bucketNames()) {
       var name = new StreamName(bucket);
@@ -230,14 +231,14 @@ final class StreamApi {
   }
 
   CompletionStage<Map<String, Object>> purge(ApiRequest request) {
-    RequestBody body = request.body();
+    JsonFields body = request.body();
     StreamName name = request.onlyStream();
-    long below = body.sequence("seq");
-    long keep = body.sequence("keep");
+    long below = RequestBody.sequence(body, "seq");
+    long keep = RequestBody.sequence(body, "keep");
     if (below > 0 && keep > 0) {
       throw ApiError.badRequest("seq and keep cannot be given together");
     }
-    String subject = body.text("filter");
+    String subject = body.textOrEmpty("filter");
     String filter = subject.isEmpty() ? ">" : name.keyFilter(subject);
     if (filter == null) {
       return reads.bucket(name, bucket -> purged(0));
@@ -271,26 +272,4 @@ final class StreamApi {
     return json;
   }
 
-  private static int offset(RequestBody body) {
-    return (int) Math.min(Integer.MAX_VALUE, Math.max(0, body.number("offset", 0)));
-  }
-
-  private static Map<String, Object> page(int total, int offset, int limit) {
-    Map<String, Object> page = new LinkedHashMap<>();
-    page.put("total", total);
-    page.put("offset", offset);
-    page.put("limit", limit);
-    return page;
-  }
-
-  
-  static <T> Map<String, Object> paged(
-      String field, int limit, RequestBody body, List<T> all, Function<T, Object> show) {
-    int offset = Math.min(offset(body), all.size());
-    Map<String, Object> json = page(all.size(), offset, limit);
-    json.put(
-        field,
-        all.subList(offset, Math.min(all.size(), offset + limit)).stream().map(show).toList());
-    return json;
-  }
 }

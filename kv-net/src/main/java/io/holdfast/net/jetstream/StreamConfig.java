@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketConfig.StreamFlags;
 import io.holdfast.kv.StorageKind;
@@ -16,9 +17,9 @@ final class StreamConfig {
   private static final int MOST_REPLICAS = 5;
 
   private final StreamName name;
-  private final RequestBody body;
+  private final JsonFields body;
 
-  private StreamConfig(StreamName name, RequestBody body) {
+  private StreamConfig(StreamName name, JsonFields body) {
     this.name = name;
     this.body = body;
   }
@@ -28,7 +29,7 @@ final class StreamConfig {
  * @param maxReplicas the cluster size
  * @throws ApiError 10052, 10005, 10074 or 10157 if it is invalid for a bucket, or 10025 if a field has the wrong type or an unknown value
  */
-  static BucketConfig read(StreamName name, RequestBody body, int maxReplicas) {
+  static BucketConfig read(StreamName name, JsonFields body, int maxReplicas) {
     UnservedField.refuseIn(body);
     return new StreamConfig(name, body).read(maxReplicas);
   }
@@ -40,19 +41,19 @@ final class StreamConfig {
     Duration ttl = ttl();
     Duration markerTtl = markerTtl();
     return BucketConfig.builder(name.bucket())
-        .description(body.text("description"))
+        .description(body.textOrEmpty("description"))
         .history(history())
         .ttl(ttl)
         .maxValueBytes(limit("max_msg_size"))
         .maxBytes(limit("max_bytes"))
         .storage(
-            body.oneOf("storage", "file", "memory").equals("memory")
+            RequestBody.oneOf(body, "storage", "file", "memory").equals("memory")
                 ? StorageKind.MEMORY
                 : StorageKind.FILE)
         .replicas(replicas(maxReplicas))
         .limitMarkerTtl(markerTtl)
         .duplicateWindow(duplicateWindow(ttl))
-        .compressed(body.oneOf("compression", "none", "s2").equals("s2"))
+        .compressed(RequestBody.oneOf(body, "compression", "none", "s2").equals("s2"))
         .metadata(metadata())
         .flags(flags(!markerTtl.isZero()))
         .republish(RepublishConfig.read(name, body))
@@ -74,7 +75,7 @@ final class StreamConfig {
   }
 
   private void checkRetention() {
-    String retention = body.oneOf("retention", "limits", "interest", "workqueue");
+    String retention = RequestBody.oneOf(body, "retention", "limits", "interest", "workqueue");
     if (!retention.equals("limits")) {
       throw ApiError.invalidConfig(
           "retention '" + retention + "' is not supported; use 'limits'");
@@ -85,8 +86,8 @@ final class StreamConfig {
  * Rejects any placement, because nodes have no tags or NATS cluster name to match.
  */
   private void checkPlacement() {
-    RequestBody placement = body.object("placement");
-    String cluster = placement.text("cluster");
+    JsonFields placement = body.objectOrEmpty("placement");
+    String cluster = placement.textOrEmpty("cluster");
     List<String> tags = placement.texts("tags");
     if (!cluster.isEmpty() || !tags.isEmpty()) {
       throw noPeers(
@@ -179,12 +180,12 @@ final class StreamConfig {
         denyPurge,
         rollup,
         perKeyTtl,
-        body.oneOf("discard", "old", "new").equals("new"),
+        RequestBody.oneOf(body, "discard", "old", "new").equals("new"),
         body.flag("allow_atomic"));
   }
 
   private Map<String, String> metadata() {
-    var metadata = new TreeMap<>(body.namesAndTexts("metadata"));
+    var metadata = new TreeMap<>(RequestBody.stringMap(body, "metadata"));
     metadata.keySet().removeIf(key -> key.startsWith(RESERVED_METADATA));
     return metadata;
   }

@@ -1,5 +1,6 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.net.json.JsonFields;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -31,7 +32,7 @@ record UnservedField(String name, Predicate<Object> asked) {
  * Rejects a configuration that sets an unsupported field.
  * @throws ApiError 10052, naming the field
  */
-  static void refuseIn(RequestBody config) {
+  static void refuseIn(JsonFields config) {
     for (UnservedField field : ALL) {
       Object value = config.raw(field.name());
       if (value != null && field.asked().test(value)) {

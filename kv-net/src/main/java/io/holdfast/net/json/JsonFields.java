@@ -4,13 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.TreeNode;
-import com.fasterxml.jackson.jr.stree.JacksonJrsTreeCodec;
-import com.fasterxml.jackson.jr.stree.JrsArray;
-import com.fasterxml.jackson.jr.stree.JrsBoolean;
-import com.fasterxml.jackson.jr.stree.JrsNumber;
-import com.fasterxml.jackson.jr.stree.JrsObject;
-import com.fasterxml.jackson.jr.stree.JrsString;
-import com.fasterxml.jackson.jr.stree.JrsValue;
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,200 +13,106 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads one JSON object. Fields that nobody asks for are ignored, since newer peers add some;
- * {@code null} counts as absent. Every error is a {@link MalformedJsonException} that names the
- * field's place. Immutable.
- */
+/** Reads the fields of a JSON object. Unknown fields are ignored, because newer peers may add some, and {@code null} counts as absent. By default, an invalid field causes a {@link MalformedJsonException} that names its path. Immutable. */
 public final class JsonFields {
-  private static final JacksonJrsTreeCodec CODEC = new JacksonJrsTreeCodec();
+private static final int MAX_QUOTED_CHARS = 40;
+private static final JSON READER = JSON.builder().disable(JSON.Feature.USE_DEFERRED_MAPS, JSON.Feature.FAIL_ON_DUPLICATE_MAP_KEYS).build();
 
-  private final JrsObject object;
-  private final String place;
+private final Map<?, ?> fields;
+private final String path;
+private final Function<String, RuntimeException> errors;
 
-  private JsonFields(JrsObject object, String place) {
-    this.object = object;
-    this.place = place;
-  }
+private JsonFields(Map<?, ?> fields, String path, Function<String, RuntimeException> errors) { this.fields = fields; this.path = path; this.errors = errors; }
 
-  /** Reads a body; an empty one counts as an object without fields. */
-  public static JsonFields parse(Bytes body) {
-    if (body.isEmpty()) {
-      return new JsonFields(new JrsObject(), "");
-    }
-    try (JsonParser parser = JsonBody.FACTORY.createParser(body.toArray())) {
-      if (parser.nextToken() == null) {
-        throw new MalformedJsonException("the body is blank; leave it out or send a JSON object");
-      }
-      TreeNode root = CODEC.readTree(parser);
-      if (!(root instanceof JrsObject found)) {
-        throw new MalformedJsonException("the body must be a JSON object");
-      }
-      if (parser.nextToken() != null) {
-        throw new MalformedJsonException("something follows the JSON object of the body");
-      }
-      return new JsonFields(found, "");
-    } catch (JsonProcessingException e) {
-      throw new MalformedJsonException("the body is not JSON: " + e.getOriginalMessage(), e);
-    } catch (IOException e) {
-      throw new MalformedJsonException("the body is not JSON: " + e.getMessage(), e);
-    }
-  }
+/** Parses a body. An empty body is an object without fields. */
+public static JsonFields parse(Bytes body) {
+if (body.isEmpty()) { return of(Map.of(), MalformedJsonException::new); }
+try (JsonParser parser = JsonBody.FACTORY.createParser(body.toArray())) {
+if (parser.nextToken() == null) { throw new MalformedJsonException("the body is blank; omit it or send a JSON object"); }
+if (!(READER.anyFrom(parser) instanceof Map<?, ?> object)) { throw new MalformedJsonException("the body must be a JSON object"); }
+if (parser.nextToken() != null) { throw new MalformedJsonException("unexpected content after the JSON object"); }
+return of(object, MalformedJsonException::new);
+} catch (JsonProcessingException e) { throw new MalformedJsonException("the body is not JSON: " + e.getOriginalMessage(), e); } catch (IOException e) { throw new MalformedJsonException("the body is not JSON: " + e.getMessage(), e); } }
 
-  /** Whether the field is there and not null. */
-  public boolean has(String name) {
-    return value(name) != null;
-  }
+/** Wraps a parsed object, which must not change afterwards. {@code errors} creates the exception for an invalid field from its description. */
+public static JsonFields of(Map<?, ?> fields, Function<String, RuntimeException> errors) { return new JsonFields(fields, "", errors); }
 
-  /** A text that must be there. */
-  public String text(String name) {
-    return optionalText(name).orElseThrow(() -> wrong(name, "a text"));
-  }
+/** Returns whether a field is present and not null. */
+public boolean has(String name) { return raw(name) != null; }
 
-  /** A text, if it is there. */
-  public Optional<String> optionalText(String name) {
-    JrsValue value = value(name);
-    if (value == null) {
-      return Optional.empty();
-    }
-    if (value instanceof JrsString) {
-      return Optional.of(value.asText());
-    }
-    throw wrong(name, "a text");
-  }
+/** Returns whether the object has no fields. */
+public boolean isEmpty() { return fields.isEmpty(); }
 
-  /** A whole number that must be there. */
-  public long number(String name) {
-    if (!has(name)) {
-      throw wrong(name, "a whole number");
-    }
-    return number(name, 0);
-  }
+/** Returns a field's value without checking its type, or null if it is absent. */
+public @Nullable Object raw(String name) { return fields.get(name); }
 
-  /** A whole number, or {@code otherwise} when it is absent. */
-  public long number(String name, long otherwise) {
-    JrsValue value = value(name);
-    if (value == null) {
-      return otherwise;
-    }
-    if (value instanceof JrsNumber number
-        && number.asToken() == JsonToken.VALUE_NUMBER_INT
-        && (number.getValue() instanceof Long || number.getValue() instanceof Integer)) {
-      return number.getValue().longValue();
-    }
-    throw wrong(name, "a whole number of 64 bits");
-  }
+/** Returns a copy of the non-null fields, in document order. */
+public Map<String, Object> toMap() { return fieldsOfType(Object.class); }
 
-  /** True or false; false when it is absent. */
-  public boolean flag(String name) {
-    JrsValue value = value(name);
-    if (value == null) {
-      return false;
-    }
-    if (value instanceof JrsBoolean flag) {
-      return flag.booleanValue();
-    }
-    throw wrong(name, "true or false");
-  }
+/** Returns the fields whose values are strings, in document order. */
+public Map<String, String> textsByName() { return fieldsOfType(String.class); }
 
-  /** Bytes from base64; none when it is absent. */
-  public Bytes bytes(String name) {
-    String text = optionalText(name).orElse("");
-    try {
-      return Bytes.wrap(Base64.getDecoder().decode(text));
-    } catch (IllegalArgumentException e) {
-      throw new MalformedJsonException(place + name + " must be base64: " + e.getMessage(), e);
-    }
-  }
+/** Returns a required string. */
+public String text(String name) { return cast(name, raw(name), String.class, "a string"); }
 
-  /** The object in a field that must be there. */
-  public JsonFields object(String name) {
-    if (value(name) instanceof JrsObject inner) {
-      return new JsonFields(inner, place + name + ".");
-    }
-    throw wrong(name, "an object");
-  }
+/** Returns an optional string. */
+public Optional<String> optionalText(String name) { return has(name) ? Optional.of(text(name)) : Optional.empty(); }
 
-  /** The object in a field, if it is there. */
-  public Optional<JsonFields> optionalObject(String name) {
-    return has(name) ? Optional.of(object(name)) : Optional.empty();
-  }
+/** Returns a string, or an empty string if it is absent. */
+public String textOrEmpty(String name) { return has(name) ? text(name) : ""; }
 
-  /** The objects of an array; none when it is absent. */
-  public List<JsonFields> objects(String name) {
-    var found = new ArrayList<JsonFields>();
-    for (JrsValue item : items(name)) {
-      String itemName = name + "[" + found.size() + "]";
-      if (!(item instanceof JrsObject inner)) {
-        throw new MalformedJsonException(place + itemName + " must be an object");
-      }
-      found.add(new JsonFields(inner, place + itemName + "."));
-    }
-    return found;
-  }
+/** Returns a required integer. */
+public long number(String name) { Object value = raw(name); return value instanceof Integer small ? small.longValue() : cast(name, value, Long.class, "a 64-bit integer"); }
 
-  /** The texts of an array; none when it is absent. */
-  public List<String> texts(String name) {
-    var found = new ArrayList<String>();
-    for (JrsValue item : items(name)) {
-      if (!(item instanceof JrsString)) {
-        throw new MalformedJsonException(place + name + "[" + found.size() + "] must be a text");
-      }
-      found.add(item.asText());
-    }
-    return found;
-  }
+/** Returns an integer, or {@code otherwise} if it is absent. */
+public long number(String name, long otherwise) { return has(name) ? number(name) : otherwise; }
 
-  /** The fields with a text as value, in order; the others are left out. */
-  public Map<String, String> textsByName() {
-    var found = new LinkedHashMap<String, String>();
-    object
-        .fields()
-        .forEachRemaining(
-            field -> {
-              if (field.getValue() instanceof JrsString text) {
-                found.put(field.getKey(), text.asText());
-              }
-            });
-    return found;
-  }
+/** Returns a boolean, or false if it is absent. */
+public boolean flag(String name) { return has(name) && cast(name, raw(name), Boolean.class, "true or false"); }
 
-  /** An error about the field {@code name} of this object. */
-  public MalformedJsonException wrong(String name, String expected) {
-    JrsValue found = value(name);
-    return new MalformedJsonException(
-        place
-            + name
-            + " must be "
-            + expected
-            + (found == null ? ", and it is missing" : ", found " + shown(found)));
-  }
+/** Decodes a base64 string. An absent field is empty. */
+public Bytes bytes(String name) { String text = textOrEmpty(name);
+try { return Bytes.wrap(Base64.getDecoder().decode(text)); } catch (IllegalArgumentException e) { throw errors.apply("field '" + path + name + "' must be base64: " + e.getMessage()); } }
 
-  private List<JrsValue> items(String name) {
-    JrsValue value = value(name);
-    if (value == null) {
-      return List.of();
-    }
-    if (!(value instanceof JrsArray array)) {
-      throw wrong(name, "an array");
-    }
-    var items = new ArrayList<JrsValue>();
-    array.elements().forEachRemaining(items::add);
-    return items;
-  }
+/** Returns a required nested object. */
+public JsonFields object(String name) { return nested(name, raw(name)); }
 
-  private @Nullable JrsValue value(String name) {
-    JrsValue value = object.get(name);
-    return value == null || value.isNull() ? null : value;
-  }
+/** Returns an optional nested object. */
+public Optional<JsonFields> optionalObject(String name) { return has(name) ? Optional.of(object(name)) : Optional.empty(); }
 
-  private static String shown(JrsValue value) {
-    if (value.isArray() || value.isObject()) {
-      return value.isArray() ? "an array" : "an object";
-    }
-    String text = String.valueOf(value.asText());
-    return "'" + text.substring(0, Math.min(40, text.length())) + "'";
-  }
+/** Returns a nested object without its null fields. An absent object is empty. */
+public JsonFields objectOrEmpty(String name) { return nested(name, has(name) ? object(name).toMap() : Map.of()); }
+
+/** Returns an array of objects. An absent array is empty. */
+public List<JsonFields> objects(String name) { return array(name, this::nested); }
+
+/** Returns an array of strings. An absent array is empty. */
+public List<String> texts(String name) { return array(name, (item, value) -> cast(item, value, String.class, "a string")); }
+
+/** Returns an array of numbers, truncated to integers. An absent array is empty. */
+public List<Long> numbers(String name) { return array(name, (item, value) -> cast(item, value, Number.class, "a number").longValue()); }
+
+/** Creates an exception stating that a field must be {@code expected}, such as "positive". */
+public MalformedJsonException wrong(String name, String expected) { return new MalformedJsonException(describe(name, raw(name), expected)); }
+
+private JsonFields nested(String name, @Nullable Object value) { return new JsonFields(cast(name, value, Map.class, "an object"), path + name + ".", errors); }
+
+private <T> List<T> array(String name, BiFunction<String, Object, T> read) { var items = new ArrayList<T>();
+if (has(name)) { for (Object item : cast(name, raw(name), List.class, "an array")) { items.add(read.apply(name + "[" + items.size() + "]", item)); } } return items; }
+
+private <T> Map<String, T> fieldsOfType(Class<T> type) { var selected = new LinkedHashMap<String, T>();
+fields.forEach((name, value) -> { if (type.isInstance(value)) { selected.put(String.valueOf(name), type.cast(value)); } }); return selected; }
+
+private <T> T cast(String name, @Nullable Object value, Class<T> type, String expected) {
+if (value == null || !type.isInstance(value)) { throw errors.apply(describe(name, value, expected)); } return type.cast(value); }
+
+private String describe(String name, @Nullable Object value, String expected) { return "field '" + path + name + "' must be " + expected + (value == null ? ", but it is missing" : ", got " + quote(value)); }
+
+private static String quote(Object value) {
+if (value instanceof List || value instanceof Map) { return value instanceof List ? "an array" : "an object"; }
+String text = value.toString(); return "'" + (text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "…" : text) + "'"; }
 }

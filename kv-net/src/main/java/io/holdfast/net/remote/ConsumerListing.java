@@ -110,7 +110,7 @@ final class ConsumerListing {
                         "listing bucket '"
                             + bucket
                             + "' made no progress for "
-                            + DurationText.of(longestSilence)
+                            + DurationText.display(longestSilence)
                             + ": try again"));
               } else {
                 checkProgress(bucket, seen, now, done);

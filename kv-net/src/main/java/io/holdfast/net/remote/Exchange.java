@@ -1,6 +1,7 @@
 package io.holdfast.net.remote;
 
-import io.github.resilience4j.retry.Retry;
+import io.github.resilience4j.core.IntervalFunction;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.NotFoundException;
@@ -27,7 +28,7 @@ final class Exchange {
   private final long startedNanos;
   private final long deadlineNanos;
   private final long attemptNanos;
-  private final Retry retry;
+  private final IntervalFunction backoff;
   private final Mailbox mailbox;
   private final CompletableFuture<Reply> outcome = new CompletableFuture<>();
 
@@ -41,7 +42,7 @@ final class Exchange {
   private boolean resting;
   private boolean askedForExistence;
   private @Nullable WireError lastError;
-  private Retry.@Nullable AsyncContext<Reply> backoff;
+  private int retries;
   private volatile String subject = "";
   private volatile long dueNanos;
 
@@ -57,7 +58,7 @@ final class Exchange {
       Alarm alarm,
       long deadlineNanos,
       Duration attemptTimeout,
-      Retry retry,
+      IntervalFunction backoff,
       Executor told) {
     this.call = call;
     this.link = link;
@@ -66,7 +67,7 @@ final class Exchange {
     this.startedNanos = clock.nanos();
     this.deadlineNanos = deadlineNanos;
     this.attemptNanos = attemptTimeout.toNanos();
-    this.retry = retry;
+    this.backoff = backoff;
     this.mailbox = new Mailbox(told);
   }
 
@@ -147,12 +148,11 @@ final class Exchange {
   private void attempt() {
     long left = left();
     if (left <= 0) {
-      long millis = (deadlineNanos - startedNanos) / 1_000_000;
-      finish(unanswered("no answer within " + millis + " ms"));
+      var timeout = Duration.ofMillis(Math.round((deadlineNanos - startedNanos) / 1e6)); finish(unanswered("no answer within " + DurationText.display(timeout)));
       return;
     }
     if (!link.connected()) {
-      rest(new Link.NotSentException("not connected", null));
+      rest();
       return;
     }
     resting = false;
@@ -181,7 +181,7 @@ final class Exchange {
       undecided--;
     }
     if (mayRepeat()) {
-      rest(failure);
+      rest();
     }
   }
 
@@ -205,7 +205,7 @@ final class Exchange {
         return;
       }
       if (WireErrors.isUnknown(error) && mayRepeat()) {
-        rest(null);
+        rest();
         return;
       }
     }
@@ -218,7 +218,7 @@ final class Exchange {
   private void refused(WireError error) {
     undecided--;
     lastError = error;
-    rest(null);
+    rest();
   }
 
   /**
@@ -261,13 +261,7 @@ final class Exchange {
     }
   }
 
-  private void rest(@Nullable Throwable failure) {
-    resting = true;
-    if (backoff == null) {
-      backoff = retry.asyncContext();
-    }
-    long pauseMillis =
-        backoff.onError(failure == null ? new Link.NotSentException("refused", null) : failure);
+  private void rest() { resting = true; long pauseMillis = backoff.apply(++retries);
     dueIn(Math.min(Math.max(1, left()), pauseMillis * 1_000_000));
   }
 

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * @param threads the threads for jnats
  */
 record FirstConnection(
-    RemoteOptions options,
+    ConnectionSettings settings,
     List<String> servers,
     ExecutorService threads,
     Runnable told,
@@ -65,7 +65,7 @@ record FirstConnection(
       if (others == 0) {
         throw new UnauthorisedException(
             "the server at "
-                + options.shownUrls()
+                + settings.shownUrls()
                 + " refused the credentials: "
                 + login.refusal()
                 + "; check user and password, token or key");
@@ -80,7 +80,7 @@ record FirstConnection(
  */
   private @Nullable Connection tryOnce(List<String> order, Login login)
       throws InterruptedException {
-    Optional<SSLContext> tls = options.tls();
+    Optional<SSLContext> tls = settings.tls();
     Options library = libraryOptions(order, tls, login);
     var attempt = new Attempt(library);
     threads.execute(attempt);
@@ -113,7 +113,7 @@ record FirstConnection(
       throw why instanceof RuntimeException known ? known : new IllegalStateException(why);
     } else if (login.refusal().isEmpty()) {
       throw new Unreachable(
-              options.servers(), options.connectTimeout(), tls.orElse(null), options.tlsFirst())
+              settings.servers(), settings.options().connectTimeout(), tls.orElse(null), settings.tlsFirst())
           .explain();
     }
   }
@@ -125,28 +125,28 @@ record FirstConnection(
             .servers(order.toArray(new String[0]))
             .noRandomize()
             .serverPool(new ToldServers(told))
-            .connectionName(options.connectionName())
-            .connectionTimeout(options.connectTimeout())
+            .connectionName(settings.options().connectionName())
+            .connectionTimeout(settings.options().connectTimeout())
             .maxReconnects(-1)
             .reconnectBufferSize(0)
-            .reconnectDelayHandler(new Pauses(Requester.backoff(options)))
+            .reconnectDelayHandler(new Pauses(ConnectionSettings.backoff(settings.options())))
             .pingInterval(PING_INTERVAL)
             .maxPingsOut(MAX_SILENT_PINGS)
             .reportNoResponders()
             .supportUTF8Subjects()
             .executor(threads)
             .connectExecutor(threads)
-            .callbackExecutor(LibraryThreads.one(options.connectionName() + "-nats-events"))
+            .callbackExecutor(LibraryThreads.one(settings.options().connectionName() + "-nats-events"))
             .errorListener(errors)
             .connectionListener(events);
-    options.login().ifPresent(login -> login.at(builder));
+    settings.login().ifPresent(login -> login.at(builder));
     // Only this mode resolves host names and still verifies the certificate against the name instead of the IP address.
     tls.ifPresent(
         context ->
             builder
                 .sslContext(context)
                 .hostnameResolveMode(Options.HostnameResolveMode.HappyEyeballs));
-    if (options.tlsFirst()) {
+    if (settings.tlsFirst()) {
       builder.tlsFirst();
     }
     try {
@@ -154,7 +154,7 @@ record FirstConnection(
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new InvalidArgumentException(
           "cannot connect to "
-              + options.shownUrls()
+              + settings.shownUrls()
               + ": "
               + e.getMessage()
               + "; a URL looks like nats://127.0.0.1:4222",

@@ -63,7 +63,7 @@ final class HangCheck {
   private void run() {
     try {
       if (hangs()) {
-        leave("did not respond to a request, or to a ping within " + DurationText.of(PATIENCE));
+        leave("did not respond to a request, or to a ping within " + DurationText.display(PATIENCE));
       } else if (!isCutOff()) {
         stays = stays();
       } else if (System.nanoTime() - stayUntil >= 0 && isStillCutOff()) {

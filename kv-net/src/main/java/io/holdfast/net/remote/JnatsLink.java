@@ -42,13 +42,13 @@ final class JnatsLink implements Link {
  */
   private volatile boolean shown;
 
-  private JnatsLink(RemoteOptions options, List<String> servers, ExecutorService threads)
+  private JnatsLink(ConnectionSettings settings, List<String> servers, ExecutorService threads)
       throws InterruptedException {
-    this.url = options.shownUrls();
-    this.requestTimeout = options.requestTimeout();
+    this.url = settings.shownUrls();
+    this.requestTimeout = settings.options().requestTimeout();
     this.connection =
         new FirstConnection(
-                options,
+                settings,
                 servers,
                 threads,
                 () -> listeners.forEach(Listener::toldOfNodes),
@@ -78,9 +78,9 @@ final class JnatsLink implements Link {
  * @throws UnavailableException if no server is reachable
  * @throws UnauthorisedException if a server rejects the credentials and none accepts them
  */
-  static JnatsLink connect(RemoteOptions options, List<String> servers, ExecutorService threads)
+  static JnatsLink connect(ConnectionSettings settings, List<String> servers, ExecutorService threads)
       throws InterruptedException {
-    return new JnatsLink(options, servers, threads);
+    return new JnatsLink(settings, servers, threads);
   }
 
   /**

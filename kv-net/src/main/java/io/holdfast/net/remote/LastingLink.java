@@ -30,7 +30,7 @@ final class LastingLink implements Link {
  */
   private static final Duration MOVING_SPREAD = Duration.ofSeconds(1);
 
-  private final RemoteOptions options;
+  private final ConnectionSettings settings;
   private final ExecutorService threads;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final Set<Listening> subscriptions = ConcurrentHashMap.newKeySet();
@@ -41,8 +41,8 @@ final class LastingLink implements Link {
   private volatile String refusal = "";
   private volatile boolean closed;
 
-  private LastingLink(RemoteOptions options, JnatsLink first, ExecutorService threads) {
-    this.options = options;
+  private LastingLink(ConnectionSettings settings, JnatsLink first, ExecutorService threads) {
+    this.settings = settings;
     this.threads = threads;
     this.newest = first;
     first.listen(new Follower(first));
@@ -53,13 +53,13 @@ final class LastingLink implements Link {
  * @throws UnavailableException if no server is reachable
  * @throws UnauthorisedException if a server rejects the credentials and none accepts them
  */
-  static LastingLink connect(RemoteOptions options) throws InterruptedException {
-    var order = new ArrayList<>(options.urls());
+  static LastingLink connect(ConnectionSettings settings) throws InterruptedException {
+    var order = new ArrayList<>(settings.options().urls());
     Collections.shuffle(order);
-    ExecutorService threads = LibraryThreads.many(options.connectionName() + "-nats");
+    ExecutorService threads = LibraryThreads.many(settings.options().connectionName() + "-nats");
     LastingLink link = null;
     try {
-      link = new LastingLink(options, JnatsLink.connect(options, order, threads), threads);
+      link = new LastingLink(settings, JnatsLink.connect(settings, order, threads), threads);
       link.begin();
       return link;
     } catch (InterruptedException | RuntimeException e) {
@@ -101,7 +101,7 @@ final class LastingLink implements Link {
 
   private void work() {
     var pauses =
-        new Backoff(options.firstBackoff(), options.longestBackoff(), ThreadLocalRandom.current());
+        new Backoff(settings.options().firstBackoff(), settings.options().longestBackoff(), ThreadLocalRandom.current());
     try {
       while (hasWork()) {
         if (newest.hasEnded()) {
@@ -126,7 +126,7 @@ final class LastingLink implements Link {
       Collections.shuffle(order);
       use(connect(order));
       refusal = "";
-      leaderMayHaveChanged.set(options.prefersLeader());
+      leaderMayHaveChanged.set(settings.options().prefersLeader());
     } catch (RuntimeException e) {
       // Any failure may be temporary, and only this loop retries.
       told(e);
@@ -137,7 +137,7 @@ final class LastingLink implements Link {
  * Returns the configured servers and those advertised by the current one.
  */
   private List<ServerUrl> servers() {
-    var all = new ArrayList<>(options.servers());
+    var all = new ArrayList<>(settings.servers());
     for (String address : newest.toldOf()) {
       ServerUrl told = all.get(0).sibling(address);
       if (all.stream().noneMatch(told::isSameServer)) {
@@ -148,7 +148,7 @@ final class LastingLink implements Link {
   }
 
   private JnatsLink connect(List<ServerUrl> order) throws InterruptedException {
-    return JnatsLink.connect(options, order.stream().map(ServerUrl::text).toList(), threads);
+    return JnatsLink.connect(settings, order.stream().map(ServerUrl::text).toList(), threads);
   }
 
   private void told(RuntimeException failure) {
@@ -164,12 +164,12 @@ final class LastingLink implements Link {
  */
   private void followLeader() throws InterruptedException {
     leaderMayHaveChanged.set(false);
-    String address = options.prefersLeader() ? newest.leader() : "";
+    String address = settings.options().prefersLeader() ? newest.leader() : "";
     if (address.isEmpty()) {
       return;
     }
     try {
-      ServerUrl leader = options.servers().get(0).sibling(address);
+      ServerUrl leader = settings.servers().get(0).sibling(address);
       if (newest.leadsTo(leader)) {
         // The leader's advertised address points to this follower, so the leader is unreachable.
         return;
@@ -217,7 +217,7 @@ final class LastingLink implements Link {
 
   private void closeLater(JnatsLink old) {
     try {
-      Thread.sleep(options.requestTimeout().toMillis());
+      Thread.sleep(settings.options().requestTimeout().toMillis());
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
     } finally {
@@ -329,7 +329,7 @@ final class LastingLink implements Link {
 
     @Override
     public void toldOfNodes() {
-      if (options.prefersLeader() && of == newest) {
+      if (settings.options().prefersLeader() && of == newest) {
         leaderMayHaveChanged.set(true);
         workIfNeeded();
       }

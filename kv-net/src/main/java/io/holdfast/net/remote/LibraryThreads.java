@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.Offer;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -23,7 +24,7 @@ final class LibraryThreads extends ThreadPoolExecutor {
  * Creates a pool that grows on demand.
  */
   static LibraryThreads many(String name) {
-    return many(daemons(name));
+    return many(DaemonThreads.numbered(name));
   }
 
   
@@ -35,19 +36,11 @@ final class LibraryThreads extends ThreadPoolExecutor {
  * Creates a single-thread executor that needs no shutdown.
  */
   static LibraryThreads one(String name) {
-    var one = new LibraryThreads(1, 1, new LinkedBlockingQueue<>(), daemons(name));
+    var one = new LibraryThreads(1, 1, new LinkedBlockingQueue<>(), DaemonThreads.numbered(name));
     one.allowCoreThreadTimeOut(true);
     return one;
   }
 
-  private static ThreadFactory daemons(String name) {
-    var count = new AtomicInteger();
-    return task -> {
-      var thread = new Thread(task, name + "-" + count.incrementAndGet());
-      thread.setDaemon(true);
-      return thread;
-    };
-  }
 
   @Override
   public void execute(Runnable task) {

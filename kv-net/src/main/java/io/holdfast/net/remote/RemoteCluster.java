@@ -45,8 +45,8 @@ public final class RemoteCluster implements ClusterControl, AutoCloseable {
  */
   public static RemoteCluster connect(RemoteOptions options, Scheduler scheduler)
       throws InterruptedException {
-    Link link = LastingLink.connect(options);
-    var requester = new Requester(link, scheduler, options);
+    Link link = LastingLink.connect(options.connectionSettings());
+    var requester = new Requester(link, scheduler, options, options.listener());
     link.listen(requester);
     return new RemoteCluster(link, requester);
   }

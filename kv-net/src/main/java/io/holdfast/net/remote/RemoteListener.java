@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,7 @@ interface RemoteListener {
   /**
  * Called when the store is ready. The arguments may be queried until it closes.
  */
-  default void opened(Link link, Requester requester, Watches watches) {}
+  default void opened(Link link, Requester requester, IntSupplier openWatches) {}
 
   /**
  * Called when a call completes.

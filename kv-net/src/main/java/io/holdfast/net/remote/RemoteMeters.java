@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import java.util.function.IntSupplier;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
@@ -113,7 +114,7 @@ final class RemoteMeters implements RemoteListener {
   }
 
   @Override
-  public void opened(Link link, Requester requester, Watches watches) {
+  public void opened(Link link, Requester requester, IntSupplier openWatches) {
     gauge(
         "holdfast.remote.connected",
         "1 while connected",
@@ -132,7 +133,7 @@ final class RemoteMeters implements RemoteListener {
         null,
         requester,
         each -> each.isRefusing() ? 1 : 0);
-    gauge("holdfast.remote.watch.open", "Open watches", null, watches, Watches::open);
+    gauge("holdfast.remote.watch.open", "Open watches", null, openWatches, IntSupplier::getAsInt);
   }
 
   private <T> void gauge(
@@ -140,7 +141,7 @@ final class RemoteMeters implements RemoteListener {
     gauges.add(
         Gauge.builder(name, of, reading)
             .description(description)
-            .baseUnit(unit)
+            .baseUnit(unit).strongReference(true)
             .tag(CONNECTION, connection)
             .register(registry));
   }

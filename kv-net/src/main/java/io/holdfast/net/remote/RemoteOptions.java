@@ -54,9 +54,6 @@ public final class RemoteOptions {
     return set.servers.stream().map(ServerUrl::text).toList();
   }
 
-  List<ServerUrl> servers() {
-    return set.servers;
-  }
 
   /**
  * Returns the comma-separated URLs with credentials masked.
@@ -170,12 +167,10 @@ public final class RemoteOptions {
   }
 
   
-  boolean tlsFirst() {
-    return set.tlsFirst;
-  }
 
-  @Override
-  public String toString() {
+  ConnectionSettings connectionSettings() { return new ConnectionSettings(this, set.servers, shownUrls(), login(), tls(), set.tlsFirst); }
+
+@Override public String toString() {
     return "RemoteOptions[" + shownUrls() + " as " + set.connectionName + "]";
   }
 

@@ -72,7 +72,7 @@ public final class RemoteStore implements KeyValueStore {
     this.capabilities =
         server.map(info -> holdfast(link, info)).orElseGet(() -> plain(link, features));
     link.listen(watches);
-    requester.events().opened(link, requester, watches);
+    requester.events().opened(link, requester, watches::open);
   }
 
   /**
@@ -84,7 +84,7 @@ public final class RemoteStore implements KeyValueStore {
  * @throws InterruptedException if interrupted; no connection is left open
  */
   public static KeyValueStore connect(RemoteOptions options) throws InterruptedException {
-    Link link = LastingLink.connect(options);
+    Link link = LastingLink.connect(options.connectionSettings());
     try {
       return over(link, options);
     } catch (RuntimeException | InterruptedException e) {
@@ -113,7 +113,7 @@ public final class RemoteStore implements KeyValueStore {
   private static RemoteStore over(
       Link link, Scheduler scheduler, RemoteOptions options, Runnable closeScheduler)
       throws InterruptedException {
-    var requester = new Requester(link, scheduler, options);
+    var requester = new Requester(link, scheduler, options, options.listener());
     link.listen(requester);
     return new RemoteStore(
         link, requester, scheduler, options, Waiting.on(probe(requester)), closeScheduler);

@@ -349,7 +349,7 @@ final class RemoteWatch implements Watch {
     log.info(
         "Restarting the watch of bucket '{}': no message or heartbeat for {}",
         bucket,
-        DurationText.of(longest));
+        DurationText.display(longest));
     home.link().checkServer();
     begin();
   }

@@ -4,8 +4,6 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
 import io.github.resilience4j.core.IntervalFunction;
-import io.github.resilience4j.retry.Retry;
-import io.github.resilience4j.retry.RetryConfig;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.OverloadedException;
@@ -28,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Sends calls with a timeout, safe retries, a circuit breaker and an in-flight limit. Futures complete on the scheduler, or on the receiving thread for {@link #direct} calls. <p>Thread-safe. No call is left pending: closing sets {@code closed} before aborting the registered calls, and each call checks {@code closed} and sets the timer after registering.
  */
 final class Requester implements Caller, Link.Listener {
-  private static final double BACKOFF_GROWTH = 2;
-  private static final double JITTER = 0.5;
+  
 
   /**
  * The number of trial calls while the circuit breaker is half-open.
@@ -61,7 +58,7 @@ final class Requester implements Caller, Link.Listener {
   private final Duration timeout;
   private final Duration attemptTimeout;
   private final int maxInFlight;
-  private final Retry retry;
+  private final IntervalFunction backoff;
   private final CircuitBreaker breaker;
   private final RemoteListener events;
   private final Set<Exchange> exchanges = ConcurrentHashMap.newKeySet();
@@ -73,7 +70,7 @@ final class Requester implements Caller, Link.Listener {
   private final Alarm alarm;
   private volatile boolean closed;
 
-  Requester(Link link, Scheduler scheduler, RemoteOptions options) {
+  Requester(Link link, Scheduler scheduler, RemoteOptions options, RemoteListener events) {
     this.link = link;
     this.scheduler = scheduler;
     this.callbacks = new Callbacks(scheduler);
@@ -81,25 +78,12 @@ final class Requester implements Caller, Link.Listener {
     this.timeout = options.requestTimeout();
     this.attemptTimeout = options.attemptTimeout();
     this.maxInFlight = options.maxInFlight();
-    this.events = options.listener();
-    this.retry =
-        Retry.of(
-            options.connectionName(),
-            RetryConfig.custom()
-                .maxAttempts(Integer.MAX_VALUE)
-                .intervalFunction(backoff(options))
-                .writableStackTraceEnabled(false)
-                .build());
+    this.events = events; this.backoff = ConnectionSettings.backoff(options);
     this.breaker = breaker(options, scheduler);
     this.alarm = new Alarm(scheduler, this::wakeOverdue);
   }
 
   
-  static IntervalFunction backoff(RemoteOptions options) {
-    long first = Math.max(10, options.firstBackoff().toMillis());
-    long longest = Math.max(first + 1, options.longestBackoff().toMillis());
-    return IntervalFunction.ofExponentialRandomBackoff(first, BACKOFF_GROWTH, JITTER, longest);
-  }
 
   private static CircuitBreaker breaker(RemoteOptions options, Scheduler scheduler) {
     var wanted = options.breaker();
@@ -147,7 +131,7 @@ final class Requester implements Caller, Link.Listener {
     long deadline = started + timeout.toNanos();
     var exchange =
         new Exchange(
-            call, link, scheduler.clock(), alarm, deadline, attemptTimeout, retry, share.told);
+            call, link, scheduler.clock(), alarm, deadline, attemptTimeout, backoff, share.told);
     share.inFlight.incrementAndGet();
     CompletionStage<Reply> outcome = exchange.outcome();
     outcome.whenComplete(

@@ -80,7 +80,7 @@ record Unreachable(
       return greeting.contains("\"tls_required\":true")
           ? "the server requires TLS: use a tls:// URL, and specify the CA file if the CA is private"
           : "the port is open, but no NATS handshake completed within "
-              + DurationText.of(limit);
+              + DurationText.display(limit);
     }
     if (!tlsFirst && !greeting.contains("\"tls_")) {
       return greeting.isEmpty()

@@ -140,7 +140,7 @@ final class Watches implements Link.Listener {
   }
 
   IntervalFunction backoff() {
-    return Requester.backoff(options);
+    return ConnectionSettings.backoff(options);
   }
 
   String newName() {

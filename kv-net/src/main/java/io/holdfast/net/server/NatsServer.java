@@ -1,5 +1,6 @@
 package io.holdfast.net.server;
 
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.ListenAddress;
@@ -211,8 +212,7 @@ public final class NatsServer implements AutoCloseable {
     log.info(
         "Draining {} clients: waiting {} for them to disconnect, then closing the remaining connections over {}",
         clients.count(),
-        grace.toMillis(),
-        spread.toMillis());
+        DurationText.display(grace), DurationText.display(spread));
     listener.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
     clients.warnAll();
     long end = System.nanoTime() + grace.toNanos();

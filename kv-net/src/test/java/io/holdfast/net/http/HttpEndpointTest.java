@@ -151,8 +151,8 @@ class HttpEndpointTest {
 
   @Test
   void shouldServeAHeadOfTheGreatestSizeAndRefuseALargerOne() throws IOException {
-    assertStatus(200, ask(headOf(HeadDecoder.MAX_BYTES)));
-    assertStatus(431, ask(headOf(HeadDecoder.MAX_BYTES + 1)));
+    assertStatus(200, ask(headOf(RequestHeadGuard.MAX_BYTES)));
+    assertStatus(431, ask(headOf(RequestHeadGuard.MAX_BYTES + 1)));
   }
 
   private static String headOf(int bytes) {

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 /** A real link over which each delivery tells of one more to come than there is. */
 final class MiscountingLink extends ForwardingLink {
   MiscountingLink(RemoteOptions options) throws InterruptedException {
-    super(LastingLink.connect(options));
+    super(LastingLink.connect(options.connectionSettings()));
   }
 
   @Override

@@ -34,7 +34,7 @@ class NatsServerPermissionsTest {
   void shouldHearAnswersAgainOnceAMistakeInThePermissionsIsMended() throws Exception {
     try (var server = NatsServerProcess.startByFileOrSkip(permit(">"))) {
       var options = ServedStore.optionsFor(server.url()).user("app", "s3cret").build();
-      Link link = LastingLink.connect(options);
+      Link link = LastingLink.connect(options.connectionSettings());
       var refusals = new Refusals(2);
       link.listen(refusals);
       try (var store = RemoteStore.over(link, options)) {

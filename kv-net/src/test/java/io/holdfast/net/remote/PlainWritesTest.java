@@ -60,7 +60,7 @@ class PlainWritesTest {
               .requestTimeout(Duration.ofSeconds(5))
               .attemptTimeout(Duration.ofSeconds(1))
               .maxInFlight(1)
-              .build());
+              .build(), RemoteListener.NONE);
   private final ServerFeatures server = new ServerFeatures(link, false);
   private final PlainWrites writes =
       new PlainWrites(

@@ -47,7 +47,7 @@ class RemoteLoadTest {
             .attemptTimeout(Duration.ofSeconds(60))
             .maxInFlight(200)
             .build();
-    store = RemoteStore.over(new ObservedLink(LastingLink.connect(options)), options);
+    store = RemoteStore.over(new ObservedLink(LastingLink.connect(options.connectionSettings())), options);
     local = server.local().createBucket(BucketConfig.of("b"));
     remote = store.bucket("b");
   }

@@ -69,10 +69,7 @@ class RemoteMetersTest {
   void shouldTellOutcomesApartAndCountRetries() {
     var scheduler = new VirtualScheduler(1);
     var link = new FakeLink();
-    var requester =
-        new Requester(
-            link,
-            scheduler,
+RemoteOptions metered = 
             RemoteOptions.to("nats://fake:4222")
                 .connectionName("test")
                 .requestTimeout(Duration.ofSeconds(5))
@@ -80,7 +77,11 @@ class RemoteMetersTest {
                 .maxInFlight(2)
                 .breaker(new BreakerOptions(4, 50, Duration.ofSeconds(2)))
                 .meters(registry)
-                .build());
+                .build();
+    var requester =
+        new Requester(
+            link,
+            scheduler, metered, metered.listener());
     var message = new Link.Outgoing("subject", Bytes.EMPTY);
     var read = new Call("read it", Lane.NORMAL, Effect.READ, left -> message);
     var write = new Call("write it", Lane.NORMAL, Effect.REPEATABLE, left -> message);

@@ -54,7 +54,7 @@ class RemoteOptionsTest {
   @Test
   void shouldSpreadThePausesByAHalfAndDoubleThemUpToTheLongest() {
     var pauses =
-        Requester.backoff(options.backoff(Duration.ofMillis(100), Duration.ofSeconds(1)).build());
+        ConnectionSettings.backoff(options.backoff(Duration.ofMillis(100), Duration.ofSeconds(1)).build());
 
     assertTrue(pauses(pauses, 1).stream().allMatch(millis -> millis >= 50 && millis <= 150));
     assertTrue(pauses(pauses, 3).stream().allMatch(millis -> millis >= 200 && millis <= 600));

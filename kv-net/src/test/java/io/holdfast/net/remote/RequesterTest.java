@@ -42,7 +42,7 @@ class RequesterTest {
             .attemptTimeout(Duration.ofSeconds(1))
             .maxInFlight(maxInFlight)
             .breaker(new BreakerOptions(4, 50, Duration.ofSeconds(2)))
-            .build());
+            .build(), RemoteListener.NONE);
   }
 
   private CompletionStage<Reply> make(Effect effect) {

@@ -146,7 +146,7 @@ class WatchResumeTest {
       throws InterruptedException {
     int entries = longer ? 4 : 2;
     var options = ServedStore.optionsFor(proxy.url()).build();
-    var link = new InterposedLink(LastingLink.connect(options));
+    var link = new InterposedLink(LastingLink.connect(options.connectionSettings()));
     local.put("k1", "old");
     local.put("k2", "old");
     local.put("k3", "old");

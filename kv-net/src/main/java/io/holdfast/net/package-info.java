@@ -1,6 +1,4 @@
-/**
- * The NATS protocol server, the HTTP endpoints and the remote store client.
- */
+/** The NATS protocol server, the HTTP endpoints and the remote store client. */
 @NullMarked
 package io.holdfast.net;
 

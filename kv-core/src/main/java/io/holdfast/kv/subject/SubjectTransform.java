@@ -9,7 +9,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A NATS subject mapping from a source pattern to a destination. Immutable. <p>In the destination, {@code {{wildcard(n)}}} and {@code $n} insert the token matched by the n-th {@code *}, counted from 1. A plain {@code *} inserts the next such token. A final {@code >} inserts the remaining tokens and must appear on both sides or neither. Other NATS mapping functions are not supported.
+ * A NATS subject mapping from a source pattern to a destination. Immutable.
+ *
+ * <p>In the destination, {@code {{wildcard(n)}}} and {@code $n} insert the token matched by the
+ * n-th {@code *}, counted from 1. A plain {@code *} inserts the next such token. A final {@code >}
+ * inserts the remaining tokens and must appear on both sides or neither. Other NATS mapping
+ * functions are not supported.
  */
 public final class SubjectTransform {
   private static final String ANY_TOKEN = "*";
@@ -20,9 +25,7 @@ public final class SubjectTransform {
   private final List<String> pattern;
   private final List<Part> destination;
 
-  /**
- * A destination token: literal text or the zero-based index of a wildcard.
- */
+  /** A destination token: literal text or the zero-based index of a wildcard. */
   private record Part(String text, int wildcard) {
     static final int NONE = -1;
   }
@@ -33,9 +36,11 @@ public final class SubjectTransform {
   }
 
   /**
- * Parses a mapping.
- * @throws InvalidArgumentException if either side is malformed or their wildcards do not correspond
- */
+   * Parses a mapping.
+   *
+   * @throws InvalidArgumentException if either side is malformed or their wildcards do not
+   *     correspond
+   */
   public static SubjectTransform of(String pattern, String destination) {
     List<String> from = tokens("pattern", pattern);
     List<String> to = tokens("destination", destination);
@@ -49,7 +54,9 @@ public final class SubjectTransform {
       int wildcard = token.equals(ANY_TOKEN) ? inOrder++ : wildcard(token);
       if (wildcard >= wildcards || wildcard < Part.NONE) {
         throw refused(
-            pattern, destination, "'" + token + "' does not refer to one of the pattern's " + wildcards + " wildcards");
+            pattern,
+            destination,
+            "'" + token + "' does not refer to one of the pattern's " + wildcards + " wildcards");
       }
       if (wildcard == Part.NONE && token.startsWith("{{")) {
         throw refused(
@@ -61,8 +68,8 @@ public final class SubjectTransform {
   }
 
   /**
- * Returns the zero-based wildcard index in {@code token}, or {@link Part#NONE} for literal text.
- */
+   * Returns the zero-based wildcard index in {@code token}, or {@link Part#NONE} for literal text.
+   */
   private static int wildcard(String token) {
     Matcher matcher = WILDCARD.matcher(token);
     if (!matcher.matches()) {
@@ -93,9 +100,7 @@ public final class SubjectTransform {
         "subjects '" + pattern + "' cannot be mapped to '" + destination + "': " + reason);
   }
 
-  /**
- * Maps a literal subject, or returns null if it does not match the source pattern.
- */
+  /** Maps a literal subject, or returns null if it does not match the source pattern. */
   public @Nullable String apply(String subject) {
     String[] tokens = subject.split("\\.", -1);
     boolean open = pattern.get(pattern.size() - 1).equals(ANY_REST);
@@ -126,9 +131,7 @@ public final class SubjectTransform {
     return mapped.toString();
   }
 
-  /**
- * Returns a pattern that matches every subject that this mapping can produce.
- */
+  /** Returns a pattern that matches every subject that this mapping can produce. */
   public String range() {
     var range = new ArrayList<String>();
     destination.forEach(part -> range.add(part.wildcard() == Part.NONE ? part.text() : ANY_TOKEN));

@@ -1,6 +1,4 @@
-/**
- * Wildcard matching and mapping of subjects and keys.
- */
+/** Wildcard matching and mapping of subjects and keys. */
 @Internal
 @NullMarked
 package io.holdfast.kv.subject;

@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Key filters prepared for repeated matching. {@code *} matches one token and a final {@code >} matches one or more. Immutable.
+ * Key filters prepared for repeated matching. {@code *} matches one token and a final {@code >}
+ * matches one or more. Immutable.
  */
 public final class KeyFilter {
   private static final KeyFilter EVERY_KEY = new KeyFilter(List.of(">"));
@@ -26,38 +27,31 @@ public final class KeyFilter {
   }
 
   /**
- * Creates a filter that matches any of {@code filters}, which must have passed {@link io.holdfast.kv.Names#checkFilter}.
- */
+   * Creates a filter that matches any of {@code filters}, which must have passed {@link
+   * io.holdfast.kv.Names#checkFilter}.
+   */
   public static KeyFilter of(List<String> filters) {
     return filters.size() == 1 && filters.get(0).equals(">")
         ? EVERY_KEY
         : new KeyFilter(List.copyOf(filters));
   }
 
-  /**
- * Creates a filter from one valid pattern.
- */
+  /** Creates a filter from one valid pattern. */
   public static KeyFilter of(String filter) {
     return of(List.of(filter));
   }
 
-  /**
- * Returns the patterns of this filter.
- */
+  /** Returns the patterns of this filter. */
   public List<String> patterns() {
     return patterns;
   }
 
-  /**
- * Returns whether this filter matches every key.
- */
+  /** Returns whether this filter matches every key. */
   public boolean matchesEveryKey() {
     return everyKey;
   }
 
-  /**
- * Returns whether {@code key} matches any pattern.
- */
+  /** Returns whether {@code key} matches any pattern. */
   public boolean matches(String key) {
     if (everyKey) {
       return true;
@@ -70,9 +64,7 @@ public final class KeyFilter {
     return false;
   }
 
-  /**
- * Returns the matching keys, or null if any pattern has a wildcard.
- */
+  /** Returns the matching keys, or null if any pattern has a wildcard. */
   @Nullable List<String> literals() {
     for (String pattern : patterns) {
       if (!isLiteral(pattern)) {
@@ -82,17 +74,13 @@ public final class KeyFilter {
     return patterns;
   }
 
-  /**
- * Returns whether {@code pattern} has no wildcard.
- */
+  /** Returns whether {@code pattern} has no wildcard. */
   public static boolean isLiteral(String pattern) {
     return literalPrefix(pattern).length() == pattern.length();
   }
 
-  /**
- * Returns the text before the first wildcard, which is a prefix of every matching key.
- */
+  /** Returns the text before the first wildcard, which is a prefix of every matching key. */
   public static String literalPrefix(String pattern) {
-return Wildcards.literalPrefix(pattern); }
-
+    return Wildcards.literalPrefix(pattern);
   }
+}

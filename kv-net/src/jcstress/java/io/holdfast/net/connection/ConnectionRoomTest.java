@@ -36,12 +36,12 @@ public class ConnectionRoomTest {
   @Actor
   public void drain() {
     backlog.setUserDefinedWritability(1, true);
-    connection.signalRoom();
+    connection.notifyWritable();
   }
 
   @Actor
   public void await() {
-    connection.whenRoom(told::incrementAndGet);
+    connection.whenWritable(told::incrementAndGet);
   }
 
   @Arbiter

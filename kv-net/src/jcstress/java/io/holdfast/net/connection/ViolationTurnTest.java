@@ -25,7 +25,7 @@ public class ViolationTurnTest {
 
   /** What a line would say were left out, and one; 0: no line. */
   private int report() {
-    return log.maySpeak() ? 1 + log.takeLeftOut() : 0;
+    return log.tryAcquire() ? 1 + log.drainSuppressed() : 0;
   }
 
   @Actor
@@ -42,6 +42,6 @@ public class ViolationTurnTest {
   public void check(III_Result result) {
     result.r1 = Integer.signum(first) + Integer.signum(second);
     result.r2 = first + second - result.r1;
-    result.r3 = log.takeLeftOut();
+    result.r3 = log.drainSuppressed();
   }
 }

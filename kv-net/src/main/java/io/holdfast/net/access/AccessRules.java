@@ -10,38 +10,33 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authentication settings of a server. Immutable. <p>If there are no users and no token, clients connect anonymously and have all permissions.
+ * The authentication settings of a server. Immutable.
+ *
+ * <p>If there are no users and no token, clients connect anonymously and have all permissions.
  */
 public final class AccessRules {
-  /**
- * The default authentication timeout.
- */
+  /** The default authentication timeout. */
   public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /**
- * Rules that accept every client without authentication.
- */
+  /** Rules that accept every client without authentication. */
   public static final AccessRules OPEN = new AccessRules(Map.of(), null, false, TIMEOUT);
 
   private final Map<String, User> users;
-  private final @Nullable User tokenHolder;
+  private final @Nullable User tokenUser;
   private final boolean byCertificate;
   private final Duration timeout;
-  private final int slowestCost;
+  private final int maxBcryptCost;
 
   private AccessRules(
-      Map<String, User> users,
-      @Nullable User tokenHolder,
-      boolean byCertificate,
-      Duration timeout) {
+      Map<String, User> users, @Nullable User tokenUser, boolean byCertificate, Duration timeout) {
     this.users = users;
-    this.tokenHolder = tokenHolder;
+    this.tokenUser = tokenUser;
     this.byCertificate = byCertificate;
     this.timeout = timeout;
-    this.slowestCost =
-        tokenHolder == null
+    this.maxBcryptCost =
+        tokenUser == null
             ? users.values().stream().mapToInt(AccessRules::cost).max().orElse(0)
-            : cost(tokenHolder);
+            : cost(tokenUser);
   }
 
   private static int cost(User user) {
@@ -49,11 +44,12 @@ public final class AccessRules {
   }
 
   /**
- * Creates rules that accept only the given users.
- * @param users the users, with distinct names
- * @return the rules
- * @throws InvalidArgumentException if {@code users} is empty or contains a name twice
- */
+   * Creates rules that accept only the given users.
+   *
+   * @param users the users, with distinct names
+   * @return the rules
+   * @throws InvalidArgumentException if {@code users} is empty or contains a name twice
+   */
   public static AccessRules ofUsers(Collection<User> users) {
     if (users.isEmpty()) {
       throw new InvalidArgumentException(
@@ -70,12 +66,13 @@ public final class AccessRules {
   }
 
   /**
- * Creates rules that accept any client that presents a token.
- * @param token the token, in plain text or as a bcrypt hash
- * @param permissions the permissions of these clients
- * @return the rules
- * @throws InvalidArgumentException if the token is empty or a malformed hash
- */
+   * Creates rules that accept any client that presents a token.
+   *
+   * @param token the token, in plain text or as a bcrypt hash
+   * @param permissions the permissions of these clients
+   * @return the rules
+   * @throws InvalidArgumentException if the token is empty or a malformed hash
+   */
   public static AccessRules ofToken(String token, Permissions permissions) {
     return new AccessRules(
         Map.of(),
@@ -84,39 +81,32 @@ public final class AccessRules {
         TIMEOUT);
   }
 
-  /**
- * {@return a copy that identifies users by the names in their TLS client certificates}
- */
+  /** {@return a copy that identifies users by the names in their TLS client certificates} */
   public AccessRules byCertificate() {
-    return new AccessRules(users, tokenHolder, true, timeout);
+    return new AccessRules(users, tokenUser, true, timeout);
   }
 
   /**
- * Returns a copy with a different authentication timeout.
- * @param limit how long a client may take to authenticate
- * @return the new rules
- */
+   * Returns a copy with a different authentication timeout.
+   *
+   * @param limit how long a client may take to authenticate
+   * @return the new rules
+   */
   public AccessRules timeout(Duration limit) {
-    return new AccessRules(users, tokenHolder, byCertificate, limit);
+    return new AccessRules(users, tokenUser, byCertificate, limit);
   }
 
-  /**
- * {@return whether clients must authenticate}
- */
+  /** {@return whether clients must authenticate} */
   public boolean requireLogin() {
-    return !users.isEmpty() || tokenHolder != null;
+    return !users.isEmpty() || tokenUser != null;
   }
 
-  /**
- * {@return whether any user has an nkey, in which case clients are sent a nonce to sign}
- */
+  /** {@return whether any user has an nkey, in which case clients are sent a nonce to sign} */
   public boolean takeNkeys() {
     return users.values().stream().anyMatch(user -> user.proof() instanceof Proof.Key);
   }
 
-  /**
- * {@return how long a client may take to authenticate}
- */
+  /** {@return how long a client may take to authenticate} */
   public Duration timeout() {
     return timeout;
   }
@@ -125,20 +115,16 @@ public final class AccessRules {
     return byCertificate;
   }
 
-  @Nullable User tokenHolder() {
-    return tokenHolder;
+  @Nullable User tokenUser() {
+    return tokenUser;
   }
 
-  /**
- * Returns the user with this name, or null.
- */
+  /** Returns the user with this name, or null. */
   @Nullable User user(String name) {
     return users.get(canonical(name));
   }
 
-  /**
- * Returns the user for the first name that has one, or null.
- */
+  /** Returns the user for the first name that has one, or null. */
   @Nullable User firstOf(List<String> names) {
     for (String name : names) {
       User user = user(name);
@@ -149,21 +135,17 @@ public final class AccessRules {
     return null;
   }
 
-  /**
- * Returns the highest bcrypt cost of any password, or 0 if none is hashed.
- */
-  int slowestCost() {
-    return slowestCost;
+  /** Returns the highest bcrypt cost of any password, or 0 if none is hashed. */
+  int maxBcryptCost() {
+    return maxBcryptCost;
   }
 
-  /**
- * Returns whether an authenticated client would still be accepted, with the same permissions.
- */
-  boolean stillAdmit(Identity identity) {
+  /** Returns whether an authenticated client would still be accepted, with the same permissions. */
+  boolean stillAccepts(Identity identity) {
     if (!requireLogin()) {
       return identity.equals(Identity.ANYONE);
     }
-    User now = tokenHolder == null ? user(identity.name()) : tokenHolder;
+    User now = tokenUser == null ? user(identity.name()) : tokenUser;
     if (now == null || !now.permissions().equals(identity.permissions())) {
       return false;
     }
@@ -172,9 +154,7 @@ public final class AccessRules {
         : !byCertificate && now.identity().equals(identity);
   }
 
-  /**
- * Normalizes X.500 distinguished names, which have several equivalent spellings.
- */
+  /** Normalizes X.500 distinguished names, which have several equivalent spellings. */
   private static String canonical(String name) {
     if (name.indexOf('=') < 0) {
       return name;

@@ -4,27 +4,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A level of access to a bucket. Each level includes the lower ones. <p>A level grants the subjects that NATS key/value clients and the Holdfast extension publish to. The bucket name {@code *} means all buckets.
+ * A level of access to a bucket. Each level includes the lower ones.
+ *
+ * <p>A level grants the subjects that NATS key/value clients and the Holdfast extension publish to.
+ * The bucket name {@code *} means all buckets.
  */
 public enum BucketRight {
-  /**
- * Allows opening the bucket, get, watch, key listing and history.
- */
+  /** Allows opening the bucket, get, watch, key listing and history. */
   READ,
-  /**
- * Also allows put, create, update, delete, purge and transactions.
- */
+  /** Also allows put, create, update, delete, purge and transactions. */
   WRITE,
-  /**
- * Also allows creating, reconfiguring and deleting the bucket.
- */
+  /** Also allows creating, reconfiguring and deleting the bucket. */
   MANAGE;
 
   private static final String ANY = "*";
 
-  /**
- * Returns the publish subjects that this level grants.
- */
+  /** Returns the publish subjects that this level grants. */
   List<String> subjects(String bucket) {
     var subjects = new ArrayList<String>();
     addReading(bucket, subjects);
@@ -74,9 +69,7 @@ public enum BucketRight {
     }
   }
 
-  /**
- * A wildcard must be a whole token, so {@code KV_*} would not match.
- */
+  /** A wildcard must be a whole token, so {@code KV_*} would not match. */
   private static String stream(String bucket) {
     return bucket.equals(ANY) ? ANY : "KV_" + bucket;
   }

@@ -8,79 +8,84 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates clients against the current {@link AccessRules}. Thread-safe. <p>Plain-text passwords are compared on the calling thread. Bcrypt hashes and signatures are verified on a small thread pool, round-robin by client address, so that a flood from one address does not delay others. Verified passwords are cached to avoid hashing them again (guarantee G39).
+ * Authenticates clients against the current {@link AccessRules}. Thread-safe.
+ *
+ * <p>Plain-text passwords are compared on the calling thread. Bcrypt hashes and signatures are
+ * verified on a small thread pool, round-robin by client address, so that a flood from one address
+ * does not delay others. Verified passwords are cached to avoid hashing them again (guarantee G39).
  */
 public final class Gate implements AutoCloseable {
   private volatile AccessRules rules;
-  private final SlowChecks slowChecks = new SlowChecks();
-  private final FailureDelays delays = new FailureDelays(System::nanoTime);
-  private final ProvenSecrets proven = new ProvenSecrets();
+  private final LoginExecutor executor = new LoginExecutor();
+  private final LoginBackoff delays = new LoginBackoff(System::nanoTime);
+  private final VerifiedSecretCache verified = new VerifiedSecretCache();
   private final AtomicInteger refused = new AtomicInteger();
   private final AtomicLong hashWork = new AtomicLong();
 
   /**
- * Creates an authenticator.
- * @param rules the initial rules
- */
+   * Creates an authenticator.
+   *
+   * @param rules the initial rules
+   */
   public Gate(AccessRules rules) {
     this.rules = rules;
   }
 
-  /**
- * {@return the current rules}
- */
+  /** {@return the current rules} */
   public AccessRules rules() {
     return rules;
   }
 
   /**
- * Replaces the rules for future logins and for {@link #mayStay}.
- * @param changed the new rules
- */
+   * Replaces the rules for future logins and for {@link #mayStay}.
+   *
+   * @param changed the new rules
+   */
   public void rules(AccessRules changed) {
     rules = changed;
-    proven.forget();
+    verified.clear();
   }
 
   /**
- * Checks an authenticated client against the current rules.
- * @param identity the result of its login
- * @return whether the client may stay connected
- */
+   * Checks an authenticated client against the current rules.
+   *
+   * @param identity the result of its login
+   * @return whether the client may stay connected
+   */
   public boolean mayStay(Identity identity) {
-    return rules.stillAdmit(identity);
+    return rules.stillAccepts(identity);
   }
 
-  /**
- * {@return the number of rejected logins so far}
- */
+  /** {@return the number of rejected logins so far} */
   public int refused() {
     return refused.get();
   }
 
   /**
- * Authenticates a client without blocking.
- * @param login the credentials that the client presented
- * @param waiting whether the client is still connected; if not, a queued check is skipped and {@code answer} is not called
- * @param answer receives the result once, on the calling thread or later on a pool thread
- */
+   * Authenticates a client without blocking.
+   *
+   * @param login the credentials that the client presented
+   * @param waiting whether the client is still connected; if not, a queued check is skipped and
+   *     {@code answer} is not called
+   * @param answer receives the result once, on the calling thread or later on a pool thread
+   */
   public void check(Login login, BooleanSupplier waiting, Consumer<Verdict> answer) {
-    AccessRules now = rules;
-    Identity known = atOnce(now, login);
+    AccessRules current = rules;
+    Identity known = authenticateFast(current, login);
     if (known != null) {
       answer.accept(new Verdict.Admitted(known));
       return;
     }
-    if (!takesTime(now, login)) {
+    if (!needsSlowCheck(current, login)) {
       answer.accept(refusal(login));
       return;
     }
     boolean queued =
-        slowChecks.offer(
+        executor.offer(
             login.from(),
             () -> {
               if (waiting.getAsBoolean()) {
-                User user = slowly(now, login);
+                User user = authenticateSlow(current, login);
                 answer.accept(
                     user == null ? refusal(login) : new Verdict.Admitted(user.identity()));
               }
@@ -90,60 +95,60 @@ public final class Gate implements AutoCloseable {
     }
   }
 
-  /**
- * Returns the identity if it can be established without a slow check, otherwise null.
- */
-  private @Nullable Identity atOnce(AccessRules now, Login login) {
-    if (!now.requireLogin()) {
+  /** Returns the identity if it can be established without a slow check, otherwise null. */
+  private @Nullable Identity authenticateFast(AccessRules current, Login login) {
+    if (!current.requireLogin()) {
       return Identity.ANYONE;
     }
     if (login.other()) {
       return null;
     }
-    if (now.mapCertificates()) {
-      User user = now.firstOf(login.certificateNames());
+    if (current.mapCertificates()) {
+      User user = current.firstOf(login.certificateNames());
       return user == null
           ? null
           : new Identity(user.name(), user.permissions(), new Proof.Certificate());
     }
-    User named = named(now, login);
+    User named = named(current, login);
     if (named != null && login.nkey().isEmpty() && named.proof() instanceof Proof.Password known) {
       Secret secret = known.secret();
-      String presented = presented(now, login);
-      boolean right = secret.isSlow() ? proven.knows(secret, presented) : secret.matches(presented);
+      String presented = presented(current, login);
+      boolean right =
+          secret.isSlow() ? verified.contains(secret, presented) : secret.matches(presented);
       return right ? named.identity() : null;
     }
     return null;
   }
 
   /**
- * If any password is hashed, wrong passwords and unknown users also take the slow path, so that response times reveal nothing.
- */
-  private static boolean takesTime(AccessRules now, Login login) {
+   * If any password is hashed, wrong passwords and unknown users also take the slow path, so that
+   * response times reveal nothing.
+   */
+  private static boolean needsSlowCheck(AccessRules current, Login login) {
     return !login.other()
-        && !now.mapCertificates()
-        && (!login.nkey().isEmpty() || now.slowestCost() > 0);
+        && !current.mapCertificates()
+        && (!login.nkey().isEmpty() || current.maxBcryptCost() > 0);
   }
 
-  private @Nullable User slowly(AccessRules now, Login login) {
+  private @Nullable User authenticateSlow(AccessRules current, Login login) {
     if (!login.nkey().isEmpty()) {
-      User user = now.user(login.nkey());
+      User user = current.user(login.nkey());
       return user != null
               && user.proof() instanceof Proof.Key known
-              && known.key().hasSigned(login.nonce(), login.signature())
+              && known.key().verify(login.nonce(), login.signature())
           ? user
           : null;
     }
-    User named = named(now, login);
-    String presented = presented(now, login);
+    User named = named(current, login);
+    String presented = presented(current, login);
     if (named != null && named.proof() instanceof Proof.Password known && known.secret().isSlow()) {
       if (!matches(known.secret(), presented)) {
         return null;
       }
-      proven.add(known.secret(), presented);
+      verified.add(known.secret(), presented);
       return named;
     }
-    matches(Secret.decoy(now.slowestCost()), presented);
+    matches(Secret.decoy(current.maxBcryptCost()), presented);
     return null;
   }
 
@@ -152,34 +157,30 @@ public final class Gate implements AutoCloseable {
     return slow.matches(presented);
   }
 
-  /**
- * Returns the total number of bcrypt rounds computed.
- */
+  /** Returns the total number of bcrypt rounds computed. */
   long hashWork() {
     return hashWork.get();
   }
 
-  private static @Nullable User named(AccessRules now, Login login) {
-    User holder = now.tokenHolder();
-    return holder == null ? now.user(login.user()) : holder;
+  private static @Nullable User named(AccessRules current, Login login) {
+    User holder = current.tokenUser();
+    return holder == null ? current.user(login.user()) : holder;
   }
 
-  private static String presented(AccessRules now, Login login) {
-    return now.tokenHolder() == null ? login.password() : login.token();
+  private static String presented(AccessRules current, Login login) {
+    return current.tokenUser() == null ? login.password() : login.token();
   }
 
   private Verdict refusal(Login login) {
     refused.incrementAndGet();
-    Duration byAddress = delays.failed(login.from());
-    Duration byName = login.user().isEmpty() ? Duration.ZERO : delays.failed(login.user());
+    Duration byAddress = delays.recordFailure(login.from());
+    Duration byName = login.user().isEmpty() ? Duration.ZERO : delays.recordFailure(login.user());
     return new Verdict.Refused(byAddress.compareTo(byName) > 0 ? byAddress : byName);
   }
 
-  /**
- * Stops the thread pool and discards queued checks.
- */
+  /** Stops the thread pool and discards queued checks. */
   @Override
   public void close() {
-    slowChecks.close();
+    executor.close();
   }
 }

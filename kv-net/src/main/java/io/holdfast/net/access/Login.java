@@ -4,7 +4,9 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * The credentials that a client presented. Missing values are empty. {@code toString} omits secrets.
+ * The credentials that a client presented. Missing values are empty. {@code toString} omits
+ * secrets.
+ *
  * @param user the user name
  * @param password the user's password
  * @param token a token, used instead of a name and password
@@ -25,9 +27,7 @@ public record Login(
     String nonce,
     InetAddress from,
     List<String> certificateNames) {
-  /**
- * Creates a login with a copy of the certificate names.
- */
+  /** Creates a login with a copy of the certificate names. */
   public Login {
     certificateNames = List.copyOf(certificateNames);
   }

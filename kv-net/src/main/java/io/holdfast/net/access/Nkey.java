@@ -14,23 +14,23 @@ import java.util.Base64;
 
 /**
  * A user's public Ed25519 key in the NATS nkeys format.
+ *
  * @param text the encoded key, which starts with {@code U}
  */
 public record Nkey(String text) {
   private static final int KEY_BYTES = 32;
 
   /**
- * Validates the key.
- * @throws InvalidArgumentException if the text is not a public user key
- */
+   * Validates the key.
+   *
+   * @throws InvalidArgumentException if the text is not a public user key
+   */
   public Nkey {
-    NkeyText.decode(text, NkeyText.USER, KEY_BYTES);
+    NkeyCodec.decode(text, NkeyCodec.USER, KEY_BYTES);
   }
 
-  /**
- * Verifies this key's signature of {@code nonce}. Accepts standard and URL-safe base64.
- */
-  boolean hasSigned(String nonce, String signature) {
+  /** Verifies this key's signature of {@code nonce}. Accepts standard and URL-safe base64. */
+  boolean verify(String nonce, String signature) {
     byte[] signed;
     try {
       signed =
@@ -51,10 +51,10 @@ public record Nkey(String text) {
   }
 
   /**
- * Decodes the key: y in little-endian order, with the sign of x in the top bit (RFC 8032, 5.1.2).
- */
+   * Decodes the key: y in little-endian order, with the sign of x in the top bit (RFC 8032, 5.1.2).
+   */
   private PublicKey publicKey() throws GeneralSecurityException {
-    byte[] bytes = NkeyText.decode(text, NkeyText.USER, KEY_BYTES);
+    byte[] bytes = NkeyCodec.decode(text, NkeyCodec.USER, KEY_BYTES);
     boolean odd = (bytes[KEY_BYTES - 1] & 0x80) != 0;
     bytes[KEY_BYTES - 1] &= 0x7f;
     var bigEndian = new byte[KEY_BYTES];

@@ -13,7 +13,8 @@ import java.security.spec.NamedParameterSpec;
 import java.util.Arrays;
 
 /**
- * A user's private Ed25519 key, used by a client to authenticate. Immutable. {@code toString} omits the key.
+ * A user's private Ed25519 key, used by a client to authenticate. Immutable. {@code toString} omits
+ * the key.
  */
 public final class NkeySeed {
   private static final int SEED_BYTES = 32;
@@ -25,18 +26,17 @@ public final class NkeySeed {
   }
 
   /**
- * Parses a seed.
- * @param text the encoded seed, which starts with {@code SU}
- * @return the private key
- * @throws io.holdfast.kv.InvalidArgumentException if the text is not a user seed
- */
+   * Parses a seed.
+   *
+   * @param text the encoded seed, which starts with {@code SU}
+   * @return the private key
+   * @throws io.holdfast.kv.InvalidArgumentException if the text is not a user seed
+   */
   public static NkeySeed of(String text) {
-    return new NkeySeed(keys(NkeyText.decodeSeed(text, SEED_BYTES)));
+    return new NkeySeed(keys(NkeyCodec.decodeSeed(text, SEED_BYTES)));
   }
 
-  /**
- * {@return the matching public key}
- */
+  /** {@return the matching public key} */
   public Nkey publicKey() {
     EdECPoint point = ((EdECPublicKey) keys.getPublic()).getPoint();
     var little = new byte[SEED_BYTES];
@@ -47,14 +47,15 @@ public final class NkeySeed {
     if (point.isXOdd()) {
       little[SEED_BYTES - 1] |= (byte) 0x80;
     }
-    return new Nkey(NkeyText.encode(little));
+    return new Nkey(NkeyCodec.encode(little));
   }
 
   /**
- * Signs data with this key.
- * @param content the data to sign
- * @return the Ed25519 signature
- */
+   * Signs data with this key.
+   *
+   * @param content the data to sign
+   * @return the Ed25519 signature
+   */
   public byte[] sign(byte[] content) {
     try {
       var signing = Signature.getInstance("Ed25519");
@@ -66,13 +67,11 @@ public final class NkeySeed {
     }
   }
 
-  /**
- * Derives the key pair by giving the seed to the JDK's generator as its 32 random bytes.
- */
+  /** Derives the key pair by giving the seed to the JDK's generator as its 32 random bytes. */
   private static KeyPair keys(byte[] seed) {
     try {
       var generator = KeyPairGenerator.getInstance("Ed25519");
-      generator.initialize(NamedParameterSpec.ED25519, new Fixed(seed));
+      generator.initialize(NamedParameterSpec.ED25519, new FixedRandom(seed));
       KeyPair keys = generator.generateKeyPair();
       requireSame(keys, seed);
       return keys;
@@ -81,9 +80,7 @@ public final class NkeySeed {
     }
   }
 
-  /**
- * Guards against a JDK whose generator uses the random bytes differently.
- */
+  /** Guards against a JDK whose generator uses the random bytes differently. */
   private static void requireSame(KeyPair keys, byte[] seed) throws GeneralSecurityException {
     byte[] used = ((EdECPrivateKey) keys.getPrivate()).getBytes().orElse(new byte[0]);
     if (!Arrays.equals(used, seed)) {
@@ -96,11 +93,11 @@ public final class NkeySeed {
     return "NkeySeed[not shown]";
   }
 
-  private static final class Fixed extends SecureRandom {
+  private static final class FixedRandom extends SecureRandom {
     private static final long serialVersionUID = 1;
     private final byte[] seed;
 
-    Fixed(byte[] seed) {
+    FixedRandom(byte[] seed) {
       this.seed = seed.clone();
     }
 

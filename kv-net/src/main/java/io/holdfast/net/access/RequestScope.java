@@ -11,7 +11,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes the parts of a server request other than its subject: the reply subject, and the subjects and streams named in its body or headers. This prevents access to one bucket from reaching another (guarantee G40). Only restricted users need this check.
+ * Authorizes the parts of a server request other than its subject: the reply subject, and the
+ * subjects and streams named in its body or headers. This prevents access to one bucket from
+ * reaching another (guarantee G40). Only restricted users need this check.
  */
 public final class RequestScope {
   private static final String API = "$JS.API.";
@@ -22,11 +24,12 @@ public final class RequestScope {
   private RequestScope() {}
 
   /**
- * Checks a request.
- * @param user the sender's permissions
- * @param message the request
- * @return the {@code -ERR} text if the request is forbidden, otherwise null
- */
+   * Checks a request.
+   *
+   * @param user the sender's permissions
+   * @param message the request
+   * @return the {@code -ERR} text if the request is forbidden, otherwise null
+   */
   public static @Nullable String violation(Permissions user, Message message) {
     String subject = DomainSubject.withoutDomain(message.subject());
     String replyTo = message.replyTo();
@@ -55,17 +58,13 @@ public final class RequestScope {
     return true;
   }
 
-  /**
- * Returns the {@code $KV.<bucket>} part of a subject.
- */
+  /** Returns the {@code $KV.<bucket>} part of a subject. */
   private static String bucketOf(String subject) {
     int end = subject.indexOf('.', KEYS.length());
     return end < 0 ? subject : subject.substring(0, end);
   }
 
-  /**
- * Returns whether the message would remove all other keys of the bucket.
- */
+  /** Returns whether the message would remove all other keys of the bucket. */
   private static boolean rollsUpAll(Message message) {
     return !message.headers().isEmpty()
         && Headers.ofBlock(message.headers())
@@ -74,9 +73,7 @@ public final class RequestScope {
             .orElse(false);
   }
 
-  /**
- * A consumer may deliver only to a subject that the user may subscribe to.
- */
+  /** A consumer may deliver only to a subject that the user may subscribe to. */
   private static boolean permitsDelivery(Permissions user, Map<String, Object> body) {
     return !(body.get("config") instanceof Map<?, ?> config)
         || !(config.get("deliver_subject") instanceof String target)
@@ -111,9 +108,7 @@ public final class RequestScope {
     return value instanceof List<?> list ? list : List.of();
   }
 
-  /**
- * Treats malformed JSON as empty, because the service that handles the request rejects it.
- */
+  /** Treats malformed JSON as empty, because the service that handles the request rejects it. */
   private static Map<String, Object> body(Message message) {
     if (message.payload().isEmpty()) {
       return Map.of();

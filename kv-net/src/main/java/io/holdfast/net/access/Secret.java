@@ -9,18 +9,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A configured password or token, in plain text or as a bcrypt hash ({@code $2a$}, {@code $2b$} or {@code $2y$}). Immutable and compared by value. {@code toString} omits the secret.
+ * A configured password or token, in plain text or as a bcrypt hash ({@code $2a$}, {@code $2b$} or
+ * {@code $2y$}). Immutable and compared by value. {@code toString} omits the secret.
  */
 public final class Secret {
-  /**
- * Bcrypt ignores input beyond this length.
- */
+  /** Bcrypt ignores input beyond this length. */
   private static final int BCRYPT_BYTES = 72;
 
   private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");
   private static final int SALT_AND_HASH = 53;
-  private static final int LARGEST_COST = 16;
-  private static final int USUAL_COST = 11;
+  private static final int MAX_COST = 16;
+  private static final int DEFAULT_COST = 11;
 
   private final String configured;
   private final int cost;
@@ -31,14 +30,17 @@ public final class Secret {
   }
 
   /**
- * Parses a configured secret.
- * @param configured plain text, or a bcrypt hash if it starts with {@code $2}
- * @return the secret
- * @throws InvalidArgumentException if it is empty, a malformed hash, or a hash with a cost outside 4 to 16
- */
+   * Parses a configured secret.
+   *
+   * @param configured plain text, or a bcrypt hash if it starts with {@code $2}
+   * @return the secret
+   * @throws InvalidArgumentException if it is empty, a malformed hash, or a hash with a cost
+   *     outside 4 to 16
+   */
   public static Secret of(String configured) {
     if (configured.isEmpty()) {
-      throw new InvalidArgumentException("a password or token is empty: set a value or remove the setting");
+      throw new InvalidArgumentException(
+          "a password or token is empty: set a value or remove the setting");
     }
     if (!configured.startsWith("$2")) {
       return new Secret(configured, 0);
@@ -49,23 +51,24 @@ public final class Secret {
           "a password starts with '$2' but is not a complete bcrypt hash ($2a$, $2b$ or $2y$, the cost, $ and 53 characters): copy the whole hash, in quotes");
     }
     int cost = Integer.parseInt(hash.group(1));
-    if (cost < 4 || cost > LARGEST_COST) {
+    if (cost < 4 || cost > MAX_COST) {
       throw new InvalidArgumentException(
           "a bcrypt hash has cost "
               + cost
               + "; expected 4 to "
-              + LARGEST_COST
+              + MAX_COST
               + " so that logins finish within seconds: create a new hash with cost 11");
     }
     return new Secret(configured, cost);
   }
 
   /**
- * Hashes a password for use in a configuration. Takes about 100 ms.
- * @param password the plain-text password
- * @return its bcrypt hash
- * @throws InvalidArgumentException if the password is empty or exceeds bcrypt's limit of 72 bytes
- */
+   * Hashes a password for use in a configuration. Takes about 100 ms.
+   *
+   * @param password the plain-text password
+   * @return its bcrypt hash
+   * @throws InvalidArgumentException if the password is empty or exceeds bcrypt's limit of 72 bytes
+   */
   public static String hashOf(String password) {
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
     if (bytes.length == 0 || bytes.length > BCRYPT_BYTES) {
@@ -76,47 +79,37 @@ public final class Secret {
               + BCRYPT_BYTES
               + ": choose another one");
     }
-    return new String(BCrypt.withDefaults().hash(USUAL_COST, bytes), StandardCharsets.US_ASCII);
+    return new String(BCrypt.withDefaults().hash(DEFAULT_COST, bytes), StandardCharsets.US_ASCII);
   }
 
-  /**
- * Returns a hash with no known password that takes as long to verify as a real one.
- */
+  /** Returns a hash with no known password that takes as long to verify as a real one. */
   static Secret decoy(int cost) {
     String digits = cost < 10 ? "0" + cost : Integer.toString(cost);
     return new Secret("$2a$" + digits + "$" + ".".repeat(SALT_AND_HASH), cost);
   }
 
-  /**
- * Returns whether verification is too slow to run on an event loop.
- */
+  /** Returns whether verification is too slow to run on an event loop. */
   boolean isSlow() {
     return cost > 0;
   }
 
-  /**
- * Returns the bcrypt cost, or 0 for plain text.
- */
+  /** Returns the bcrypt cost, or 0 for plain text. */
   int cost() {
     return cost;
   }
 
-  /**
- * Compares {@code presented} with this secret in constant time.
- */
+  /** Compares {@code presented} with this secret in constant time. */
   boolean matches(String presented) {
     byte[] given = presented.getBytes(StandardCharsets.UTF_8);
     byte[] known = configured.getBytes(StandardCharsets.UTF_8);
     if (cost == 0) {
       return MessageDigest.isEqual(given, known);
     }
-    byte[] looked = given.length > BCRYPT_BYTES ? Arrays.copyOf(given, BCRYPT_BYTES) : given;
-    return BCrypt.verifyer().verify(looked, known).verified;
+    byte[] truncated = given.length > BCRYPT_BYTES ? Arrays.copyOf(given, BCRYPT_BYTES) : given;
+    return BCrypt.verifyer().verify(truncated, known).verified;
   }
 
-  /**
- * Returns the configured text as input for a digest. Never log it.
- */
+  /** Returns the configured text as input for a digest. Never log it. */
   byte[] bytes() {
     return configured.getBytes(StandardCharsets.UTF_8);
   }

@@ -6,25 +6,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Allow and deny lists for subjects. A subject is permitted if it matches an allow pattern and no deny pattern.
+ * Allow and deny lists for subjects. A subject is permitted if it matches an allow pattern and no
+ * deny pattern.
+ *
  * @param allow the allowed patterns
  * @param deny the denied patterns
  */
 public record SubjectRules(List<String> allow, List<String> deny) {
-  /**
- * Rules that permit every subject.
- */
+  /** Rules that permit every subject. */
   public static final SubjectRules ALL = new SubjectRules(List.of(">"), List.of());
 
-  /**
- * Rules that permit no subject.
- */
+  /** Rules that permit no subject. */
   public static final SubjectRules NONE = new SubjectRules(List.of(), List.of());
 
   /**
- * Copies and validates the patterns.
- * @throws InvalidArgumentException if a pattern is malformed
- */
+   * Copies and validates the patterns.
+   *
+   * @throws InvalidArgumentException if a pattern is malformed
+   */
   public SubjectRules {
     allow = List.copyOf(allow);
     deny = List.copyOf(deny);
@@ -41,23 +40,18 @@ public record SubjectRules(List<String> allow, List<String> deny) {
     }
   }
 
-  /**
- * Returns a copy with additional allow patterns.
- */
+  /** Returns a copy with additional allow patterns. */
   SubjectRules and(List<String> more) {
     var all = new ArrayList<>(allow);
     all.addAll(more);
     return new SubjectRules(all, deny);
   }
 
-  
   boolean isAll() {
     return deny.isEmpty() && allow.contains(">");
   }
 
-  /**
- * Returns whether a literal subject is permitted.
- */
+  /** Returns whether a literal subject is permitted. */
   boolean permit(String subject) {
     return anyMatches(allow, subject) && !anyMatches(deny, subject);
   }
@@ -72,8 +66,9 @@ public record SubjectRules(List<String> allow, List<String> deny) {
   }
 
   /**
- * Returns whether an allow rule covers {@code pattern} and no deny rule covers all of it. If it is partly denied ({@link #takesOutOf}), the caller must filter individual messages.
- */
+   * Returns whether an allow rule covers {@code pattern} and no deny rule covers all of it. If it
+   * is partly denied ({@link #deniesAnyOf}), the caller must filter individual messages.
+   */
   boolean permitPattern(String pattern) {
     for (String allowed : allow) {
       if (Subjects.covers(allowed, pattern)) {
@@ -83,10 +78,8 @@ public record SubjectRules(List<String> allow, List<String> deny) {
     return false;
   }
 
-  /**
- * Returns whether any subject that matches {@code pattern} is denied.
- */
-  boolean takesOutOf(String pattern) {
+  /** Returns whether any subject that matches {@code pattern} is denied. */
+  boolean deniesAnyOf(String pattern) {
     return deny.stream().anyMatch(denied -> Subjects.overlap(denied, pattern));
   }
 }

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 
 /**
  * A connected client and the authentication settings announced to it.
+ *
  * @param from the client's address
  * @param nonce the challenge for nkey authentication, or empty
  */

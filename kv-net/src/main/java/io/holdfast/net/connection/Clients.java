@@ -13,7 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks a server's clients and broadcasts {@code INFO} updates to them. Thread-safe; work for each client runs on its event loop.
+ * Tracks a server's clients and broadcasts {@code INFO} updates to them. Thread-safe; work for each
+ * client runs on its event loop.
  */
 public final class Clients {
   private static final String REFUSAL = "Authorization Violation";
@@ -23,9 +24,7 @@ public final class Clients {
   private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
   private volatile List<String> alternatives = List.of();
 
-  /**
- * Creates an empty registry that builds {@code INFO} frames with {@code greeting}.
- */
+  /** Creates an empty registry that builds {@code INFO} frames with {@code greeting}. */
   public Clients(Greeting greeting) {
     this.greeting = greeting;
   }
@@ -41,30 +40,24 @@ public final class Clients {
     }
   }
 
-  /**
- * Returns the number of connected clients.
- */
+  /** Returns the number of connected clients. */
   public int count() {
     return all.size();
   }
 
-  /**
- * Returns whether a connection limit is exceeded. {@code client} must already be registered.
- */
-  boolean isTooMany(Client client, ConnectionLimits limits) {
+  /** Returns whether a connection limit is exceeded. {@code client} must already be registered. */
+  boolean exceedsLimit(Client client, ConnectionLimits limits) {
     return all.size() > limits.maxConnections()
         || perAddress.getOrDefault(client.from(), 0) > limits.maxPerAddress();
   }
 
-  /**
- * Sends the initial {@code INFO}. Must run on the client's event loop.
- */
-  void greet(Client client) {
-    tell(client, false);
+  /** Sends the initial {@code INFO}. Must run on the client's event loop. */
+  void sendInitialInfo(Client client) {
+    sendInfo(client, false);
     client.connection().flush();
   }
 
-  private void tell(Client client, boolean lameDuck) {
+  private void sendInfo(Client client, boolean lameDuck) {
     client
         .connection()
         .write(
@@ -78,37 +71,29 @@ public final class Clients {
                     lameDuck)));
   }
 
-  /**
- * Advertises other servers ({@code host:port}) to current and future clients.
- */
+  /** Advertises other servers ({@code host:port}) to current and future clients. */
   public void alternatives(List<String> addresses) {
     alternatives = List.copyOf(addresses);
     for (Client client : all) {
-      client.connection().execute(() -> tellIfItListens(client, false));
+      client.connection().execute(() -> sendInfoUpdate(client, false));
     }
   }
 
-  /**
- * Only clients that declared protocol 1 in {@code CONNECT} accept {@code INFO} updates.
- */
-  private void tellIfItListens(Client client, boolean lameDuck) {
+  /** Only clients that declared protocol 1 in {@code CONNECT} accept {@code INFO} updates. */
+  private void sendInfoUpdate(Client client, boolean lameDuck) {
     if (client.connection().options().protocol() >= 1) {
-      tell(client, lameDuck);
+      sendInfo(client, lameDuck);
     }
   }
 
-  /**
- * Disconnects the clients that the current rules of {@code gate} no longer accept.
- */
+  /** Disconnects the clients that the current rules of {@code gate} no longer accept. */
   public void recheck(Gate gate) {
     for (Client client : all) {
       client.connection().execute(() -> recheck(client, gate));
     }
   }
 
-  /**
- * Skips a client that is still authenticating; it is checked when its login completes.
- */
+  /** Skips a client that is still authenticating; it is checked when its login completes. */
   private static void recheck(Client client, Gate gate) {
     Identity identity = client.connection().identity();
     if (identity != null && !gate.mayStay(identity)) {
@@ -116,24 +101,23 @@ public final class Clients {
     }
   }
 
-  /**
- * Announces lame duck mode, which asks clients to reconnect elsewhere. Closes no connection.
- */
+  /** Announces lame duck mode, which asks clients to reconnect elsewhere. Closes no connection. */
   public void warnAll() {
     for (Client client : all) {
-      client.connection().execute(() -> tellIfItListens(client, true));
+      client.connection().execute(() -> sendInfoUpdate(client, true));
     }
   }
 
   /**
- * Closes the connections evenly over {@code spread}. Blocks until then, or until all clients have left.
- */
+   * Closes the connections evenly over {@code spread}. Blocks until then, or until all clients have
+   * left.
+   */
   public void dismissGradually(Duration spread) throws InterruptedException {
-    List<Client> going = new ArrayList<>(all);
+    List<Client> remaining = new ArrayList<>(all);
     long began = System.nanoTime();
-    long pauseNanos = spread.toNanos() / Math.max(1, going.size());
-    for (int i = 0; i < going.size() && !all.isEmpty(); i++) {
-      Client client = going.get(i);
+    long pauseNanos = spread.toNanos() / Math.max(1, remaining.size());
+    for (int i = 0; i < remaining.size() && !all.isEmpty(); i++) {
+      Client client = remaining.get(i);
       client.connection().execute(client.connection()::closeAfterFlush);
       long rest = began + (i + 1) * pauseNanos - System.nanoTime();
       TimeUnit.NANOSECONDS.sleep(Math.max(0, rest));
@@ -141,21 +125,22 @@ public final class Clients {
   }
 
   /**
- * Announces lame duck mode and closes all connections. Waits up to {@code atMost} for the announcements to be sent.
- */
+   * Announces lame duck mode and closes all connections. Waits up to {@code atMost} for the
+   * announcements to be sent.
+   */
   public void dismissAll(Duration atMost) {
-    var farewells = new ArrayList<Future<?>>();
+    var disconnects = new ArrayList<Future<?>>();
     for (Client client : all) {
-      farewells.add(client.connection().loop().submit(() -> dismiss(client)));
+      disconnects.add(client.connection().loop().submit(() -> dismiss(client)));
     }
     long deadline = System.nanoTime() + atMost.toNanos();
-    for (Future<?> farewell : farewells) {
-      farewell.awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+    for (Future<?> disconnect : disconnects) {
+      disconnect.awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
   }
 
   private void dismiss(Client client) {
-    tellIfItListens(client, true);
+    sendInfoUpdate(client, true);
     client.connection().closeAfterFlush();
   }
 }

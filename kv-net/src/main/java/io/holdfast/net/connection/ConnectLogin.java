@@ -8,16 +8,15 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Extracts the credentials from a {@code CONNECT} frame.
- */
+/** Extracts the credentials from a {@code CONNECT} frame. */
 final class ConnectLogin {
   private ConnectLogin() {}
 
   /**
- * Parses the credentials, ignoring fields that are not strings.
- * @throws IOException if {@code json} is not a JSON object
- */
+   * Parses the credentials, ignoring fields that are not strings.
+   *
+   * @throws IOException if {@code json} is not a JSON object
+   */
   static Login read(Bytes json, String nonce, InetAddress from, List<String> certificateNames)
       throws IOException {
     Map<String, Object> fields = json.isEmpty() ? Map.of() : JSON.std.mapFrom(json.toArray());

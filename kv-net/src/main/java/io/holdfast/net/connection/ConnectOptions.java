@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a {@code CONNECT} frame. Verbose, pedantic and echo default to true; the others are off by default.
+ * The options of a {@code CONNECT} frame. Verbose, pedantic and echo default to true; the others
+ * are off by default.
  */
 record ConnectOptions(
     boolean verbose,
@@ -16,15 +17,14 @@ record ConnectOptions(
     boolean headers,
     boolean noResponders,
     int protocol) {
-  /**
- * The options that apply before {@code CONNECT}.
- */
+  /** The options that apply before {@code CONNECT}. */
   static final ConnectOptions DEFAULT = new ConnectOptions(true, true, true, false, false, 0);
 
   /**
- * Parses the options, ignoring unknown fields.
- * @throws IOException if {@code json} is not a JSON object
- */
+   * Parses the options, ignoring unknown fields.
+   *
+   * @throws IOException if {@code json} is not a JSON object
+   */
   static ConnectOptions parse(Bytes json) throws IOException {
     if (json.isEmpty()) {
       return DEFAULT;

@@ -19,7 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The outbound side of a client connection. Thread-safe: calls from other threads reach the event loop in order through a mailbox, with one wake-up and one flush per batch. <p>Senders never block. A client whose backlog exceeds the limit is disconnected (guarantees G24, G35).
+ * The outbound side of a client connection. Thread-safe: calls from other threads reach the event
+ * loop in order through a mailbox, with one wake-up and one flush per batch.
+ *
+ * <p>Senders never block. A client whose backlog exceeds the limit is disconnected (guarantees G24,
+ * G35).
  */
 // Write futures can be ignored because a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -35,16 +39,16 @@ final class Connection {
   private final long maxPendingBytes;
   private final Runnable whenSlow;
   private final AtomicLong queuedBytes = new AtomicLong();
-  private final Set<Runnable> waitingForRoom = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> writableCallbacks = ConcurrentHashMap.newKeySet();
 
   private volatile ConnectOptions options = ConnectOptions.DEFAULT;
   private @Nullable Identity identity;
-  private volatile boolean gone;
+  private volatile boolean closed;
   private boolean flushScheduled;
 
   /**
- * {@code whenSlow} runs on the event loop if the client is disconnected for reading too slowly.
- */
+   * {@code whenSlow} runs on the event loop if the client is disconnected for reading too slowly.
+   */
   Connection(int id, Channel channel, long maxPendingBytes, Runnable whenSlow) {
     this.id = id;
     this.channel = channel;
@@ -75,9 +79,7 @@ final class Connection {
     options = agreed;
   }
 
-  /**
- * Returns the client's identity, or null before authentication. Event loop only.
- */
+  /** Returns the client's identity, or null before authentication. Event loop only. */
   @Nullable Identity identity() {
     return identity;
   }
@@ -86,9 +88,7 @@ final class Connection {
     identity = proved;
   }
 
-  /**
- * Runs {@code task} inline on the event loop, or queues it in order from another thread.
- */
+  /** Runs {@code task} inline on the event loop, or queues it in order from another thread. */
   void execute(Runnable task) {
     if (loop.inEventLoop()) {
       task.run();
@@ -97,25 +97,21 @@ final class Connection {
     }
   }
 
-  /**
- * Queues {@code task} on the event loop behind all earlier tasks.
- */
+  /** Queues {@code task} on the event loop behind all earlier tasks. */
   void later(Runnable task) {
     mailbox.execute(task);
   }
 
   /**
- * Runs {@code task} after the tasks queued so far, or inline if there are none. Event loop only.
- */
+   * Runs {@code task} after the tasks queued so far, or inline if there are none. Event loop only.
+   */
   void inOrder(Runnable task) {
     mailbox.run(task);
   }
 
-  /**
- * Delivers a message to a subscription. Returns false if the message is known to be dropped.
- */
+  /** Delivers a message to a subscription. Returns false if the message is known to be dropped. */
   boolean deliver(Subscription subscription, Message message) {
-    if (gone) {
+    if (closed) {
       return false;
     }
     if (loop.inEventLoop()) {
@@ -129,13 +125,13 @@ final class Connection {
         () -> {
           queuedBytes.addAndGet(-size);
           deliverNow(subscription, message);
-          signalRoom();
+          notifyWritable();
         });
     return true;
   }
 
   private boolean deliverNow(Subscription subscription, Message message) {
-    if (gone || !subscription.countDelivery()) {
+    if (closed || !subscription.countDelivery()) {
       return false;
     }
     write(
@@ -144,11 +140,9 @@ final class Connection {
     return true;
   }
 
-  /**
- * Writes a frame and schedules a flush. Event loop only.
- */
+  /** Writes a frame and schedules a flush. Event loop only. */
   void write(ServerFrame frame) {
-    if (gone) {
+    if (closed) {
       return;
     }
     channel.write(frame, channel.voidPromise());
@@ -160,79 +154,69 @@ final class Connection {
     }
   }
 
-  /**
- * Flushes written frames. Event loop only.
- */
+  /** Flushes written frames. Event loop only. */
   void flush() {
     flushScheduled = false;
     channel.flush();
   }
 
-  /**
- * Returns whether the backlog is below the high-water mark or the connection is closed.
- */
-  boolean hasRoom() {
-    return gone || (channel.isWritable() && queuedBytes.get() < NatsPipeline.HIGH_WATER_BYTES);
+  /** Returns whether the backlog is below the high-water mark or the connection is closed. */
+  boolean isWritable() {
+    return closed || (channel.isWritable() && queuedBytes.get() < NatsPipeline.HIGH_WATER_BYTES);
   }
 
   /**
- * Runs the non-blocking {@code task} once {@link #hasRoom} is true. Repeated registrations of the same task are merged, so a client that never reads accumulates no callbacks.
- */
-  void whenRoom(Runnable task) {
-    waitingForRoom.add(task);
+   * Runs the non-blocking {@code task} once {@link #isWritable} is true. Repeated registrations of
+   * the same task are merged, so a client that never reads accumulates no callbacks.
+   */
+  void whenWritable(Runnable task) {
+    writableCallbacks.add(task);
     // The backlog may have drained just before the task was added.
-    signalRoom();
+    notifyWritable();
   }
 
-  /**
- * Like {@link #whenRoom}, but first writes the replies that are already queued.
- */
+  /** Like {@link #whenWritable}, but first writes the replies that are already queued. */
   void afterBacklog(Runnable task) {
-    later(() -> whenRoom(task));
+    later(() -> whenWritable(task));
   }
 
-  /**
- * Runs the tasks registered with {@link #whenRoom} while the connection is writable.
- */
-  void signalRoom() {
-    for (var each = waitingForRoom.iterator(); hasRoom() && each.hasNext(); ) {
+  /** Runs the tasks registered with {@link #whenWritable} while the connection is writable. */
+  void notifyWritable() {
+    for (var each = writableCallbacks.iterator(); isWritable() && each.hasNext(); ) {
       Runnable task = each.next();
       // Several threads may iterate at once; only the one that removes a task runs it.
-      if (waitingForRoom.remove(task)) {
+      if (writableCallbacks.remove(task)) {
         task.run();
       }
     }
   }
 
-  /**
- * Sends {@code -ERR} and closes the connection. Event loop only.
- */
+  /** Sends {@code -ERR} and closes the connection. Event loop only. */
   void fail(String text) {
     write(new ServerFrame.Failure(text));
     closeAfterFlush();
   }
 
-  /**
- * Flushes and closes the connection. Event loop only.
- */
+  /** Flushes and closes the connection. Event loop only. */
   void closeAfterFlush() {
-    if (gone) {
+    if (closed) {
       return;
     }
-    gone = true;
+    closed = true;
     channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> linger());
     loop.schedule(() -> channel.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**
- * Closes only the output. A full close with unread input sends a TCP reset, which can discard the final frames.
- */
+   * Closes only the output. A full close with unread input sends a TCP reset, which can discard the
+   * final frames.
+   */
   private void linger() {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls == null) {
       shutDownOutput();
     } else {
-      tls.closeOutbound().addListener(told -> shutDownOutput());
+      tls.closeOutbound().addListener(done -> shutDownOutput());
     }
   }
 
@@ -244,47 +228,39 @@ final class Connection {
     }
   }
 
-  /**
- * Returns whether the connection is closed or closing.
- */
-  boolean isGone() {
-    return gone;
+  /** Returns whether the connection is closed or closing. */
+  boolean isClosed() {
+    return closed;
   }
 
-  /**
- * Closes the connection without flushing. Thread-safe.
- */
+  /** Closes the connection without flushing. Thread-safe. */
   void close() {
     channel.close();
   }
 
-  /**
- * Records that the channel has closed. Event loop only.
- */
-  void markGone() {
-    gone = true;
-    signalRoom();
+  /** Records that the channel has closed. Event loop only. */
+  void markClosed() {
+    closed = true;
+    notifyWritable();
   }
 
   private void dropSlowClient() {
-    giveUp("more than " + maxPendingBytes + " bytes are waiting to be sent");
+    disconnect("more than " + maxPendingBytes + " bytes are waiting to be sent");
   }
 
-  /**
- * Disconnects a client that missed the write deadline. Event loop only.
- */
-  void giveUpStalled() {
-    giveUp("the write deadline expired");
+  /** Disconnects a client that missed the write deadline. Event loop only. */
+  void disconnectStalled() {
+    disconnect("the write deadline expired");
   }
 
-  private void giveUp(String why) {
-    if (!gone) {
-      gone = true;
+  private void disconnect(String reason) {
+    if (!closed) {
+      closed = true;
       log.warn(
           "Closed connection {} from {}: {}; the client reads too slowly",
           id,
           channel.remoteAddress(),
-          why);
+          reason);
       whenSlow.run();
       channel.close();
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * Resource limits for client connections. The creator validates them.
+ *
  * @param maxPayload the maximum size of a message's headers and body, in bytes
  * @param maxControlLine the maximum length of a control line, in bytes
  * @param maxConnections the maximum number of clients

@@ -2,17 +2,13 @@ package io.holdfast.net.connection;
 
 import io.holdfast.kv.Bytes;
 
-/**
- * Validates header blocks: a version line, header lines and an empty line, each ending in CRLF.
- */
+/** Validates header blocks: a version line, header lines and an empty line, each ending in CRLF. */
 final class HeaderBlock {
   private static final byte[] VERSION = {'N', 'A', 'T', 'S', '/', '1', '.', '0'};
 
   private HeaderBlock() {}
 
-  /**
- * Returns whether the block is empty, or well-formed with no NUL, bare CR or bare LF.
- */
+  /** Returns whether the block is empty, or well-formed with no NUL, bare CR or bare LF. */
   static boolean isWellFormed(Bytes block) {
     int length = block.length();
     if (length == 0) {

@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * The {@code INFO} fields that vary by client or over time.
+ *
  * @param clientId the connection id
  * @param clientIp the client's address as seen by the server
  * @param loginRequired whether the client must authenticate

@@ -1,11 +1,7 @@
 package io.holdfast.net.connection;
 
-/**
- * Receives subscription changes on an event loop, after they take effect. Must not block.
- */
+/** Receives subscription changes on an event loop, after they take effect. Must not block. */
 public interface InterestListener {
-  /**
- * Called when a subscription to {@code pattern} is added or removed.
- */
+  /** Called when a subscription to {@code pattern} is added or removed. */
   void interestChanged(String pattern);
 }

@@ -20,12 +20,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds each client's pipeline (TLS, codec, authentication, session) and sends the initial {@code INFO}. Thread-safe.
+ * Builds each client's pipeline (TLS, codec, authentication, session) and sends the initial {@code
+ * INFO}. Thread-safe.
  */
 public final class NatsPipeline extends ChannelInitializer<Channel> {
-  /**
- * The backlog above which consumers pause and the server stops reading from the client.
- */
+  /** The backlog above which consumers pause and the server stops reading from the client. */
   static final int HIGH_WATER_BYTES = 512 * 1024;
 
   private static final String SESSION = "session";
@@ -43,9 +42,10 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
   private final AtomicInteger ids = new AtomicInteger();
 
   /**
- * Creates an initializer that authenticates with {@code gate} and publishes to {@code router}.
- * @param tls supplies the current TLS context, or null for no TLS
- */
+   * Creates an initializer that authenticates with {@code gate} and publishes to {@code router}.
+   *
+   * @param tls supplies the current TLS context, or null for no TLS
+   */
   public NatsPipeline(
       ConnectionLimits limits,
       Router router,
@@ -82,10 +82,10 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
 
   private void addFrames(ChannelPipeline pipeline, Client client, @Nullable ServerTls encryption) {
     Connection connection = client.connection();
-    Duration patience = gate.rules().timeout();
+    Duration timeout = gate.rules().timeout();
     if (encryption != null) {
-      pipeline.addLast(TLS_GATE, new TlsGate(encryption, new Entrance(client)));
-      patience = patience.plus(encryption.options().timeout());
+      pipeline.addLast(TLS_GATE, new TlsGate(encryption, new TlsCallbacks(client)));
+      timeout = timeout.plus(encryption.options().timeout());
     }
     var frames =
         new FrameLimits(limits.maxControlLine(), limits.maxPayload(), MAX_PAYLOAD_BEFORE_CONNECT);
@@ -94,8 +94,8 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
     if (client.loginRequired()) {
       pipeline.addLast(
           "admission",
-          new AdmissionHandler(
-              connection, gate, client.nonce(), client.from(), violations, patience));
+          new AuthenticationHandler(
+              connection, gate, client.nonce(), client.from(), violations, timeout));
     } else {
       connection.identity(Identity.ANYONE);
     }
@@ -104,7 +104,7 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
         new SessionHandler(
             connection,
             new Session(connection, router, limits.maxSubscriptions()),
-            new Liveness(connection, limits.pingInterval()),
+            new KeepAlive(connection, limits.pingInterval()),
             violations,
             limits.writeDeadline(),
             () -> clients.remove(client)));
@@ -112,16 +112,16 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
 
   private void begin(ChannelPipeline pipeline, Client client) {
     var tlsGate = (TlsGate) pipeline.get(TLS_GATE);
-    if (clients.isTooMany(client, limits)) {
+    if (clients.exceedsLimit(client, limits)) {
       if (tlsGate == null) {
-        clients.greet(client);
+        clients.sendInitialInfo(client);
       }
       client.connection().fail("maximum connections exceeded");
       client.connection().flush();
       return;
     }
     if (tlsGate == null) {
-      clients.greet(client);
+      clients.sendInitialInfo(client);
     } else {
       tlsGate.open(pipeline.context(tlsGate));
     }
@@ -133,19 +133,17 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
         : InetAddress.getLoopbackAddress();
   }
 
-  /**
- * Connects the {@link TlsGate} callbacks to one client.
- */
-  private final class Entrance implements TlsGate.Connection {
+  /** Connects the {@link TlsGate} callbacks to one client. */
+  private final class TlsCallbacks implements TlsGate.Connection {
     private final Client client;
 
-    Entrance(Client client) {
+    TlsCallbacks(Client client) {
       this.client = client;
     }
 
     @Override
     public void greet() {
-      clients.greet(client);
+      clients.sendInitialInfo(client);
     }
 
     @Override

@@ -6,9 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/**
- * Selects one random member of each matching queue group to receive a message.
- */
+/** Selects one random member of each matching queue group to receive a message. */
 final class QueueGroups {
   private QueueGroups() {}
 

@@ -1,19 +1,18 @@
 package io.holdfast.net.connection;
 
-import java.util.concurrent.Executor;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the response to a {@link Request}. Thread-safe and non-blocking. A response is dropped if the requester has disconnected or gave no reply subject.
+ * Sends the response to a {@link Request}. Thread-safe and non-blocking. A response is dropped if
+ * the requester has disconnected or gave no reply subject.
  */
 public interface Reply {
-  /**
- * Returns the reply subject, or null if the request has none.
- */
+  /** Returns the reply subject, or null if the request has none. */
   @Nullable String subject();
 
   /** Sends one message to the request's reply subject. */
@@ -25,8 +24,9 @@ public interface Reply {
   }
 
   /**
- * Sends status 503 (no responders), if the requester enabled it and no subscriber received the request.
- */
+   * Sends status 503 (no responders), if the requester enabled it and no subscriber received the
+   * request.
+   */
   void noResponders();
 
   /**
@@ -54,6 +54,8 @@ public interface Reply {
     return write;
   }
 
-/** Returns the event loop of the requesting connection, or {@code fallback} if there is none. */
-default Executor eventLoopOr(Executor fallback) { return fallback; }
+  /** Returns the event loop of the requesting connection, or {@code fallback} if there is none. */
+  default Executor eventLoopOr(Executor fallback) {
+    return fallback;
+  }
 }

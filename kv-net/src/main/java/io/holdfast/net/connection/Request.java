@@ -6,6 +6,7 @@ import io.holdfast.net.access.Permissions;
 
 /**
  * A message received by a {@link RequestService}.
+ *
  * @param subject the subject it was published to
  * @param headers its headers, or {@link Headers#NONE}
  * @param payload its body, possibly empty

@@ -1,15 +1,16 @@
 package io.holdfast.net.connection;
 
-import java.util.concurrent.Executor;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.net.protocol.Message;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes a response on the requester's event loop. Most responses go to that connection, and the thread that produced the response is spared the routing.
+ * Routes a response on the requester's event loop. Most responses go to that connection, and the
+ * thread that produced the response is spared the routing.
  */
 record RoutedReply(Router router, Connection requester, Message request, boolean reachedSubscribers)
     implements Reply {
@@ -50,5 +51,8 @@ record RoutedReply(Router router, Connection requester, Message request, boolean
     return write;
   }
 
-@Override public Executor eventLoopOr(Executor fallback) { return requester::later; }
+  @Override
+  public Executor eventLoopOr(Executor fallback) {
+    return requester::later;
+  }
 }

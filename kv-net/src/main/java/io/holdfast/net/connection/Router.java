@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes published messages to matching subscriptions and to the service that handles the subject. Thread-safe.
+ * Routes published messages to matching subscriptions and to the service that handles the subject.
+ * Thread-safe.
  */
 public final class Router {
   private final SubjectIndex<Subscription> subscriptions = new SubjectIndex<>();
@@ -22,28 +23,20 @@ public final class Router {
   private final List<InterestListener> listeners = new CopyOnWriteArrayList<>();
   private final List<RequestService> services = new CopyOnWriteArrayList<>();
 
-  /**
- * Creates a router without subscriptions or services.
- */
+  /** Creates a router without subscriptions or services. */
   public Router() {}
 
-  /**
- * Adds a service. Earlier services take precedence.
- */
+  /** Adds a service. Earlier services take precedence. */
   public void register(RequestService service) {
     services.add(service);
   }
 
-  /**
- * Registers a listener for future subscription changes.
- */
+  /** Registers a listener for future subscription changes. */
   public void addListener(InterestListener listener) {
     listeners.add(listener);
   }
 
-  /**
- * Returns the number of subscriptions.
- */
+  /** Returns the number of subscriptions. */
   public int subscriptions() {
     return subscribed.get();
   }
@@ -64,23 +57,17 @@ public final class Router {
     listeners.forEach(listener -> listener.interestChanged(subscription.pattern()));
   }
 
-  /**
- * Returns the current receivers of {@code subject}.
- */
+  /** Returns the current receivers of {@code subject}. */
   public Interest interest(String subject) {
     return Interest.among(matches(subject, null));
   }
 
-  /**
- * Delivers a server-generated message to its subscribers.
- */
+  /** Delivers a server-generated message to its subscribers. */
   public void send(Message message) {
     interest(message.subject()).deliver(message);
   }
 
-  /**
- * Routes a client's message. Must run on that client's event loop.
- */
+  /** Routes a client's message. Must run on that client's event loop. */
   void publish(Connection from, Message message, Permissions permissions) {
     Connection silent = from.options().echo() ? null : from;
     Interest interest = Interest.among(matches(message.subject(), silent));
@@ -100,8 +87,9 @@ public final class Router {
   }
 
   /**
- * Sends status 503 to the publisher's own non-queue subscription, if it enabled {@code no_responders}.
- */
+   * Sends status 503 to the publisher's own non-queue subscription, if it enabled {@code
+   * no_responders}.
+   */
   void noResponders(Connection from, Message request) {
     String replyTo = request.replyTo();
     if (replyTo == null || !from.options().noResponders()) {

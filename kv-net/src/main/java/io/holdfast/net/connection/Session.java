@@ -28,7 +28,6 @@ final class Session {
     this.maxSubscriptions = maxSubscriptions;
   }
 
-  
   void accept(ClientFrame frame) {
     if (frame instanceof ClientFrame.Publish publish) {
       publish(publish);
@@ -49,9 +48,7 @@ final class Session {
     }
   }
 
-  /**
- * Removes all subscriptions.
- */
+  /** Removes all subscriptions. */
   void close() {
     subscriptions.values().forEach(router::unsubscribe);
     subscriptions.clear();
@@ -104,9 +101,7 @@ final class Session {
     return subscribe.queue() == null ? text : text + " using queue \"" + subscribe.queue() + "\"";
   }
 
-  /**
- * Denies everything before authentication, although no frame should get this far.
- */
+  /** Denies everything before authentication, although no frame should get this far. */
   private Permissions permissions() {
     Identity identity = connection.identity();
     return identity == null ? NOTHING : identity.permissions();

@@ -10,14 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last inbound handler. Passes frames to the {@link Session} and channel events to the {@link Connection}. Frames hold no buffers that need releasing. Confined to the event loop.
+ * The last inbound handler. Passes frames to the {@link Session} and channel events to the {@link
+ * Connection}. Frames hold no buffers that need releasing. Confined to the event loop.
  */
 final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
   private static final Logger log = LoggerFactory.getLogger(SessionHandler.class);
 
   private final Connection connection;
   private final Session session;
-  private final Liveness liveness;
+  private final KeepAlive liveness;
   private final ViolationLog violations;
   private final Duration writeDeadline;
   private final Runnable whenClosed;
@@ -25,7 +26,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
   SessionHandler(
       Connection connection,
       Session session,
-      Liveness liveness,
+      KeepAlive liveness,
       ViolationLog violations,
       Duration writeDeadline,
       Runnable whenClosed) {
@@ -44,11 +45,11 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, ClientFrame frame) {
-    if (connection.isGone()) {
+    if (connection.isClosed()) {
       // Ignore frames that arrived behind a fatal error (guarantee G37).
       return;
     }
-    liveness.heard();
+    liveness.markActive();
     if (frame instanceof ClientFrame.Violation violation) {
       violations.report(connection.id(), ctx.channel().remoteAddress(), violation.text());
     }
@@ -67,11 +68,11 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
     boolean backlog = !ctx.channel().isWritable();
     connection.input().resumeIfPossible();
     if (backlog) {
-      StalledWrites.watch(ctx.pipeline(), writeDeadline, connection::giveUpStalled);
+      WriteDeadlineHandler.install(ctx.pipeline(), writeDeadline, connection::disconnectStalled);
     } else {
-      StalledWrites.rest(ctx.pipeline());
+      WriteDeadlineHandler.uninstall(ctx.pipeline());
     }
-    connection.signalRoom();
+    connection.notifyWritable();
     ctx.fireChannelWritabilityChanged();
   }
 
@@ -79,7 +80,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
   public void channelInactive(ChannelHandlerContext ctx) {
     liveness.stop();
     session.close();
-    connection.markGone();
+    connection.markClosed();
     whenClosed.run();
     ctx.fireChannelInactive();
   }

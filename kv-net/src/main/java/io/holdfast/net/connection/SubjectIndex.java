@@ -8,7 +8,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A trie of subject patterns that finds the values matching a literal subject. <p>Thread-safe. Updates share a lock; lookups are lock-free. A lookup sees every update that completed before it started, because nodes use a concurrent map and a volatile copy-on-write list.
+ * A trie of subject patterns that finds the values matching a literal subject.
+ *
+ * <p>Thread-safe. Updates share a lock; lookups are lock-free. A lookup sees every update that
+ * completed before it started, because nodes use a concurrent map and a volatile copy-on-write
+ * list.
  */
 final class SubjectIndex<T> {
   private static final String ANY_TOKEN = "*";
@@ -18,19 +22,19 @@ final class SubjectIndex<T> {
     final Map<String, Node<T>> children = new ConcurrentHashMap<>(4);
     volatile List<T> values = List.of();
 
-    boolean isSpent() {
+    boolean isEmpty() {
       return values.isEmpty() && children.isEmpty();
     }
   }
 
-  private final Object writing = new Object();
+  private final Object writeLock = new Object();
   private final Node<T> root = new Node<>();
 
   /**
    * Registers {@code value} under a valid pattern; the same value may be registered under several.
    */
   void add(String pattern, T value) {
-    synchronized (writing) {
+    synchronized (writeLock) {
       Node<T> node = root;
       for (String token : tokens(pattern)) {
         node = node.children.computeIfAbsent(token, absent -> new Node<>());
@@ -41,11 +45,9 @@ final class SubjectIndex<T> {
     }
   }
 
-  /**
- * Removes one registration, if present.
- */
+  /** Removes one registration, if present. */
   void remove(String pattern, T value) {
-    synchronized (writing) {
+    synchronized (writeLock) {
       remove(root, tokens(pattern), 0, value);
     }
   }
@@ -60,15 +62,13 @@ final class SubjectIndex<T> {
     Node<T> child = node.children.get(tokens[depth]);
     if (child != null) {
       remove(child, tokens, depth + 1, value);
-      if (child.isSpent()) {
+      if (child.isEmpty()) {
         node.children.remove(tokens[depth]);
       }
     }
   }
 
-  /**
- * Calls {@code action} for each value whose pattern matches {@code subject}.
- */
+  /** Calls {@code action} for each value whose pattern matches {@code subject}. */
   void forEachMatch(String subject, Consumer<? super T> action) {
     match(root, subject, 0, action);
   }

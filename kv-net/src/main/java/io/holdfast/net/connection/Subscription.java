@@ -4,7 +4,8 @@ import io.holdfast.net.access.Permissions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client subscription. Its delivery count is confined to the connection's event loop; the other properties are immutable.
+ * A client subscription. Its delivery count is confined to the connection's event loop; the other
+ * properties are immutable.
  */
 final class Subscription {
   private final Connection connection;
@@ -46,16 +47,12 @@ final class Subscription {
     return sid;
   }
 
-  /**
- * Returns whether the client's permissions allow a matching message (guarantee G40).
- */
+  /** Returns whether the client's permissions allow a matching message (guarantee G40). */
   boolean accepts(String subject) {
     return filter == null || filter.mayReceive(subject);
   }
 
-  /**
- * Counts a delivery. Returns false if the limit was already reached.
- */
+  /** Counts a delivery. Returns false if the limit was already reached. */
   boolean countDelivery() {
     if (delivered >= max) {
       return false;
@@ -67,21 +64,16 @@ final class Subscription {
     return true;
   }
 
-  /**
- * Sets the action to run when the delivery limit is reached.
- */
+  /** Sets the action to run when the delivery limit is reached. */
   void whenExhausted(Runnable action) {
     whenExhausted = action;
   }
 
-  /**
- * Limits the total number of deliveries, including past ones.
- */
+  /** Limits the total number of deliveries, including past ones. */
   void limit(long total) {
     max = total;
   }
 
-  
   boolean isExhausted() {
     return delivered >= max;
   }

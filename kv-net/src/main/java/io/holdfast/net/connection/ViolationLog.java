@@ -9,46 +9,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs protocol violations at most once per second, so that a hostile client cannot fill the disk, and counts the suppressed ones. Never logs client input. Thread-safe and lock-free.
+ * Logs protocol violations at most once per second, so that a hostile client cannot fill the disk,
+ * and counts the suppressed ones. Never logs client input. Thread-safe and lock-free.
  */
 final class ViolationLog {
   private static final Logger log = LoggerFactory.getLogger(ViolationLog.class);
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final AtomicLong nextNanos = new AtomicLong(System.nanoTime());
-  private final AtomicInteger leftOut = new AtomicInteger();
+  private final AtomicInteger suppressed = new AtomicInteger();
 
-  /**
- * Reports a violation. {@code text} is the error sent to the client, or null if none was.
- */
+  /** Reports a violation. {@code text} is the error sent to the client, or null if none was. */
   void report(int connection, SocketAddress address, @Nullable String text) {
-    if (maySpeak()) {
+    if (tryAcquire()) {
       log.info(
           "Closed connection {} from {} after a protocol violation: {} ({} similar messages suppressed)",
           connection,
           address,
           text == null ? "a malformed frame" : text,
-          takeLeftOut());
+          drainSuppressed());
     }
   }
 
-  /**
- * Returns true for one caller per second and counts the other calls as suppressed.
- */
-  boolean maySpeak() {
+  /** Returns true for one caller per second and counts the other calls as suppressed. */
+  boolean tryAcquire() {
     long next = nextNanos.get();
     long now = System.nanoTime();
     boolean first = now - next >= 0 && nextNanos.compareAndSet(next, now + PAUSE_NANOS);
     if (!first) {
-      leftOut.incrementAndGet();
+      suppressed.incrementAndGet();
     }
     return first;
   }
 
-  /**
- * Returns and resets the number of suppressed reports.
- */
-  int takeLeftOut() {
-    return leftOut.getAndSet(0);
+  /** Returns and resets the number of suppressed reports. */
+  int drainSuppressed() {
+    return suppressed.getAndSet(0);
   }
 }

@@ -1,6 +1,4 @@
-/**
- * Client connections, subscriptions, and the routing of messages to subscribers and services.
- */
+/** Client connections, subscriptions, and the routing of messages to subscribers and services. */
 @Internal
 @NullMarked
 package io.holdfast.net.connection;

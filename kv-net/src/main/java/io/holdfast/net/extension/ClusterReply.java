@@ -8,9 +8,7 @@ import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 import java.util.Locale;
 
-/**
- * Encodes and decodes the JSON replies of {@link ClusterService}.
- */
+/** Encodes and decodes the JSON replies of {@link ClusterService}. */
 public final class ClusterReply {
   private ClusterReply() {}
 
@@ -35,9 +33,7 @@ public final class ClusterReply {
                             .text("clients", each.clients())));
   }
 
-  /**
- * Decodes a successful status reply.
- */
+  /** Decodes a successful status reply. */
   public static ClusterStatus status(JsonFields fields) {
     return new ClusterStatus(
         fields.text("cluster"),
@@ -59,9 +55,7 @@ public final class ClusterReply {
         node.text("clients"));
   }
 
-  /**
- * A newer server may send roles that this version does not know.
- */
+  /** A newer server may send roles that this version does not know. */
   private static Role role(String text) {
     for (Role role : Role.values()) {
       if (role.name().toLowerCase(Locale.ROOT).equals(text)) {
@@ -75,9 +69,7 @@ public final class ClusterReply {
     return JsonBody.of(body -> body.text("token", token));
   }
 
-  /**
- * Returns the join token from a successful reply.
- */
+  /** Returns the join token from a successful reply. */
   public static String token(JsonFields fields) {
     return fields.text("token");
   }

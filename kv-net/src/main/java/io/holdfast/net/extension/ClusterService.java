@@ -18,16 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles cluster status and membership requests. Must be registered before {@link ExtensionService}. Thread-safe and non-blocking. <p>A user with any restriction needs an explicit grant under {@code $HOLDFAST.API.CLUSTER.} to change the cluster (guarantee G40). Changes are logged.
+ * Handles cluster status and membership requests. Must be registered before {@link
+ * ExtensionService}. Thread-safe and non-blocking.
+ *
+ * <p>A user with any restriction needs an explicit grant under {@code $HOLDFAST.API.CLUSTER.} to
+ * change the cluster (guarantee G40). Changes are logged.
  */
 public final class ClusterService implements RequestService {
   private static final Logger log = LoggerFactory.getLogger(ClusterService.class);
 
   private final ClusterControl cluster;
 
-  /**
- * Creates a service that delegates to {@code cluster}.
- */
+  /** Creates a service that delegates to {@code cluster}. */
   public ClusterService(ClusterControl cluster) {
     this.cluster = cluster;
   }
@@ -54,7 +56,7 @@ public final class ClusterService implements RequestService {
     try {
       authorize(verb, request);
       var fields = JsonFields.parse(request.payload());
-      if (!Version.understands(fields)) {
+      if (!Version.isSupported(fields)) {
         return CompletableFuture.completedFuture(Version.refusal(fields).toReply());
       }
       if (verb == ClusterVerb.STATUS) {
@@ -91,6 +93,6 @@ public final class ClusterService implements RequestService {
     if (!(cause instanceof HoldfastException || cause instanceof MalformedJsonException)) {
       log.error("Request to {} failed with an internal error", subject, cause);
     }
-    return Refusals.of(cause).toReply();
+    return ErrorMapper.of(cause).toReply();
   }
 }

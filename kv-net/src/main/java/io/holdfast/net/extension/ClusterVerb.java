@@ -2,43 +2,27 @@ package io.holdfast.net.extension;
 
 import java.util.Optional;
 
-/**
- * The cluster operations under {@code $HOLDFAST.API.CLUSTER.*}.
- */
+/** The cluster operations under {@code $HOLDFAST.API.CLUSTER.*}. */
 public enum ClusterVerb {
-  /**
- * Returns the status of all nodes.
- */
+  /** Returns the status of all nodes. */
   STATUS,
-  /**
- * Adds a node.
- */
+  /** Adds a node. */
   ADD,
-  /**
- * Removes a node.
- */
+  /** Removes a node. */
   REMOVE,
-  /**
- * Transfers leadership to another node.
- */
+  /** Transfers leadership to another node. */
   TRANSFER,
-  /**
- * Replaces a lost node.
- */
+  /** Replaces a lost node. */
   HEAL;
 
   static final String PREFIX = ExtensionSubject.PREFIX + "CLUSTER.";
 
-  /**
- * Returns the request subject.
- */
+  /** Returns the request subject. */
   public String subject() {
     return PREFIX + this;
   }
 
-  /**
- * Returns the operation for a subject, or empty if there is none.
- */
+  /** Returns the operation for a subject, or empty if there is none. */
   static Optional<ClusterVerb> parse(String subject) {
     for (ClusterVerb verb : values()) {
       if (verb.subject().equals(subject)) {

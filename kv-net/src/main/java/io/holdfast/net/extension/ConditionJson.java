@@ -6,7 +6,8 @@ import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 
 /**
- * Encodes and decodes a {@link Condition}. The {@code type} names are part of the wire format. Keys are validated later, by the store.
+ * Encodes and decodes a {@link Condition}. The {@code type} names are part of the wire format. Keys
+ * are validated later, by the store.
  */
 final class ConditionJson {
   private ConditionJson() {}

@@ -9,21 +9,18 @@ import java.util.List;
 
 /**
  * The reply to {@code GET} (at most one entry) and {@code LIST}.
+ *
  * @param incarnation the bucket's incarnation
  * @param revision the bucket's last revision at the time of the read
  * @param entries the entries, in revision order
  */
 public record EntriesReply(long incarnation, long revision, List<Entry> entries) {
-  /**
- * Creates a reply with a copy of the entries.
- */
+  /** Creates a reply with a copy of the entries. */
   public EntriesReply {
     entries = List.copyOf(entries);
   }
 
-  /**
- * Encodes this reply as JSON.
- */
+  /** Encodes this reply as JSON. */
   public Bytes toReply(boolean withValues) {
     return JsonBody.of(body -> write(body, withValues));
   }
@@ -34,9 +31,7 @@ public record EntriesReply(long incarnation, long revision, List<Entry> entries)
         .objects("entries", entries, (each, entry) -> EntryJson.write(each, entry, withValues));
   }
 
-  /**
- * Estimates the encoded size, so that an oversized reply can be rejected without encoding it.
- */
+  /** Estimates the encoded size, so that an oversized reply can be rejected without encoding it. */
   long size(boolean withValues) {
     long size = 80;
     for (Entry entry : entries) {
@@ -45,9 +40,7 @@ public record EntriesReply(long incarnation, long revision, List<Entry> entries)
     return size;
   }
 
-  /**
- * Decodes a successful reply.
- */
+  /** Decodes a successful reply. */
   public static EntriesReply read(JsonFields fields, String bucket) {
     var id = new BucketId(bucket, fields.number("incarnation"));
     return new EntriesReply(

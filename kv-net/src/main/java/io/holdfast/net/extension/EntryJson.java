@@ -9,9 +9,7 @@ import io.holdfast.kv.MarkerReason;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 
-/**
- * Encodes and decodes an {@link Entry}. Fields with default values are omitted.
- */
+/** Encodes and decodes an {@link Entry}. Fields with default values are omitted. */
 final class EntryJson {
   private EntryJson() {}
 
@@ -60,9 +58,7 @@ final class EntryJson {
         fields.optionalText("lease").map(LeaseRef::parse).orElse(null));
   }
 
-  /**
- * Estimates the encoded size of an entry, including base64 overhead.
- */
+  /** Estimates the encoded size of an entry, including base64 overhead. */
   static long size(Entry entry, boolean withValue) {
     long parts = (long) entry.headers().block().length() + (withValue ? entry.value().length() : 0);
     return 160 + entry.key().length() * 3L + parts * 4 / 3;

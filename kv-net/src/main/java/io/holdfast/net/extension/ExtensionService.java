@@ -22,36 +22,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the wire extension from a local store. Thread-safe and non-blocking. <p>Requests are parsed on the event loop, which also serves single-key reads. Transaction replies are built on the apply thread. Listings and large replies are encoded on {@code readers}.
+ * Serves the wire extension from a local store. Thread-safe and non-blocking.
+ *
+ * <p>Requests are parsed on the event loop, which also serves single-key reads. Transaction replies
+ * are built on the apply thread. Listings and large replies are encoded on {@code readers}.
  */
 public final class ExtensionService implements RequestService {
   private static final Logger log = LoggerFactory.getLogger(ExtensionService.class);
 
   private final LocalStore store;
-  private final Writes writes;
-  private final Reads reads;
+  private final TransactionHandler writes;
+  private final ReadHandler reads;
   private final Supplier<String> leader;
 
   /**
- * Creates the service for a standalone server.
- * @param store the store to serve
- * @param readers encodes listings and large replies
- * @param maxReplyBytes the server's {@code max_payload}
- */
+   * Creates the service for a standalone server.
+   *
+   * @param store the store to serve
+   * @param readers encodes listings and large replies
+   * @param maxReplyBytes the server's {@code max_payload}
+   */
   public ExtensionService(LocalStore store, Executor readers, int maxReplyBytes) {
     this(store, readers, maxReplyBytes, () -> "");
   }
 
   /**
- * Creates the service for a cluster node.
- * @param leader supplies the leader's client address; see {@link InfoReply#leader}
- */
+   * Creates the service for a cluster node.
+   *
+   * @param leader supplies the leader's client address; see {@link InfoReply#leader}
+   */
   public ExtensionService(
       LocalStore store, Executor readers, int maxReplyBytes, Supplier<String> leader) {
     this.leader = leader;
     this.store = store;
-    this.writes = new Writes(store);
-    this.reads = new Reads(store, readers, maxReplyBytes);
+    this.writes = new TransactionHandler(store);
+    this.reads = new ReadHandler(store, readers, maxReplyBytes);
   }
 
   @Override
@@ -74,7 +79,7 @@ public final class ExtensionService implements RequestService {
   private CompletionStage<Bytes> answer(ExtensionSubject subject, Request request, Reply reply) {
     try {
       var fields = JsonFields.parse(request.payload());
-      if (!Version.understands(fields)) {
+      if (!Version.isSupported(fields)) {
         return CompletableFuture.completedFuture(Version.refusal(fields).toReply());
       }
       String bucket = subject.bucket();
@@ -135,6 +140,6 @@ public final class ExtensionService implements RequestService {
     if (!(cause instanceof HoldfastException || cause instanceof MalformedJsonException)) {
       log.error("Request to {} failed with an internal error", request.subject(), cause);
     }
-    return Refusals.of(cause).toReply();
+    return ErrorMapper.of(cause).toReply();
   }
 }

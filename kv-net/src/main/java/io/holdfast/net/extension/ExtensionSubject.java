@@ -4,58 +4,39 @@ import java.util.Optional;
 
 /**
  * A parsed request subject: {@code $HOLDFAST.API.<verb>.<bucket>}.
+ *
  * @param verb the operation
  * @param bucket the bucket name, or empty for {@link Verb#INFO}
  */
 public record ExtensionSubject(Verb verb, String bucket) {
-  /**
- * The prefix of all extension subjects.
- */
+  /** The prefix of all extension subjects. */
   public static final String PREFIX = "$HOLDFAST.API.";
 
-  /**
- * The operations of the extension.
- */
+  /** The operations of the extension. */
   public enum Verb {
-    /**
- * Returns the server's extension version and capabilities.
- */
+    /** Returns the server's extension version and capabilities. */
     INFO,
-    /**
- * Commits a transaction.
- */
+    /** Commits a transaction. */
     TXN,
-    /**
- * Returns a bucket's incarnation and revisions.
- */
+    /** Returns a bucket's incarnation and revisions. */
     STATUS,
-    /**
- * Lists entries at one revision.
- */
+    /** Lists entries at one revision. */
     LIST,
-    /**
- * Reads one entry.
- */
+    /** Reads one entry. */
     GET
   }
 
-  /**
- * Returns the subject for an operation on {@code bucket}.
- */
+  /** Returns the subject for an operation on {@code bucket}. */
   public static String of(Verb verb, String bucket) {
     return PREFIX + verb + "." + bucket;
   }
 
-  /**
- * Returns the subject of the {@code INFO} request.
- */
+  /** Returns the subject of the {@code INFO} request. */
   public static String info() {
     return PREFIX + Verb.INFO;
   }
 
-  /**
- * Parses a subject, or returns empty if it is not an extension request.
- */
+  /** Parses a subject, or returns empty if it is not an extension request. */
   public static Optional<ExtensionSubject> parse(String subject) {
     if (!subject.startsWith(PREFIX)) {
       return Optional.empty();

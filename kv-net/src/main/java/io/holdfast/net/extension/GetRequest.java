@@ -8,14 +8,13 @@ import io.holdfast.net.json.JsonFields;
 
 /**
  * A {@code GET} request for one entry, which may be a delete or purge marker.
+ *
  * @param key the key to read
  * @param revision the exact revision, or 0 for the latest
  * @param consistency the required read consistency
  */
 public record GetRequest(String key, long revision, Consistency consistency) {
-  /**
- * Encodes this request as JSON.
- */
+  /** Encodes this request as JSON. */
   public Bytes toBody() {
     return JsonBody.of(
         body -> {
@@ -29,9 +28,7 @@ public record GetRequest(String key, long revision, Consistency consistency) {
         });
   }
 
-  /**
- * Decodes a request whose version has already been checked.
- */
+  /** Decodes a request whose version has already been checked. */
   public static GetRequest read(JsonFields fields) {
     Consistency consistency = Consistency.LINEARIZABLE;
     if (fields.flag("local")) {

@@ -8,17 +8,17 @@ import java.util.Locale;
 
 /**
  * The reply to {@code INFO}, which describes the server.
+ *
  * @param version the extension version
  * @param durability the durability of acknowledged writes
  * @param description a human-readable description of the store
  * @param ready whether this node accepts writes; false if it cannot reach a leader
- * @param leader the leader's client address as {@code HOST:PORT}, or empty if this node is the leader or knows none
+ * @param leader the leader's client address as {@code HOST:PORT}, or empty if this node is the
+ *     leader or knows none
  */
 public record InfoReply(
     int version, Durability durability, String description, boolean ready, String leader) {
-  /**
- * Encodes this reply as JSON.
- */
+  /** Encodes this reply as JSON. */
   public Bytes toReply() {
     return JsonBody.of(
         body ->
@@ -29,9 +29,7 @@ public record InfoReply(
                 .optionalText("leader", leader));
   }
 
-  /**
- * Decodes a successful reply. An unrecognized durability becomes {@code UNKNOWN}.
- */
+  /** Decodes a successful reply. An unrecognized durability becomes {@code UNKNOWN}. */
   public static InfoReply read(JsonFields fields) {
     String named = fields.optionalText("durability").orElse("").toUpperCase(Locale.ROOT);
     var durability = Durability.UNKNOWN;

@@ -10,22 +10,19 @@ import java.util.List;
 
 /**
  * A {@code LIST} request.
+ *
  * @param filters the keys or key patterns to list
  * @param values whether to include values
  * @param history whether to return all retained entries and markers instead of only current values
  */
 public record ListRequest(List<String> filters, boolean values, boolean history) {
-  /**
- * Copies and validates the filters. An empty list selects all keys.
- */
+  /** Copies and validates the filters. An empty list selects all keys. */
   public ListRequest {
     filters = filters.isEmpty() ? List.of(">") : List.copyOf(filters);
     filters.forEach(Names::checkFilter);
   }
 
-  /**
- * Encodes this request as JSON.
- */
+  /** Encodes this request as JSON. */
   public Bytes toBody() {
     return JsonBody.of(this::write);
   }
@@ -43,9 +40,7 @@ public record ListRequest(List<String> filters, boolean values, boolean history)
         .optionalFlag("history", history);
   }
 
-  /**
- * Decodes a request whose version has already been checked.
- */
+  /** Decodes a request whose version has already been checked. */
   public static ListRequest read(JsonFields fields) {
     return new ListRequest(fields.texts("filters"), fields.flag("values"), fields.flag("history"));
   }

@@ -7,9 +7,7 @@ import io.holdfast.kv.Operation.Rollup;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 
-/**
- * Encodes and decodes an {@link Operation}. The {@code op} names are part of the wire format.
- */
+/** Encodes and decodes an {@link Operation}. The {@code op} names are part of the wire format. */
 final class OperationJson {
   private OperationJson() {}
 

@@ -3,23 +3,20 @@ package io.holdfast.net.extension;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.command.MessageId;
 
-/**
- * Formats and parses request numbers: {@code <client>/<sequence>/<settled below>}.
- */
+/** Formats and parses request numbers: {@code <client>/<sequence>/<settled below>}. */
 public final class RequestNumber {
   private RequestNumber() {}
 
-  /**
- * Formats a request number.
- */
+  /** Formats a request number. */
   public static String format(MessageId.Request request) {
     return request.client() + "/" + request.sequence() + "/" + request.settledBelow();
   }
 
   /**
- * Parses the output of {@link #format}.
- * @throws InvalidArgumentException if the text is malformed
- */
+   * Parses the output of {@link #format}.
+   *
+   * @throws InvalidArgumentException if the text is malformed
+   */
   public static MessageId.Request parse(String text) {
     int last = text.lastIndexOf('/');
     int first = text.lastIndexOf('/', last - 1);

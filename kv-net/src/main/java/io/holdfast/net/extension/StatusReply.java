@@ -6,6 +6,7 @@ import io.holdfast.net.json.JsonFields;
 
 /**
  * The reply to {@code STATUS}.
+ *
  * @param incarnation distinguishes the bucket from earlier buckets of the same name
  * @param lastRevision the highest revision assigned so far
  * @param traceFloor the revision below which a watch cannot resume and must resync
@@ -13,9 +14,7 @@ import io.holdfast.net.json.JsonFields;
  */
 public record StatusReply(
     long incarnation, long lastRevision, long traceFloor, long leaseNowMillis) {
-  /**
- * Encodes this reply as JSON.
- */
+  /** Encodes this reply as JSON. */
   public Bytes toReply() {
     return JsonBody.of(
         body ->
@@ -25,9 +24,7 @@ public record StatusReply(
                 .number("lease_now_ms", leaseNowMillis));
   }
 
-  /**
- * Decodes a successful reply.
- */
+  /** Decodes a successful reply. */
   public static StatusReply read(JsonFields fields) {
     return new StatusReply(
         fields.number("incarnation"),

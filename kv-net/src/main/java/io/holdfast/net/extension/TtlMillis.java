@@ -4,23 +4,20 @@ import io.holdfast.kv.Ttl;
 import io.holdfast.net.json.JsonFields;
 
 /**
- * Converts TTLs to and from milliseconds on the wire, where 0 means unset and -1 means never expire.
+ * Converts TTLs to and from milliseconds on the wire, where 0 means unset and -1 means never
+ * expire.
  */
 public final class TtlMillis {
   private static final long NANOS = 1_000_000;
 
   private TtlMillis() {}
 
-  /**
- * Converts a TTL to milliseconds, rounding up so that nothing expires early (guarantee G25).
- */
+  /** Converts a TTL to milliseconds, rounding up so that nothing expires early (guarantee G25). */
   public static long of(Ttl ttl) {
     return ttl.isFinite() ? (ttl.nanos() - 1) / NANOS + 1 : ttl.nanos();
   }
 
-  /**
- * Converts a wire value to a TTL.
- */
+  /** Converts a wire value to a TTL. */
   public static Ttl toTtl(long millis) {
     if (millis <= 0) {
       return new Ttl(millis);

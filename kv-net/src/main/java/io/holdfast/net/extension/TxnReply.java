@@ -4,22 +4,19 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 
-/**
- * The reply to {@code TXN}. Immutable.
- */
+/** The reply to {@code TXN}. Immutable. */
 public sealed interface TxnReply {
-  /**
- * Encodes this reply as JSON.
- */
+  /** Encodes this reply as JSON. */
   Bytes toReply();
 
   /**
- * The transaction was committed.
- * @param incarnation the bucket's incarnation
- * @param firstRevision the revision of the first operation; the others are consecutive
- * @param operations the number of operations
- * @param duplicate whether this is the saved result of an earlier request with the same number
- */
+   * The transaction was committed.
+   *
+   * @param incarnation the bucket's incarnation
+   * @param firstRevision the revision of the first operation; the others are consecutive
+   * @param operations the number of operations
+   * @param duplicate whether this is the saved result of an earlier request with the same number
+   */
   record Committed(long incarnation, long firstRevision, int operations, boolean duplicate)
       implements TxnReply {
     @Override
@@ -35,10 +32,11 @@ public sealed interface TxnReply {
   }
 
   /**
- * The transaction was rejected because a condition failed.
- * @param condition the zero-based index of the condition, or -1 if an owner lease has ended
- * @param actual the actual revision if the condition compared one, otherwise 0
- */
+   * The transaction was rejected because a condition failed.
+   *
+   * @param condition the zero-based index of the condition, or -1 if an owner lease has ended
+   * @param actual the actual revision if the condition compared one, otherwise 0
+   */
   record Refused(int condition, long actual) implements TxnReply {
     @Override
     public Bytes toReply() {
@@ -50,9 +48,7 @@ public sealed interface TxnReply {
     }
   }
 
-  /**
- * Decodes a reply that has no {@code error} field.
- */
+  /** Decodes a reply that has no {@code error} field. */
   static TxnReply read(JsonFields fields) {
     if (fields.flag("committed")) {
       return new Committed(

@@ -11,14 +11,13 @@ import java.util.List;
 
 /**
  * A {@code TXN} request.
+ *
  * @param transaction the conditions and operations
  * @param id the request number for deduplication, or {@link MessageId#NONE}
  * @param timeoutMillis how long after receipt the server may still apply it, or 0 for no limit
  */
 public record TxnRequest(Transaction transaction, MessageId id, long timeoutMillis) {
-  /**
- * Encodes this request as JSON.
- */
+  /** Encodes this request as JSON. */
   public Bytes toBody() {
     return JsonBody.of(
         body -> {
@@ -34,9 +33,7 @@ public record TxnRequest(Transaction transaction, MessageId id, long timeoutMill
         });
   }
 
-  /**
- * Decodes a request whose version has already been checked.
- */
+  /** Decodes a request whose version has already been checked. */
   public static TxnRequest read(JsonFields fields) {
     List<Condition> conditions =
         fields.objects("conditions").stream().map(ConditionJson::read).toList();

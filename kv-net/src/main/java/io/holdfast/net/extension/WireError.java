@@ -8,6 +8,7 @@ import java.util.Optional;
 
 /**
  * The {@code error} object of a reply, in JetStream's format.
+ *
  * @param code the HTTP-style status
  * @param errCode the stable number that clients match on
  * @param description a human-readable explanation
@@ -15,30 +16,22 @@ import java.util.Optional;
  * @param found the size that exceeded the limit, or -1 if none is reported
  */
 public record WireError(int code, int errCode, String description, long limit, long found) {
-  /**
- * Creates an error without limit details.
- */
+  /** Creates an error without limit details. */
   public WireError(int code, int errCode, String description) {
     this(code, errCode, description, -1, -1);
   }
 
-  /**
- * Creates an error with an extension error code.
- */
+  /** Creates an error with an extension error code. */
   public static WireError of(ErrorCode code, String description) {
     return new WireError(code.status(), code.number(), WireText.writable(description));
   }
 
-  /**
- * Returns a copy with limit details.
- */
+  /** Returns a copy with limit details. */
   WireError of(long allowed, long wanted) {
     return new WireError(code, errCode, description, allowed, wanted);
   }
 
-  /**
- * Encodes a JSON reply that contains only this error.
- */
+  /** Encodes a JSON reply that contains only this error. */
   public Bytes toReply() {
     return JsonBody.of(
         body ->
@@ -53,9 +46,7 @@ public record WireError(int code, int errCode, String description, long limit, l
                         .optionalNumber("found", found, -1)));
   }
 
-  /**
- * Returns the error in a reply, or empty if the request succeeded.
- */
+  /** Returns the error in a reply, or empty if the request succeeded. */
   public static Optional<WireError> in(JsonFields reply) {
     return reply
         .optionalObject("error")

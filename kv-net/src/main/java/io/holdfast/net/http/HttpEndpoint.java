@@ -1,6 +1,5 @@
 package io.holdfast.net.http;
 
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.holdfast.net.ListenAddress;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -11,6 +10,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,12 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A read-only HTTP server with bounded resources (guarantee G44). It accepts one {@code GET} or {@code HEAD} request per connection. It has its own thread, so large responses do not delay NATS clients. Thread-safe.
+ * A read-only HTTP server with bounded resources (guarantee G44). It accepts one {@code GET} or
+ * {@code HEAD} request per connection. It has its own thread, so large responses do not delay NATS
+ * clients. Thread-safe.
  */
 public final class HttpEndpoint implements AutoCloseable {
-  /**
- * The connection limit. Further connections receive status 503 and are closed.
- */
+  /** The connection limit. Further connections receive status 503 and are closed. */
   public static final int MAX_CONNECTIONS = 64;
 
   private static final Logger log = LoggerFactory.getLogger(HttpEndpoint.class);
@@ -43,14 +43,15 @@ public final class HttpEndpoint implements AutoCloseable {
   }
 
   /**
- * Starts the server.
- * @param host the address to bind; the caller decides whether a non-loopback address is allowed
- * @param port the port, or 0 for any free port
- * @param lifetime the time after which a connection is closed, even in mid-request
- * @param pages the handlers by path
- * @return the running server
- * @throws io.holdfast.kv.UnavailableException if the address cannot be bound
- */
+   * Starts the server.
+   *
+   * @param host the address to bind; the caller decides whether a non-loopback address is allowed
+   * @param port the port, or 0 for any free port
+   * @param lifetime the time after which a connection is closed, even in mid-request
+   * @param pages the handlers by path
+   * @return the running server
+   * @throws io.holdfast.kv.UnavailableException if the address cannot be bound
+   */
   public static HttpEndpoint start(
       InetAddress host, int port, Duration lifetime, Map<String, Page> pages) {
     ListenAddress address = listenAddress(host, port);
@@ -80,23 +81,17 @@ public final class HttpEndpoint implements AutoCloseable {
     return endpoint;
   }
 
-  /**
- * Returns the address that {@link #start} would bind.
- */
+  /** Returns the address that {@link #start} would bind. */
   public static ListenAddress listenAddress(InetAddress host, int port) {
     return new ListenAddress(" for HTTP", host.getHostAddress(), new InetSocketAddress(host, port));
   }
 
-  /**
- * Returns the bound address, including the actual port.
- */
+  /** Returns the bound address, including the actual port. */
   public InetSocketAddress address() {
     return (InetSocketAddress) listener.localAddress();
   }
 
-  /**
- * Stops the server and closes its connections within a few seconds. Idempotent.
- */
+  /** Stops the server and closes its connections within a few seconds. Idempotent. */
   @Override
   public void close() {
     listener.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
@@ -108,9 +103,7 @@ public final class HttpEndpoint implements AutoCloseable {
         .awaitUninterruptibly(2 * CLOSE_SECONDS, TimeUnit.SECONDS);
   }
 
-  /**
- * Sets up each connection and enforces the connection limit.
- */
+  /** Sets up each connection and enforces the connection limit. */
   private static final class Pipeline extends ChannelInitializer<Channel> {
     private final Map<String, Page> pages;
     private final long lifetimeMillis;
@@ -127,7 +120,12 @@ public final class HttpEndpoint implements AutoCloseable {
       channel.closeFuture().addListener(closed -> connections.decrementAndGet());
       channel
           .pipeline()
-          .addLast(new RequestHeadGuard()).addLast(new HttpServerCodec(RequestHeadGuard.MAX_BYTES, RequestHeadGuard.MAX_BYTES, RequestHeadGuard.MAX_BYTES))
+          .addLast(new RequestHeadGuard())
+          .addLast(
+              new HttpServerCodec(
+                  RequestHeadGuard.MAX_BYTES,
+                  RequestHeadGuard.MAX_BYTES,
+                  RequestHeadGuard.MAX_BYTES))
           .addLast(new PageHandler(pages, lifetimeMillis, tooMany));
     }
   }

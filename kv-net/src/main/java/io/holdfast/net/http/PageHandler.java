@@ -1,19 +1,17 @@
 package io.holdfast.net.http;
 
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Responds to one request and closes the connection. The connection's lifetime is limited, so a slow client cannot hold it open (guarantee G35). Runs on the event loop, except that a page may complete on another thread.
+ * Responds to one request and closes the connection. The connection's lifetime is limited, so a
+ * slow client cannot hold it open (guarantee G35). Runs on the event loop, except that a page may
+ * complete on another thread.
  */
 // Write futures can be ignored because a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -32,16 +32,19 @@ final class PageHandler extends SimpleChannelInboundHandler<Object> {
   private static final Logger log = LoggerFactory.getLogger(PageHandler.class);
   private static final Set<String> METHODS = Set.of("GET", "HEAD");
   private static final long LINGER_MILLIS = 500;
-  private static final int MAX_METHOD_LENGTH = 16; private static final Set<HttpVersion> VERSIONS = Set.of(HttpVersion.HTTP_1_0, HttpVersion.HTTP_1_1);
+  private static final int MAX_METHOD_LENGTH = 16;
+  private static final Set<HttpVersion> VERSIONS =
+      Set.of(HttpVersion.HTTP_1_0, HttpVersion.HTTP_1_1);
 
   private final Map<String, Page> pages;
   private final long lifetimeMillis;
   private final boolean tooMany;
 
   /**
- * Creates the handler of one connection.
- * @param tooMany whether to respond with 503 immediately
- */
+   * Creates the handler of one connection.
+   *
+   * @param tooMany whether to respond with 503 immediately
+   */
   PageHandler(Map<String, Page> pages, long lifetimeMillis, boolean tooMany) {
     this.pages = pages;
     this.lifetimeMillis = lifetimeMillis;
@@ -58,21 +61,43 @@ final class PageHandler extends SimpleChannelInboundHandler<Object> {
   }
 
   @Override
-  protected void channelRead0(ChannelHandlerContext ctx, Object message) { if (tooMany) { return; }
-if (message instanceof Answer rejection) { send(ctx, rejection); } else if (message instanceof HttpRequest request) {
-String path = new QueryStringDecoder(request.uri()).rawPath();
-answer(request, path).whenComplete((answer, failure) -> send(ctx, settled(path, answer, failure))); } }
+  protected void channelRead0(ChannelHandlerContext ctx, Object message) {
+    if (tooMany) {
+      return;
+    }
+    if (message instanceof Answer rejection) {
+      send(ctx, rejection);
+    } else if (message instanceof HttpRequest request) {
+      String path = new QueryStringDecoder(request.uri()).rawPath();
+      answer(request, path)
+          .whenComplete((answer, failure) -> send(ctx, responseOrError(path, answer, failure)));
+    }
+  }
 
-private static boolean hasBody(HttpRequest request) { return request.headers().contains(HttpHeaderNames.TRANSFER_ENCODING) || !request.headers().getAll(HttpHeaderNames.CONTENT_LENGTH).stream().allMatch("0"::equals); }
+  private static boolean hasBody(HttpRequest request) {
+    return request.headers().contains(HttpHeaderNames.TRANSFER_ENCODING)
+        || !request.headers().getAll(HttpHeaderNames.CONTENT_LENGTH).stream().allMatch("0"::equals);
+  }
 
-private static boolean isWellFormed(HttpRequest request) { return request.decoderResult().isSuccess() && VERSIONS.contains(request.protocolVersion()) && request.method().name().length() <= MAX_METHOD_LENGTH && request.uri().startsWith("/"); }
+  private static boolean isWellFormed(HttpRequest request) {
+    return request.decoderResult().isSuccess()
+        && VERSIONS.contains(request.protocolVersion())
+        && request.method().name().length() <= MAX_METHOD_LENGTH
+        && request.uri().startsWith("/");
+  }
 
-private CompletionStage<Answer> answer(HttpRequest request, String path) {
-if (hasBody(request)) { return CompletableFuture.completedFuture(Answer.text(413, "request bodies are not supported")); }
-if (!isWellFormed(request)) { return CompletableFuture.completedFuture(Answer.text(400, "malformed request: expected 'GET /path HTTP/1.1' and valid headers")); }
-Page page = pages.get(path); if (!METHODS.contains(request.method().name())) {
+  private CompletionStage<Answer> answer(HttpRequest request, String path) {
+    if (hasBody(request)) {
       return CompletableFuture.completedFuture(
-          Answer.text(405, "only GET and HEAD are supported"));
+          Answer.text(413, "request bodies are not supported"));
+    }
+    if (!isWellFormed(request)) {
+      return CompletableFuture.completedFuture(
+          Answer.text(400, "malformed request: expected 'GET /path HTTP/1.1' and valid headers"));
+    }
+    Page page = pages.get(path);
+    if (!METHODS.contains(request.method().name())) {
+      return CompletableFuture.completedFuture(Answer.text(405, "only GET and HEAD are supported"));
     }
     if (page == null) {
       return CompletableFuture.completedFuture(
@@ -85,7 +110,7 @@ Page page = pages.get(path); if (!METHODS.contains(request.method().name())) {
     }
   }
 
-  private static Answer settled(
+  private static Answer responseOrError(
       String path, @Nullable Answer answer, @Nullable Throwable failure) {
     if (answer != null) {
       return answer;
@@ -95,15 +120,29 @@ Page page = pages.get(path); if (!METHODS.contains(request.method().name())) {
   }
 
   /** Sends the response. The codec omits the body for a {@code HEAD} request. */
-private static void send(ChannelHandlerContext ctx, Answer answer) {
-var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()), Unpooled.wrappedBuffer(answer.body().toArray()));
-response.headers().set("Content-Type", answer.contentType()).setInt("Content-Length", answer.body().length()).set("Cache-Control", "no-store").set("X-Content-Type-Options", "nosniff").set("Connection", "close");
-if (answer.status() == 405) { response.headers().set("Allow", "GET, HEAD"); } ctx.writeAndFlush(response).addListener(sent -> linger(ctx.channel()));
+  private static void send(ChannelHandlerContext ctx, Answer answer) {
+    var response =
+        new DefaultFullHttpResponse(
+            HttpVersion.HTTP_1_1,
+            HttpResponseStatus.valueOf(answer.status()),
+            Unpooled.wrappedBuffer(answer.body().toArray()));
+    response
+        .headers()
+        .set("Content-Type", answer.contentType())
+        .setInt("Content-Length", answer.body().length())
+        .set("Cache-Control", "no-store")
+        .set("X-Content-Type-Options", "nosniff")
+        .set("Connection", "close");
+    if (answer.status() == 405) {
+      response.headers().set("Allow", "GET, HEAD");
+    }
+    ctx.writeAndFlush(response).addListener(sent -> linger(ctx.channel()));
   }
 
   /**
- * Closes the output first. A full close with unread input sends a TCP reset, which can discard the response.
- */
+   * Closes the output first. A full close with unread input sends a TCP reset, which can discard
+   * the response.
+   */
   private static void linger(Channel channel) {
     if (channel instanceof DuplexChannel duplex && channel.isActive()) {
       duplex.shutdownOutput();

@@ -1,6 +1,4 @@
-/**
- * The read-only HTTP server for health checks, status and metrics.
- */
+/** The read-only HTTP server for health checks, status and metrics. */
 @Internal
 @NullMarked
 package io.holdfast.net.http;

@@ -4,6 +4,28 @@ import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.connection.RequestService;
 import io.holdfast.net.connection.Router;
+import io.holdfast.net.jetstream.internal.consumer.ConsumerApi;
+import io.holdfast.net.jetstream.internal.consumer.ConsumerCheckpointer;
+import io.holdfast.net.jetstream.internal.consumer.ConsumerFile;
+import io.holdfast.net.jetstream.internal.consumer.ConsumerRecovery;
+import io.holdfast.net.jetstream.internal.consumer.ConsumerRegistry;
+import io.holdfast.net.jetstream.internal.consumer.ControlService;
+import io.holdfast.net.jetstream.internal.consumer.PullService;
+import io.holdfast.net.jetstream.internal.get.DirectBatches;
+import io.holdfast.net.jetstream.internal.get.DirectGet;
+import io.holdfast.net.jetstream.internal.get.MessageApi;
+import io.holdfast.net.jetstream.internal.get.MultiLastReader;
+import io.holdfast.net.jetstream.internal.publish.AtomicBatches;
+import io.holdfast.net.jetstream.internal.publish.PublishService;
+import io.holdfast.net.jetstream.internal.publish.Republisher;
+import io.holdfast.net.jetstream.internal.publish.StagedBatches;
+import io.holdfast.net.jetstream.internal.stream.AccountApi;
+import io.holdfast.net.jetstream.internal.stream.SourceManager;
+import io.holdfast.net.jetstream.internal.stream.StreamApi;
+import io.holdfast.net.jetstream.internal.wire.ApiCounts;
+import io.holdfast.net.jetstream.internal.wire.ApiService;
+import io.holdfast.net.jetstream.internal.wire.DomainService;
+import io.holdfast.net.jetstream.internal.wire.StoreReads;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.nio.file.Path;
@@ -16,40 +38,39 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Creates and owns the JetStream services and consumers for one store. Thread-safe.
- */
+/** Creates and owns the JetStream services and consumers for one store. Thread-safe. */
 public final class JetStream implements AutoCloseable {
   private static final int MAX_WAITING_SCANS = 64;
   private static final long IDLE_SECONDS = 30;
 
   private final List<RequestService> services;
-  private final Consumers consumers;
-  private final @Nullable ConsumerMemory memory;
+  private final ConsumerRegistry consumers;
+  private final @Nullable ConsumerCheckpointer checkpointer;
   private final ThreadPoolExecutor scans;
   private final ThreadPoolExecutor listings;
-  private final Runnable endFollowing;
+  private final Runnable stopListeners;
 
   private JetStream(
       List<RequestService> services,
-      Consumers consumers,
-      @Nullable ConsumerMemory memory,
+      ConsumerRegistry consumers,
+      @Nullable ConsumerCheckpointer checkpointer,
       ThreadPoolExecutor scans,
       ThreadPoolExecutor listings,
-      Runnable endFollowing) {
+      Runnable stopListeners) {
     this.services = services;
     this.consumers = consumers;
-    this.memory = memory;
+    this.checkpointer = checkpointer;
     this.scans = scans;
     this.listings = listings;
-    this.endFollowing = endFollowing;
+    this.stopListeners = stopListeners;
   }
 
   /**
- * Starts JetStream. Consumers run on {@code loops} and deliver through {@code router}.
- * @param maxReplicas the highest replica count that a bucket may request
- * @param consumerFile the file that persists consumers, or null for none
- */
+   * Starts JetStream. Consumers run on {@code loops} and deliver through {@code router}.
+   *
+   * @param maxReplicas the highest replica count that a bucket may request
+   * @param consumerFile the file that persists consumers, or null for none
+   */
   public static JetStream start(
       LocalStore store,
       Router router,
@@ -66,9 +87,9 @@ public final class JetStream implements AutoCloseable {
       EventLoopGroup loops,
       IntSupplier maxReplicas,
       @Nullable Path consumerFile) {
-    ConsumerMemory memory =
-        consumerFile == null ? null : new ConsumerMemory(new ConsumerFile(consumerFile));
-    var consumers = new Consumers(memory);
+    ConsumerCheckpointer checkpointer =
+        consumerFile == null ? null : new ConsumerCheckpointer(new ConsumerFile(consumerFile));
+    var consumers = new ConsumerRegistry(checkpointer);
     router.addListener(consumers);
     var reads = new StoreReads(store, loops);
     // Full bucket scans run here, one at a time, to keep them off the event loops.
@@ -88,12 +109,12 @@ public final class JetStream implements AutoCloseable {
             new ThreadPoolExecutor.DiscardPolicy());
     listings.setRemoveOnCancelPolicy(true);
     listings.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    var sourcing = new Sourcing(store, loops.next());
+    var sourcing = new SourceManager(store, loops.next());
     sourcing.start();
     var streams = new StreamApi(store, reads, consumers, sourcing, scans, maxReplicas);
     var messages = new MessageApi(store, reads);
     var consumerApi =
-        new ConsumerApi(reads, consumers, router, () -> home(loops), listings, maxReplicas);
+        new ConsumerApi(reads, consumers, router, () -> selectLoop(loops), listings, maxReplicas);
     var counts = new ApiCounts();
     var account = new AccountApi(reads, consumers, counts);
     var api =
@@ -118,7 +139,8 @@ public final class JetStream implements AutoCloseable {
         List.of(
             new PublishService(
                 store, new AtomicBatches(store, new StagedBatches(store::leaseNow, loops))),
-            new DirectGet(reads, new DirectBatches(new NewestOfMany(store, scans), router, scans)),
+            new DirectGet(
+                reads, new DirectBatches(new MultiLastReader(store, scans), router, scans)),
             new PullService(consumers),
             new ControlService(consumers),
             api);
@@ -126,16 +148,16 @@ public final class JetStream implements AutoCloseable {
     all.add(new DomainService(services));
     var republisher = new Republisher(router);
     store.view().addListener(republisher);
-    if (memory != null) {
+    if (checkpointer != null) {
       var unused =
-          new ConsumerRecall(reads, consumers, router, () -> home(loops))
-              .serve(memory.recall())
-              .thenRun(() -> memory.recalled(consumers::all));
+          new ConsumerRecovery(reads, consumers, router, () -> selectLoop(loops))
+              .restore(checkpointer.load())
+              .thenRun(() -> checkpointer.recoveryCompleted(consumers::all));
     }
     return new JetStream(
         List.copyOf(all),
         consumers,
-        memory,
+        checkpointer,
         scans,
         listings,
         () -> {
@@ -144,38 +166,33 @@ public final class JetStream implements AutoCloseable {
         });
   }
 
-  /**
- * Returns the services in the order in which they must be registered.
- */
+  /** Returns the services in the order in which they must be registered. */
   public List<RequestService> services() {
     return services;
   }
 
-  /**
- * Returns the number of consumers.
- */
+  /** Returns the number of consumers. */
   public int consumers() {
     return consumers.count();
   }
 
-  /**
- * Saves and closes all consumers, and stops republishing and sourcing. Idempotent.
- */
+  /** Saves and closes all consumers, and stops republishing and sourcing. Idempotent. */
   @Override
   public void close() {
-    endFollowing.run();
-    if (memory != null) {
-      memory.close(consumers.all());
+    stopListeners.run();
+    if (checkpointer != null) {
+      checkpointer.close(consumers.all());
     }
-    consumers.endAll();
+    consumers.closeAll();
     scans.shutdownNow();
     listings.shutdown();
   }
 
   /**
- * Prefers the current event loop. A client usually receives on the connection that created the consumer, so deliveries need no thread switch.
- */
-  private static EventExecutor home(EventLoopGroup loops) {
+   * Prefers the current event loop. A client usually receives on the connection that created the
+   * consumer, so deliveries need no thread switch.
+   */
+  private static EventExecutor selectLoop(EventLoopGroup loops) {
     for (EventExecutor loop : loops) {
       if (loop.inEventLoop()) {
         return loop;
@@ -183,5 +200,4 @@ public final class JetStream implements AutoCloseable {
     }
     return loops.next();
   }
-
 }

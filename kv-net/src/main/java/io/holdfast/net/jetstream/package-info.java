@@ -1,6 +1,4 @@
-/**
- * The subset of the JetStream API that key/value clients need, served from a local store.
- */
+/** The subset of the JetStream API that key/value clients need, served from a local store. */
 @Internal
 @NullMarked
 package io.holdfast.net.jetstream;

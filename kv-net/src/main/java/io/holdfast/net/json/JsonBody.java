@@ -12,7 +12,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Writes a JSON object with its fields in call order. The {@code optional…} methods omit default values. Not thread-safe.
+ * Writes a JSON object with its fields in call order. The {@code optional…} methods omit default
+ * values. Not thread-safe.
  */
 public final class JsonBody {
   static final JsonFactory FACTORY = new JsonFactory();
@@ -23,9 +24,7 @@ public final class JsonBody {
     this.out = out;
   }
 
-  /**
- * Returns the object written by {@code content}, encoded as UTF-8.
- */
+  /** Returns the object written by {@code content}, encoded as UTF-8. */
   public static Bytes of(Consumer<JsonBody> content) {
     var sink = new ByteArrayOutputStream(256);
     try (JsonGenerator generator = FACTORY.createGenerator(sink)) {
@@ -38,58 +37,42 @@ public final class JsonBody {
     return Bytes.wrap(sink.toByteArray());
   }
 
-  /**
- * Writes a string field.
- */
+  /** Writes a string field. */
   public JsonBody text(String name, String value) {
     return write(() -> out.writeStringField(name, value));
   }
 
-  /**
- * Writes a string field unless it is empty.
- */
+  /** Writes a string field unless it is empty. */
   public JsonBody optionalText(String name, String value) {
     return value.isEmpty() ? this : text(name, value);
   }
 
-  /**
- * Writes an integer field.
- */
+  /** Writes an integer field. */
   public JsonBody number(String name, long value) {
     return write(() -> out.writeNumberField(name, value));
   }
 
-  /**
- * Writes an integer field unless it equals {@code unless}.
- */
+  /** Writes an integer field unless it equals {@code unless}. */
   public JsonBody optionalNumber(String name, long value, long unless) {
     return value == unless ? this : number(name, value);
   }
 
-  /**
- * Writes a boolean field.
- */
+  /** Writes a boolean field. */
   public JsonBody flag(String name, boolean value) {
     return write(() -> out.writeBooleanField(name, value));
   }
 
-  /**
- * Writes a boolean field if it is true.
- */
+  /** Writes a boolean field if it is true. */
   public JsonBody optionalFlag(String name, boolean value) {
     return value ? flag(name, true) : this;
   }
 
-  /**
- * Writes a base64 field unless it is empty.
- */
+  /** Writes a base64 field unless it is empty. */
   public JsonBody optionalBytes(String name, Bytes value) {
     return value.isEmpty() ? this : text(name, Base64.getEncoder().encodeToString(value.toArray()));
   }
 
-  /**
- * Writes an array of strings.
- */
+  /** Writes an array of strings. */
   public JsonBody texts(String name, List<String> values) {
     return write(
         () -> {
@@ -101,9 +84,7 @@ public final class JsonBody {
         });
   }
 
-  /**
- * Writes a nested object.
- */
+  /** Writes a nested object. */
   public JsonBody object(String name, Consumer<JsonBody> content) {
     return write(
         () -> {
@@ -113,9 +94,7 @@ public final class JsonBody {
         });
   }
 
-  /**
- * Writes an array with one object per item.
- */
+  /** Writes an array with one object per item. */
   public <T> JsonBody objects(String name, Iterable<T> items, BiConsumer<JsonBody, T> content) {
     return write(
         () -> {

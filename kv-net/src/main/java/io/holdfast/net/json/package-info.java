@@ -1,6 +1,4 @@
-/**
- * Reading and writing of JSON message bodies.
- */
+/** Reading and writing of JSON message bodies. */
 @Internal
 @NullMarked
 package io.holdfast.net.json;

@@ -3,42 +3,29 @@ package io.holdfast.net.protocol;
 import io.holdfast.kv.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An immutable frame received from a client. Only its syntax has been validated.
- */
+/** An immutable frame received from a client. Only its syntax has been validated. */
 public sealed interface ClientFrame {
-  /**
- * A {@code CONNECT} frame with its unparsed JSON.
- */
+  /** A {@code CONNECT} frame with its unparsed JSON. */
   record Connect(Bytes json) implements ClientFrame {}
 
-  /**
- * A {@code PING} frame.
- */
+  /** A {@code PING} frame. */
   record Ping() implements ClientFrame {}
 
-  /**
- * A {@code PONG} frame.
- */
+  /** A {@code PONG} frame. */
   record Pong() implements ClientFrame {}
 
-  /**
- * A {@code SUB} frame. {@code queue} is the queue group, or null.
- */
+  /** A {@code SUB} frame. {@code queue} is the queue group, or null. */
   record Subscribe(String pattern, @Nullable String queue, String sid) implements ClientFrame {}
 
-  /**
- * An {@code UNSUB} frame, effective after {@code max} total deliveries, or immediately if 0.
- */
+  /** An {@code UNSUB} frame, effective after {@code max} total deliveries, or immediately if 0. */
   record Unsubscribe(String sid, long max) implements ClientFrame {}
 
-  /**
- * A {@code PUB} frame, or {@code HPUB} if {@code announcedHeaders}, even with no headers.
- */
+  /** A {@code PUB} frame, or {@code HPUB} if {@code announcedHeaders}, even with no headers. */
   record Publish(Message message, boolean announcedHeaders) implements ClientFrame {}
 
   /**
- * A protocol violation, after which input is discarded. {@code text} is the error to send, or null to close silently.
- */
+   * A protocol violation, after which input is discarded. {@code text} is the error to send, or
+   * null to close silently.
+   */
   record Violation(@Nullable String text) implements ClientFrame {}
 }

@@ -8,9 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The part of a control line between the verb and the line terminator. Immutable.
- */
+/** The part of a control line between the verb and the line terminator. Immutable. */
 final class ControlLine {
   private final byte[] line;
 
@@ -24,9 +22,7 @@ final class ControlLine {
     return b == ' ' || b == '\t';
   }
 
-  /**
- * Returns the whole text without surrounding whitespace.
- */
+  /** Returns the whole text without surrounding whitespace. */
   Bytes rest() {
     int from = 0;
     int to = line.length;
@@ -42,9 +38,11 @@ final class ControlLine {
   }
 
   /**
- * Splits the text at spaces and tabs.
- * @throws ProtocolViolation if the argument count is out of range, or an argument has a control character or invalid UTF-8
- */
+   * Splits the text at spaces and tabs.
+   *
+   * @throws ProtocolViolation if the argument count is out of range, or an argument has a control
+   *     character or invalid UTF-8
+   */
   List<String> arguments(int min, int max) throws ProtocolViolation {
     var arguments = new ArrayList<String>(max);
     int at = 0;
@@ -89,9 +87,7 @@ final class ControlLine {
     }
   }
 
-  /**
- * Parses a decimal size, clamped to {@link Integer#MAX_VALUE}, which exceeds every limit.
- */
+  /** Parses a decimal size, clamped to {@link Integer#MAX_VALUE}, which exceeds every limit. */
   static int size(String digits) throws ProtocolViolation {
     long value = 0;
     for (int i = 0; i < digits.length(); i++) {

@@ -3,22 +3,20 @@ package io.holdfast.net.protocol;
 import java.util.Set;
 
 /**
- * Handles subjects from clients configured with a JetStream domain or API prefix. {@code $JS.<domain>.API.<rest>} means {@code $JS.API.<rest>}, and {@code $JS.<domain>.API.$KV.<rest>} means {@code $KV.<rest>}.
+ * Handles subjects from clients configured with a JetStream domain or API prefix. {@code
+ * $JS.<domain>.API.<rest>} means {@code $JS.API.<rest>}, and {@code $JS.<domain>.API.$KV.<rest>}
+ * means {@code $KV.<rest>}.
  */
 public final class DomainSubject {
   private static final String ROOT = "$JS.";
   private static final String API = "API.";
 
-  /**
- * Tokens after {@code $JS.} that are not domain names.
- */
+  /** Tokens after {@code $JS.} that are not domain names. */
   private static final Set<String> RESERVED = Set.of("API", "ACK", "FC", "EVENT");
 
   private DomainSubject() {}
 
-  /**
- * Returns the subject with its domain removed, if it has one.
- */
+  /** Returns the subject with its domain removed, if it has one. */
   public static String withoutDomain(String subject) {
     if (!subject.startsWith(ROOT)) {
       return subject;

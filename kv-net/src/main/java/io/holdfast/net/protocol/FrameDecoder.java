@@ -8,7 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes one connection's input into {@link ClientFrame}s. Confined to its event loop. <p>Frame contents are copied to the heap once, because most are kept by the store. The decoder buffers at most one control line and one payload within the {@link FrameLimits}, and allocates only for bytes that have arrived. All input after a violation is discarded.
+ * Decodes one connection's input into {@link ClientFrame}s. Confined to its event loop.
+ *
+ * <p>Frame contents are copied to the heap once, because most are kept by the store. The decoder
+ * buffers at most one control line and one payload within the {@link FrameLimits}, and allocates
+ * only for bytes that have arrived. All input after a violation is discarded.
  */
 public final class FrameDecoder extends ByteToMessageDecoder {
   private enum State {
@@ -17,21 +21,17 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     CLOSED
   }
 
-  /**
- * The control line of a {@code PUB} or {@code HPUB} whose payload has not arrived yet.
- */
-  private record Announced(
+  /** The control line of a {@code PUB} or {@code HPUB} whose payload has not arrived yet. */
+  private record PublishHead(
       String subject, @Nullable String replyTo, int headerBytes, int totalBytes, boolean headers) {}
 
   private final FrameLimits limits;
 
   private State state = State.CONTROL_LINE;
   private int maxPayload;
-  private @Nullable Announced announced;
+  private @Nullable PublishHead pendingPublish;
 
-  /**
- * Creates a decoder that enforces {@code limits}.
- */
+  /** Creates a decoder that enforces {@code limits}. */
   public FrameDecoder(FrameLimits limits) {
     this.limits = limits;
     this.maxPayload = Math.min(limits.maxPayload(), limits.maxPayloadBeforeConnect());
@@ -46,7 +46,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
       }
     } catch (ProtocolViolation violation) {
       state = State.CLOSED;
-      announced = null;
+      pendingPublish = null;
       in.skipBytes(in.readableBytes());
       out.add(new ClientFrame.Violation(violation.text()));
     }
@@ -123,7 +123,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
       }
       case PUB -> {
         List<String> args = line.arguments(2, 3);
-        announce(
+        expectPayload(
             args.get(0),
             args.size() == 3 ? args.get(1) : null,
             0,
@@ -135,13 +135,14 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         List<String> args = line.arguments(3, 4);
         int last = args.size() - 1;
         int headerBytes = ControlLine.size(args.get(last - 1));
-        announce(args.get(0), last == 3 ? args.get(1) : null, headerBytes, args.get(last), true);
+        expectPayload(
+            args.get(0), last == 3 ? args.get(1) : null, headerBytes, args.get(last), true);
         yield null;
       }
     };
   }
 
-  private void announce(
+  private void expectPayload(
       String subject, @Nullable String replyTo, int headerBytes, String size, boolean headers)
       throws ProtocolViolation {
     int totalBytes = ControlLine.size(size);
@@ -151,12 +152,12 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     if (headerBytes > totalBytes) {
       throw ProtocolViolation.silent();
     }
-    announced = new Announced(subject, replyTo, headerBytes, totalBytes, headers);
+    pendingPublish = new PublishHead(subject, replyTo, headerBytes, totalBytes, headers);
     state = State.PAYLOAD;
   }
 
   private @Nullable ClientFrame payload(ByteBuf in) throws ProtocolViolation {
-    Announced head = announced;
+    PublishHead head = pendingPublish;
     if (head == null || in.readableBytes() < head.totalBytes() + 2) {
       return null;
     }
@@ -167,7 +168,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     Bytes headers = bytes(in, head.headerBytes());
     Bytes body = bytes(in, head.totalBytes() - head.headerBytes());
     in.skipBytes(2);
-    announced = null;
+    pendingPublish = null;
     state = State.CONTROL_LINE;
     return new ClientFrame.Publish(
         new Message(head.subject(), head.replyTo(), headers, body), head.headers());

@@ -10,7 +10,11 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes {@link ServerFrame}s for one connection. Confined to its event loop. <p>Frames are collected in one buffer until a flush or until it reaches 64 KiB, so many small frames cost one write. A frame's promise succeeds as soon as it is buffered. To wait until it is sent, write an empty buffer after it and use that promise.
+ * Encodes {@link ServerFrame}s for one connection. Confined to its event loop.
+ *
+ * <p>Frames are collected in one buffer until a flush or until it reaches 64 KiB, so many small
+ * frames cost one write. A frame's promise succeeds as soon as it is buffered. To wait until it is
+ * sent, write an empty buffer after it and use that promise.
  */
 // Write futures can be ignored because a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -31,7 +35,7 @@ public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext ctx, Object msg, ChannelPromise promise) {
     if (!(msg instanceof ServerFrame frame)) {
-      passOn(ctx);
+      writeBatch(ctx);
       ctx.write(msg, promise);
       return;
     }
@@ -42,7 +46,7 @@ public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
     }
     append(frame, buffer);
     if (buffer.readableBytes() >= BATCH_BYTES) {
-      passOn(ctx);
+      writeBatch(ctx);
     }
     if (!promise.isVoid()) {
       promise.trySuccess();
@@ -51,7 +55,7 @@ public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
 
   @Override
   public void flush(ChannelHandlerContext ctx) {
-    passOn(ctx);
+    writeBatch(ctx);
     ctx.flush();
   }
 
@@ -63,7 +67,7 @@ public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
     }
   }
 
-  private void passOn(ChannelHandlerContext ctx) {
+  private void writeBatch(ChannelHandlerContext ctx) {
     ByteBuf full = batch;
     if (full != null) {
       batch = null;

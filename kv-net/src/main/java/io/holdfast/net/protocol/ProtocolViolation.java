@@ -2,9 +2,7 @@ package io.holdfast.net.protocol;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Aborts decoding. Carries the {@code -ERR} text for the client, or null to close silently.
- */
+/** Aborts decoding. Carries the {@code -ERR} text for the client, or null to close silently. */
 final class ProtocolViolation extends Exception {
   private static final long serialVersionUID = 1;
 
@@ -19,9 +17,7 @@ final class ProtocolViolation extends Exception {
     this.text = text;
   }
 
-  /**
- * Creates the violation for malformed arguments, for which nats-server sends no error.
- */
+  /** Creates the violation for malformed arguments, for which nats-server sends no error. */
   static ProtocolViolation silent() {
     return new ProtocolViolation(null);
   }

@@ -2,37 +2,25 @@ package io.holdfast.net.protocol;
 
 import io.holdfast.kv.Bytes;
 
-/**
- * An immutable frame sent to a client.
- */
+/** An immutable frame sent to a client. */
 public sealed interface ServerFrame {
-  /**
- * An {@code INFO} frame, sent on connect and when the server's state changes.
- */
+  /** An {@code INFO} frame, sent on connect and when the server's state changes. */
   record Info(Bytes json) implements ServerFrame {}
 
   /**
- * A {@code MSG} frame for subscription {@code sid}, or {@code HMSG} if the message has headers.
- */
+   * A {@code MSG} frame for subscription {@code sid}, or {@code HMSG} if the message has headers.
+   */
   record Deliver(String sid, Message message) implements ServerFrame {}
 
-  /**
- * A {@code +OK} frame, sent in verbose mode.
- */
+  /** A {@code +OK} frame, sent in verbose mode. */
   record Ok() implements ServerFrame {}
 
-  /**
- * An {@code -ERR '<text>'} frame.
- */
+  /** An {@code -ERR '<text>'} frame. */
   record Failure(String text) implements ServerFrame {}
 
-  /**
- * A {@code PING} frame.
- */
+  /** A {@code PING} frame. */
   record Ping() implements ServerFrame {}
 
-  /**
- * A {@code PONG} frame.
- */
+  /** A {@code PONG} frame. */
   record Pong() implements ServerFrame {}
 }

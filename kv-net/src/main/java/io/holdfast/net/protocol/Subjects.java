@@ -1,22 +1,23 @@
 package io.holdfast.net.protocol;
 
 import io.holdfast.kv.internal.Wildcards;
+
 /**
- * Validates and matches NATS subjects. Tokens are separated by dots. In a pattern, {@code *} matches one token and a final {@code >} matches one or more.
+ * Validates and matches NATS subjects. Tokens are separated by dots. In a pattern, {@code *}
+ * matches one token and a final {@code >} matches one or more.
  */
 public final class Subjects {
   private Subjects() {}
 
   /**
- * Returns whether a pattern is valid: no empty token, no whitespace, and {@code >} only at the end.
- */
+   * Returns whether a pattern is valid: no empty token, no whitespace, and {@code >} only at the
+   * end.
+   */
   public static boolean isPattern(String pattern) {
     return check(pattern, true);
   }
 
-  /**
- * Returns whether a subject is valid and has no wildcards.
- */
+  /** Returns whether a subject is valid and has no wildcards. */
   public static boolean isLiteral(String subject) {
     return check(subject, false);
   }
@@ -46,25 +47,18 @@ public final class Subjects {
     return true;
   }
 
-  /**
- * Returns whether the literal {@code subject} matches {@code pattern}.
- */
+  /** Returns whether the literal {@code subject} matches {@code pattern}. */
   public static boolean matches(String pattern, String subject) {
-return Wildcards.matches(pattern, subject);
+    return Wildcards.matches(pattern, subject);
   }
 
-  /**
- * Returns whether any subject matches both patterns.
- */
+  /** Returns whether any subject matches both patterns. */
   public static boolean overlap(String left, String right) {
-return Wildcards.overlap(left, right);
+    return Wildcards.overlap(left, right);
   }
 
-  /**
- * Returns whether {@code wider} matches every subject that {@code narrower} matches.
- */
+  /** Returns whether {@code wider} matches every subject that {@code narrower} matches. */
   public static boolean covers(String wider, String narrower) {
-return Wildcards.covers(wider, narrower);
+    return Wildcards.covers(wider, narrower);
   }
-
 }

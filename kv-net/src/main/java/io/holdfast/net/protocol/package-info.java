@@ -1,6 +1,4 @@
-/**
- * The syntax of the NATS client protocol: frames, their codecs, and subjects.
- */
+/** The syntax of the NATS client protocol: frames, their codecs, and subjects. */
 @Internal
 @NullMarked
 package io.holdfast.net.protocol;

@@ -16,39 +16,50 @@ import io.holdfast.net.extension.Version;
 import io.holdfast.net.extension.WireError;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
-import io.holdfast.net.remote.Call.Effect;
-import io.holdfast.net.remote.Call.Lane;
-import io.holdfast.net.remote.Link.Outgoing;
+import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
+import io.holdfast.net.remote.internal.connection.Transport;
+import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
+import io.holdfast.net.remote.internal.request.ApiFutures;
+import io.holdfast.net.remote.internal.request.Call;
+import io.holdfast.net.remote.internal.request.Call.Effect;
+import io.holdfast.net.remote.internal.request.Call.Lane;
+import io.holdfast.net.remote.internal.request.Reply;
+import io.holdfast.net.remote.internal.request.Requester;
+import io.holdfast.net.remote.internal.request.WireErrors;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Administers a Holdfast cluster over a dedicated connection. Thread-safe. <p>A change whose reply is lost is not retried. It fails with {@link IndeterminateException}; call {@link #status} to see whether it was applied.
+ * Administers a Holdfast cluster over a dedicated connection. Thread-safe.
+ *
+ * <p>A change whose reply is lost is not retried. It fails with {@link IndeterminateException};
+ * call {@link #status} to see whether it was applied.
  */
 public final class RemoteCluster implements ClusterControl, AutoCloseable {
-  private final Link link;
+  private final Transport transport;
   private final Requester requester;
 
-  private RemoteCluster(Link link, Requester requester) {
-    this.link = link;
+  private RemoteCluster(Transport transport, Requester requester) {
+    this.transport = transport;
     this.requester = requester;
   }
 
   /**
- * Connects to a cluster node, waiting up to the connect timeout for each server.
- * @param options the servers and connection settings
- * @param scheduler runs callbacks and timeouts; the caller must close it
- * @return the connected client
- * @throws io.holdfast.kv.UnavailableException if no server is reachable
- * @throws io.holdfast.kv.UnauthorisedException if the credentials are rejected
- * @throws InterruptedException if interrupted; no connection is left open
- */
+   * Connects to a cluster node, waiting up to the connect timeout for each server.
+   *
+   * @param options the servers and connection settings
+   * @param scheduler runs callbacks and timeouts; the caller must close it
+   * @return the connected client
+   * @throws io.holdfast.kv.UnavailableException if no server is reachable
+   * @throws io.holdfast.kv.UnauthorisedException if the credentials are rejected
+   * @throws InterruptedException if interrupted; no connection is left open
+   */
   public static RemoteCluster connect(RemoteOptions options, Scheduler scheduler)
       throws InterruptedException {
-    Link link = LastingLink.connect(options.connectionSettings());
-    var requester = new Requester(link, scheduler, options, options.listener());
-    link.listen(requester);
-    return new RemoteCluster(link, requester);
+    Transport transport = ReconnectingTransport.connect(options.connectionSettings());
+    var requester = new Requester(transport, scheduler, options, options.listener());
+    transport.addListener(requester);
+    return new RemoteCluster(transport, requester);
   }
 
   @Override
@@ -81,14 +92,14 @@ public final class RemoteCluster implements ClusterControl, AutoCloseable {
     return change(ClusterVerb.HEAL, name, "heal").thenApply(ClusterReply::token);
   }
 
-  private CompletableFuture<JsonFields> change(ClusterVerb verb, String name, String what) {
-    return change(verb, what + " node '" + name + "'", fields -> fields.text("node", name));
+  private CompletableFuture<JsonFields> change(ClusterVerb verb, String name, String description) {
+    return change(verb, description + " node '" + name + "'", fields -> fields.text("node", name));
   }
 
   private CompletableFuture<JsonFields> change(
-      ClusterVerb verb, String what, Consumer<JsonBody> content) {
+      ClusterVerb verb, String description, Consumer<JsonBody> content) {
     var message = new Outgoing(verb.subject(), body(content));
-    return make(new Call(what, Lane.NORMAL, Effect.ONCE, left -> message));
+    return make(new Call(description, Lane.NORMAL, Effect.ONCE, left -> message));
   }
 
   private static Bytes body(Consumer<JsonBody> content) {
@@ -100,11 +111,12 @@ public final class RemoteCluster implements ClusterControl, AutoCloseable {
   }
 
   private CompletableFuture<JsonFields> make(Call call) {
-    return Edge.of(requester.make(call).thenApply(RemoteCluster::result)).toCompletableFuture();
+    return ApiFutures.of(requester.send(call).thenApply(RemoteCluster::result))
+        .toCompletableFuture();
   }
 
   private static JsonFields result(Reply reply) {
-    if (reply.unserved()) {
+    if (reply.isNoResponders()) {
       throw new NotFoundException(
           "this server is not a cluster node, or its version does not support cluster requests");
     }
@@ -118,22 +130,22 @@ public final class RemoteCluster implements ClusterControl, AutoCloseable {
   }
 
   private static HoldfastException failure(WireError error) {
-    String told = error.description();
+    String detail = error.description();
     if (WireErrors.isOverload(error)) {
-      return new OverloadedException(told);
+      return new OverloadedException(detail);
     }
-    if (WireErrors.isPassing(error)) {
-      return new UnavailableException(told);
+    if (WireErrors.isRetryable(error)) {
+      return new UnavailableException(detail);
     }
-    return WireErrors.isUnknown(error)
-        ? new IndeterminateException(told)
-        : new InvalidArgumentException(told);
+    return WireErrors.isIndeterminate(error)
+        ? new IndeterminateException(detail)
+        : new InvalidArgumentException(detail);
   }
 
   /** Closes the connection. Idempotent. */
   @Override
   public void close() {
     requester.close();
-    link.close();
+    transport.close();
   }
 }

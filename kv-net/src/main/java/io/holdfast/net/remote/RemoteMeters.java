@@ -1,9 +1,12 @@
 package io.holdfast.net.remote;
 
-import java.util.function.IntSupplier;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.net.remote.internal.connection.Transport;
+import io.holdfast.net.remote.internal.request.Call;
+import io.holdfast.net.remote.internal.request.RemoteListener;
+import io.holdfast.net.remote.internal.request.Requester;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -15,21 +18,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Micrometer meters of a remote store. All are registered at startup and tagged with the connection name, which must be unique within a registry. Thread-safe.
+ * The Micrometer meters of a remote store. All are registered at startup and tagged with the
+ * connection name, which must be unique within a registry. Thread-safe.
  */
 final class RemoteMeters implements RemoteListener {
-  /**
- * The values of the {@code kind} tag.
- */
+  /** The values of the {@code kind} tag. */
   private enum Kind {
     READ,
-    /**
- * Any request that may change server state, including creating a watch.
- */
+    /** Any request that may change server state, including creating a watch. */
     CHANGE;
 
     static Kind of(Call call) {
@@ -37,23 +38,17 @@ final class RemoteMeters implements RemoteListener {
     }
   }
 
-  /**
- * The values of the {@code outcome} tag.
- */
-  private enum Ending {
-    /**
- * The server replied, possibly with an error.
- */
+  /** The values of the {@code outcome} tag. */
+  private enum Outcome {
+    /** The server replied, possibly with an error. */
     ANSWERED,
     OVERLOADED,
     UNAVAILABLE,
     INDETERMINATE,
-    /**
- * The request was not permitted or could not be sent.
- */
+    /** The request was not permitted or could not be sent. */
     FAILED;
 
-    static Ending of(@Nullable Throwable failure) {
+    static Outcome of(@Nullable Throwable failure) {
       if (failure == null) {
         return ANSWERED;
       }
@@ -71,7 +66,7 @@ final class RemoteMeters implements RemoteListener {
 
   private final MeterRegistry registry;
   private final String connection;
-  private final Map<Kind, Map<Ending, Timer>> calls = new EnumMap<>(Kind.class);
+  private final Map<Kind, Map<Outcome, Timer>> calls = new EnumMap<>(Kind.class);
   private final Counter retries;
   private final Counter reconnects;
   private final Counter resumes;
@@ -82,16 +77,16 @@ final class RemoteMeters implements RemoteListener {
     this.registry = registry;
     this.connection = connection;
     for (Kind kind : Kind.values()) {
-      var endings = new EnumMap<Ending, Timer>(Ending.class);
-      for (Ending ending : Ending.values()) {
-        endings.put(
-            ending,
+      var timers = new EnumMap<Outcome, Timer>(Outcome.class);
+      for (Outcome outcome : Outcome.values()) {
+        timers.put(
+            outcome,
             Timer.builder("holdfast.remote.request")
                 .description("Duration of requests to the server, including retries")
-                .tags(CONNECTION, connection, "kind", tag(kind), "outcome", tag(ending))
+                .tags(CONNECTION, connection, "kind", tag(kind), "outcome", tag(outcome))
                 .register(registry));
       }
-      calls.put(kind, endings);
+      calls.put(kind, timers);
     }
     retries = counter("holdfast.remote.retries", "Request retries");
     reconnects = counter("holdfast.remote.reconnects", "Successful reconnects");
@@ -114,12 +109,12 @@ final class RemoteMeters implements RemoteListener {
   }
 
   @Override
-  public void opened(Link link, Requester requester, IntSupplier openWatches) {
+  public void opened(Transport transport, Requester requester, IntSupplier openWatches) {
     gauge(
         "holdfast.remote.connected",
         "1 while connected",
         null,
-        link,
+        transport,
         each -> each.connected() ? 1 : 0);
     gauge(
         "holdfast.remote.inflight",
@@ -132,7 +127,7 @@ final class RemoteMeters implements RemoteListener {
         "1 while the circuit breaker is open",
         null,
         requester,
-        each -> each.isRefusing() ? 1 : 0);
+        each -> each.isBreakerOpen() ? 1 : 0);
     gauge("holdfast.remote.watch.open", "Open watches", null, openWatches, IntSupplier::getAsInt);
   }
 
@@ -141,14 +136,15 @@ final class RemoteMeters implements RemoteListener {
     gauges.add(
         Gauge.builder(name, of, reading)
             .description(description)
-            .baseUnit(unit).strongReference(true)
+            .baseUnit(unit)
+            .strongReference(true)
             .tag(CONNECTION, connection)
             .register(registry));
   }
 
   @Override
   public void ended(Call call, long nanos, int attempts, @Nullable Throwable failure) {
-    Timer timer = calls.getOrDefault(Kind.of(call), Map.of()).get(Ending.of(failure));
+    Timer timer = calls.getOrDefault(Kind.of(call), Map.of()).get(Outcome.of(failure));
     if (timer != null) {
       timer.record(nanos, TimeUnit.NANOSECONDS);
     }

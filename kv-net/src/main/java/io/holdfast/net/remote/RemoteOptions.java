@@ -3,6 +3,10 @@ package io.holdfast.net.remote;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.net.remote.internal.connection.ClientCredentials;
+import io.holdfast.net.remote.internal.connection.ConnectionSettings;
+import io.holdfast.net.remote.internal.connection.ServerUrl;
+import io.holdfast.net.remote.internal.request.RemoteListener;
 import io.holdfast.net.tls.ClientTls;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
@@ -14,31 +18,33 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection, timeout and retry settings of a {@link RemoteStore}. Create them with {@link #to}. Immutable. {@code toString} omits credentials.
+ * The connection, timeout and retry settings of a {@link RemoteStore}. Create them with {@link
+ * #to}. Immutable. {@code toString} omits credentials.
  */
 public final class RemoteOptions {
   /**
- * The maximum request timeout. Servers deduplicate requests for 2 minutes (guarantee G5), so a later retry could be applied twice.
- */
+   * The maximum request timeout. Servers deduplicate requests for 2 minutes (guarantee G5), so a
+   * later retry could be applied twice.
+   */
   public static final Duration LONGEST_REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
-  /**
- * The limit for all other durations. A larger value probably has the wrong unit.
- */
-  private static final Duration LONGEST_TIME = Duration.ofHours(1);
+  /** The limit for all other durations. A larger value probably has the wrong unit. */
+  private static final Duration MAX_TIME = Duration.ofHours(1);
 
-  private final Builder set;
+  private final Builder values;
 
-  private RemoteOptions(Builder set) {
-    this.set = set;
+  private RemoteOptions(Builder values) {
+    this.values = values;
   }
 
   /**
- * Creates a builder for the given servers.
- * @param urls one or more nodes of the same cluster, such as {@code nats://127.0.0.1:4222}; they are tried in random order
- * @return a builder with default settings
- * @throws InvalidArgumentException if there is no URL or one is malformed
- */
+   * Creates a builder for the given servers.
+   *
+   * @param urls one or more nodes of the same cluster, such as {@code nats://127.0.0.1:4222}; they
+   *     are tried in random order
+   * @return a builder with default settings
+   * @throws InvalidArgumentException if there is no URL or one is malformed
+   */
   public static Builder to(String... urls) {
     if (urls.length == 0) {
       throw new InvalidArgumentException(
@@ -47,158 +53,135 @@ public final class RemoteOptions {
     return new Builder(Arrays.stream(urls).map(ServerUrl::of).toList());
   }
 
-  /**
- * {@return the server URLs as given, including any credentials}
- */
+  /** {@return the server URLs as given, including any credentials} */
   public List<String> urls() {
-    return set.servers.stream().map(ServerUrl::text).toList();
+    return values.servers.stream().map(ServerUrl::text).toList();
   }
 
-
-  /**
- * Returns the comma-separated URLs with credentials masked.
- */
-  String shownUrls() {
-    return String.join(",", set.servers.stream().map(ServerUrl::toString).toList());
+  /** Returns the comma-separated URLs with credentials masked. */
+  String redactedUrls() {
+    return String.join(",", values.servers.stream().map(ServerUrl::toString).toList());
   }
 
-  /**
- * {@return the connection name reported to servers}
- */
+  /** {@return the connection name reported to servers} */
   public String connectionName() {
-    return set.connectionName;
+    return values.connectionName;
   }
 
-  /**
- * {@return the scheduler for callbacks and timers, or empty if the store creates its own}
- */
+  /** {@return the scheduler for callbacks and timers, or empty if the store creates its own} */
   public Optional<Scheduler> scheduler() {
-    return Optional.ofNullable(set.scheduler);
+    return Optional.ofNullable(values.scheduler);
   }
 
-  /**
- * {@return the timeout of a call, including retries}
- */
+  /** {@return the timeout of a call, including retries} */
   public Duration requestTimeout() {
-    return set.requestTimeout;
+    return values.requestTimeout;
   }
 
-  /**
- * {@return how long to wait for a reply before retrying}
- */
+  /** {@return how long to wait for a reply before retrying} */
   public Duration attemptTimeout() {
-    return set.attemptTimeout;
+    return values.attemptTimeout;
   }
 
-  /**
- * {@return the timeout for connecting to a server}
- */
+  /** {@return the timeout for connecting to a server} */
   public Duration connectTimeout() {
-    return set.connectTimeout;
+    return values.connectTimeout;
   }
 
-  /**
- * {@return the delay before the first retry or reconnect}
- */
+  /** {@return the delay before the first retry or reconnect} */
   public Duration firstBackoff() {
-    return set.firstBackoff;
+    return values.firstBackoff;
   }
 
-  /**
- * {@return the maximum delay between retries or reconnects}
- */
+  /** {@return the maximum delay between retries or reconnects} */
   public Duration longestBackoff() {
-    return set.longestBackoff;
+    return values.longestBackoff;
   }
 
-  /**
- * {@return the maximum number of concurrent requests}
- */
+  /** {@return the maximum number of concurrent requests} */
   public int maxInFlight() {
-    return set.maxInFlight;
+    return values.maxInFlight;
   }
 
-  /**
- * {@return the circuit breaker settings}
- */
+  /** {@return the circuit breaker settings} */
   public BreakerOptions breaker() {
-    return set.breaker;
+    return values.breaker;
   }
 
-  /**
- * {@return the interval of heartbeats on an idle watch}
- */
+  /** {@return the interval of heartbeats on an idle watch} */
   public Duration watchHeartbeat() {
-    return set.watchHeartbeat;
+    return values.watchHeartbeat;
   }
 
   /**
- * {@return whether the client connects to the Raft leader}
- * @see Builder#preferLeader
- */
+   * {@return whether the client connects to the Raft leader}
+   *
+   * @see Builder#preferLeader
+   */
   public boolean prefersLeader() {
-    return set.preferLeader;
+    return values.preferLeader;
   }
 
-  /**
- * Creates the metrics listener for one connection.
- */
+  /** Creates the metrics listener for one connection. */
   RemoteListener listener() {
-    var registry = set.meters;
-    return registry == null ? RemoteListener.NONE : new RemoteMeters(registry, set.connectionName);
+    var registry = values.meters;
+    return registry == null
+        ? RemoteListener.NONE
+        : new RemoteMeters(registry, values.connectionName);
   }
 
-  /**
- * Returns the configured credentials, or else those of the first URL that has any.
- */
-  Optional<ClientLogin> login() {
-    return Optional.ofNullable(set.login)
-        .or(() -> set.servers.stream().flatMap(server -> server.login().stream()).findFirst());
+  /** Returns the configured credentials, or else those of the first URL that has any. */
+  Optional<ClientCredentials> login() {
+    return Optional.ofNullable(values.login)
+        .or(() -> values.servers.stream().flatMap(server -> server.login().stream()).findFirst());
   }
 
-  /**
- * Returns the configured TLS context, the default one if a URL requires TLS, or empty.
- */
+  /** Returns the configured TLS context, the default one if a URL requires TLS, or empty. */
   Optional<SSLContext> tls() {
-    SSLContext context = set.tls;
-    return context == null && set.servers.stream().anyMatch(ServerUrl::encrypted)
+    SSLContext context = values.tls;
+    return context == null && values.servers.stream().anyMatch(ServerUrl::encrypted)
         ? Optional.of(ClientTls.SYSTEM.context())
         : Optional.ofNullable(context);
   }
 
-  
+  ConnectionSettings connectionSettings() {
+    return new ConnectionSettings(
+        this, values.servers, redactedUrls(), login(), tls(), values.tlsFirst);
+  }
 
-  ConnectionSettings connectionSettings() { return new ConnectionSettings(this, set.servers, shownUrls(), login(), tls(), set.tlsFirst); }
-
-@Override public String toString() {
-    return "RemoteOptions[" + shownUrls() + " as " + set.connectionName + "]";
+  @Override
+  public String toString() {
+    return "RemoteOptions[" + redactedUrls() + " as " + values.connectionName + "]";
   }
 
   /**
- * The settings of the circuit breaker, which fails calls immediately while the server is unresponsive. <p>Lease renewals, lock releases and watch maintenance bypass it (guarantee G35). A reply that rejects a request does not count as a failure.
- * @param window the number of recent calls to evaluate, 1 to {@link #WIDEST_WINDOW}
- * @param failurePercent the percentage of unanswered calls that opens the breaker, 1 to 100
- * @param openFor how long the breaker stays open before allowing up to three trial calls; positive and at most one hour
- */
+   * The settings of the circuit breaker, which fails calls immediately while the server is
+   * unresponsive.
+   *
+   * <p>Lease renewals, lock releases and watch maintenance bypass it (guarantee G35). A reply that
+   * rejects a request does not count as a failure.
+   *
+   * @param window the number of recent calls to evaluate, 1 to {@link #WIDEST_WINDOW}
+   * @param failurePercent the percentage of unanswered calls that opens the breaker, 1 to 100
+   * @param openFor how long the breaker stays open before allowing up to three trial calls;
+   *     positive and at most one hour
+   */
   public record BreakerOptions(int window, int failurePercent, Duration openFor) {
-    /**
- * The maximum window size, in calls.
- */
+    /** The maximum window size, in calls. */
     public static final int WIDEST_WINDOW = 10_000;
 
-    /**
- * The default: opens for two seconds when half of the last 20 calls were unanswered.
- */
+    /** The default: opens for two seconds when half of the last 20 calls were unanswered. */
     public static final BreakerOptions DEFAULT = new BreakerOptions(20, 50, Duration.ofSeconds(2));
 
     /**
- * Validates the settings.
- * @throws InvalidArgumentException if a value is out of range
- */
+     * Validates the settings.
+     *
+     * @throws InvalidArgumentException if a value is out of range
+     */
     public BreakerOptions {
       boolean counts =
           window >= 1 && window <= WIDEST_WINDOW && failurePercent >= 1 && failurePercent <= 100;
-      if (!counts || !positive(openFor) || openFor.compareTo(LONGEST_TIME) > 0) {
+      if (!counts || !positive(openFor) || openFor.compareTo(MAX_TIME) > 0) {
         throw new InvalidArgumentException(
             "circuit breaker needs a window of 1 to 10000 calls, 1 to 100 percent and a positive time of at most an hour, got "
                 + window
@@ -214,9 +197,7 @@ public final class RemoteOptions {
     return !duration.isNegative() && !duration.isZero();
   }
 
-  /**
- * A builder of {@link RemoteOptions}. Not thread-safe.
- */
+  /** A builder of {@link RemoteOptions}. Not thread-safe. */
   public static final class Builder implements Cloneable {
     private final List<ServerUrl> servers;
     private String connectionName = "holdfast";
@@ -229,7 +210,7 @@ public final class RemoteOptions {
     private int maxInFlight = 4096;
     private BreakerOptions breaker = BreakerOptions.DEFAULT;
     private Duration watchHeartbeat = Duration.ofSeconds(2);
-    private @Nullable ClientLogin login;
+    private @Nullable ClientCredentials login;
     private @Nullable SSLContext tls;
     private boolean tlsFirst;
     private boolean preferLeader;
@@ -240,31 +221,35 @@ public final class RemoteOptions {
     }
 
     /**
- * Sets the name used for this connection on the server, in thread names and in metrics.
- * @param name the name; the default is {@code holdfast}
- * @return this builder
- */
+     * Sets the name used for this connection on the server, in thread names and in metrics.
+     *
+     * @param name the name; the default is {@code holdfast}
+     * @return this builder
+     */
     public Builder connectionName(String name) {
       connectionName = name;
       return this;
     }
 
     /**
- * Sets the scheduler for callbacks and timers. By default the store creates and closes its own.
- * @param callers the scheduler, which the caller must close after the store
- * @return this builder
- */
+     * Sets the scheduler for callbacks and timers. By default the store creates and closes its own.
+     *
+     * @param callers the scheduler, which the caller must close after the store
+     * @return this builder
+     */
     public Builder scheduler(Scheduler callers) {
       scheduler = callers;
       return this;
     }
 
     /**
- * Sets the timeout of a call, including retries.
- * @param limit the timeout; the default is 5 seconds
- * @return this builder
- * @throws InvalidArgumentException if it is not positive or exceeds {@link RemoteOptions#LONGEST_REQUEST_TIMEOUT}
- */
+     * Sets the timeout of a call, including retries.
+     *
+     * @param limit the timeout; the default is 5 seconds
+     * @return this builder
+     * @throws InvalidArgumentException if it is not positive or exceeds {@link
+     *     RemoteOptions#LONGEST_REQUEST_TIMEOUT}
+     */
     public Builder requestTimeout(Duration limit) {
       if (limit.compareTo(LONGEST_REQUEST_TIMEOUT) > 0) {
         throw new InvalidArgumentException(
@@ -279,34 +264,41 @@ public final class RemoteOptions {
     }
 
     /**
- * Sets how long to wait for a reply before resending a request that is safe to retry. A value above the request timeout disables resending. After this timeout the client also pings the server, and fails over if it receives nothing for another 1.5 seconds.
- * @param limit the timeout; the default is 1.5 seconds
- * @return this builder
- * @throws InvalidArgumentException if it is not positive or exceeds one hour
- */
+     * Sets how long to wait for a reply before resending a request that is safe to retry. A value
+     * above the request timeout disables resending. After this timeout the client also pings the
+     * server, and fails over if it receives nothing for another 1.5 seconds.
+     *
+     * @param limit the timeout; the default is 1.5 seconds
+     * @return this builder
+     * @throws InvalidArgumentException if it is not positive or exceeds one hour
+     */
     public Builder attemptTimeout(Duration limit) {
       attemptTimeout = checked("attempt timeout", limit);
       return this;
     }
 
     /**
- * Sets the timeout for connecting to a server.
- * @param limit the timeout; the default is 5 seconds
- * @return this builder
- * @throws InvalidArgumentException if it is not positive or exceeds one hour
- */
+     * Sets the timeout for connecting to a server.
+     *
+     * @param limit the timeout; the default is 5 seconds
+     * @return this builder
+     * @throws InvalidArgumentException if it is not positive or exceeds one hour
+     */
     public Builder connectTimeout(Duration limit) {
       connectTimeout = checked("connect timeout", limit);
       return this;
     }
 
     /**
- * Sets the backoff for retries and reconnects. The delay doubles after each attempt and varies randomly by up to 50%, so that clients do not reconnect all at once.
- * @param first the initial delay, raised to at least 10 ms; the default is 50 ms
- * @param longest the maximum delay; the default is 2 seconds
- * @return this builder
- * @throws InvalidArgumentException if a delay is not positive or exceeds one hour, or {@code first} exceeds {@code longest}
- */
+     * Sets the backoff for retries and reconnects. The delay doubles after each attempt and varies
+     * randomly by up to 50%, so that clients do not reconnect all at once.
+     *
+     * @param first the initial delay, raised to at least 10 ms; the default is 50 ms
+     * @param longest the maximum delay; the default is 2 seconds
+     * @return this builder
+     * @throws InvalidArgumentException if a delay is not positive or exceeds one hour, or {@code
+     *     first} exceeds {@code longest}
+     */
     public Builder backoff(Duration first, Duration longest) {
       if (first.compareTo(longest) > 0) {
         throw new InvalidArgumentException(
@@ -321,11 +313,14 @@ public final class RemoteOptions {
     }
 
     /**
- * Limits concurrent requests. Further calls fail with {@link io.holdfast.kv.OverloadedException}, except for lease renewals and lock releases (guarantee G35).
- * @param requests the limit; the default is 4096
- * @return this builder
- * @throws InvalidArgumentException if it is less than 1
- */
+     * Limits concurrent requests. Further calls fail with {@link
+     * io.holdfast.kv.OverloadedException}, except for lease renewals and lock releases (guarantee
+     * G35).
+     *
+     * @param requests the limit; the default is 4096
+     * @return this builder
+     * @throws InvalidArgumentException if it is less than 1
+     */
     public Builder maxInFlight(int requests) {
       if (requests < 1) {
         throw new InvalidArgumentException(
@@ -336,21 +331,24 @@ public final class RemoteOptions {
     }
 
     /**
- * Configures the circuit breaker.
- * @param options the settings; the default is {@link BreakerOptions#DEFAULT}
- * @return this builder
- */
+     * Configures the circuit breaker.
+     *
+     * @param options the settings; the default is {@link BreakerOptions#DEFAULT}
+     * @return this builder
+     */
     public Builder breaker(BreakerOptions options) {
       breaker = options;
       return this;
     }
 
     /**
- * Sets the interval of heartbeats on an idle watch. A watch that receives nothing for 2.5 intervals is restarted (guarantee G23).
- * @param interval the interval; the default is 2 seconds
- * @return this builder
- * @throws InvalidArgumentException if it is less than 100 ms or exceeds one hour
- */
+     * Sets the interval of heartbeats on an idle watch. A watch that receives nothing for 2.5
+     * intervals is restarted (guarantee G23).
+     *
+     * @param interval the interval; the default is 2 seconds
+     * @return this builder
+     * @throws InvalidArgumentException if it is less than 100 ms or exceeds one hour
+     */
     public Builder watchHeartbeat(Duration interval) {
       if (interval.compareTo(Duration.ofMillis(100)) < 0) {
         throw new InvalidArgumentException(
@@ -361,64 +359,72 @@ public final class RemoteOptions {
     }
 
     /**
- * Authenticates with a user name and password.
- * @param user the user name
- * @param password the plain-text password
- * @return this builder
- */
+     * Authenticates with a user name and password.
+     *
+     * @param user the user name
+     * @param password the plain-text password
+     * @return this builder
+     */
     public Builder user(String user, String password) {
-      login = new ClientLogin.Password(user, password);
+      login = new ClientCredentials.Password(user, password);
       return this;
     }
 
     /**
- * Authenticates with a token.
- * @param token the plain-text token
- * @return this builder
- */
+     * Authenticates with a token.
+     *
+     * @param token the plain-text token
+     * @return this builder
+     */
     public Builder token(String token) {
-      login = new ClientLogin.Token(token);
+      login = new ClientCredentials.Token(token);
       return this;
     }
 
     /**
- * Authenticates with an nkey. If the file changes, the next connection uses the new key.
- * @param file a file with the seed ({@code SU…}) on a line of its own
- * @return this builder
- * @throws InvalidArgumentException if the file is unreadable or has no valid seed
- */
+     * Authenticates with an nkey. If the file changes, the next connection uses the new key.
+     *
+     * @param file a file with the seed ({@code SU…}) on a line of its own
+     * @return this builder
+     * @throws InvalidArgumentException if the file is unreadable or has no valid seed
+     */
     public Builder nkey(Path file) {
-      login = ClientLogin.Key.ofSeed(file);
+      login = ClientCredentials.Key.ofSeed(file);
       return this;
     }
 
     /**
- * Authenticates with a NATS credentials file, for NATS servers in operator mode. Holdfast servers do not accept these credentials. If the file changes, the next connection reloads it.
- * @param file a file with a user JWT and a seed
- * @return this builder
- * @throws InvalidArgumentException if the file is unreadable or malformed
- */
+     * Authenticates with a NATS credentials file, for NATS servers in operator mode. Holdfast
+     * servers do not accept these credentials. If the file changes, the next connection reloads it.
+     *
+     * @param file a file with a user JWT and a seed
+     * @return this builder
+     * @throws InvalidArgumentException if the file is unreadable or malformed
+     */
     public Builder credentials(Path file) {
-      login = ClientLogin.Key.ofCredentials(file);
+      login = ClientCredentials.Key.ofCredentials(file);
       return this;
     }
 
     /**
- * Enables TLS with a custom context.
- * @param context the context, which must verify the server's host name itself
- * @return this builder
- */
+     * Enables TLS with a custom context.
+     *
+     * @param context the context, which must verify the server's host name itself
+     * @return this builder
+     */
     public Builder tls(SSLContext context) {
       tls = context;
       return this;
     }
 
     /**
- * Enables TLS with host name verification. If the files change, the next connection reloads them. By default, {@code tls://} URLs use {@link ClientTls#SYSTEM}.
- * @param files the trusted CAs and optional client certificate
- * @return this builder
- * @throws InvalidArgumentException if a file is unreadable or invalid
- */
+     * Enables TLS with host name verification. If the files change, the next connection reloads
+     * them. By default, {@code tls://} URLs use {@link ClientTls#SYSTEM}.
+     *
+     * @param files the trusted CAs and optional client certificate
+     * @return this builder
+     * @throws InvalidArgumentException if a file is unreadable or invalid
+     */
     public Builder tls(ClientTls files) {
       tls = files.context();
       tlsFirst = files.first();
@@ -426,27 +432,31 @@ public final class RemoteOptions {
     }
 
     /**
- * Connects to the Raft leader of a Holdfast cluster whenever it is reachable, and follows leader changes. This saves a network hop on writes and linearizable reads, which helps sequential workloads such as locks. By default clients spread over all nodes, which is better for many watches.
- * @return this builder
- */
+     * Connects to the Raft leader of a Holdfast cluster whenever it is reachable, and follows
+     * leader changes. This saves a network hop on writes and linearizable reads, which helps
+     * sequential workloads such as locks. By default clients spread over all nodes, which is better
+     * for many watches.
+     *
+     * @return this builder
+     */
     public Builder preferLeader() {
       preferLeader = true;
       return this;
     }
 
     /**
- * Enables metrics for requests, the connection and watches. Stores that share a registry need different {@linkplain #connectionName connection names}. Metrics are off by default.
- * @param registry the registry for the meters
- * @return this builder
- */
+     * Enables metrics for requests, the connection and watches. Stores that share a registry need
+     * different {@linkplain #connectionName connection names}. Metrics are off by default.
+     *
+     * @param registry the registry for the meters
+     * @return this builder
+     */
     public Builder meters(MeterRegistry registry) {
       meters = registry;
       return this;
     }
 
-    /**
- * {@return immutable options with the current settings}
- */
+    /** {@return immutable options with the current settings} */
     public RemoteOptions build() {
       return new RemoteOptions(copy());
     }
@@ -459,10 +469,12 @@ public final class RemoteOptions {
       }
     }
 
-    private static Duration checked(String what, Duration duration) {
-      if (!positive(duration) || duration.compareTo(LONGEST_TIME) > 0) {
+    private static Duration checked(String description, Duration duration) {
+      if (!positive(duration) || duration.compareTo(MAX_TIME) > 0) {
         throw new InvalidArgumentException(
-            what + " must be positive and at most an hour, got " + DurationText.of(duration));
+            description
+                + " must be positive and at most an hour, got "
+                + DurationText.of(duration));
       }
       return duration;
     }

@@ -14,7 +14,26 @@ import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.extension.ExtensionSubject;
 import io.holdfast.net.extension.InfoReply;
-import io.holdfast.net.remote.Link.Outgoing;
+import io.holdfast.net.remote.internal.bucket.HoldfastReads;
+import io.holdfast.net.remote.internal.bucket.HoldfastWrites;
+import io.holdfast.net.remote.internal.bucket.PlainReads;
+import io.holdfast.net.remote.internal.bucket.PlainWrites;
+import io.holdfast.net.remote.internal.bucket.Reads;
+import io.holdfast.net.remote.internal.bucket.RemoteBucket;
+import io.holdfast.net.remote.internal.bucket.RequestNumbers;
+import io.holdfast.net.remote.internal.bucket.Writes;
+import io.holdfast.net.remote.internal.connection.InfoRequest;
+import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
+import io.holdfast.net.remote.internal.connection.ServerFeatures;
+import io.holdfast.net.remote.internal.connection.Transport;
+import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
+import io.holdfast.net.remote.internal.request.ApiFutures;
+import io.holdfast.net.remote.internal.request.Call;
+import io.holdfast.net.remote.internal.request.CallbackExecutor;
+import io.holdfast.net.remote.internal.request.Requester;
+import io.holdfast.net.remote.internal.request.StreamClient;
+import io.holdfast.net.remote.internal.watch.ConsumerListing;
+import io.holdfast.net.remote.internal.watch.WatchManager;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -23,23 +42,34 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key/value store client for a Holdfast or NATS server. Thread-safe. <p>With a Holdfast server it provides linearizable operations, transactions, lease-owned keys and exactly-once writes. With a standard NATS server it provides puts, conditional writes and watches; see {@link #capabilities}. An unsupported operation fails with an error that names the missing feature, except that multiple watch filters are applied on the client if necessary. A standard server counts headers toward the value size and does not notify watches of lost history. <p>Every call completes within the request timeout. While the server is unreachable, calls fail with {@link io.holdfast.kv.UnavailableException}, or with {@link io.holdfast.kv.IndeterminateException} if a write's reply was lost. The client reconnects and resumes watches automatically. Callbacks run on the scheduler's threads.
+ * A key/value store client for a Holdfast or NATS server. Thread-safe.
+ *
+ * <p>With a Holdfast server it provides linearizable operations, transactions, lease-owned keys and
+ * exactly-once writes. With a standard NATS server it provides puts, conditional writes and
+ * watches; see {@link #capabilities}. An unsupported operation fails with an error that names the
+ * missing feature, except that multiple watch filters are applied on the client if necessary. A
+ * standard server counts headers toward the value size and does not notify watches of lost history.
+ *
+ * <p>Every call completes within the request timeout. While the server is unreachable, calls fail
+ * with {@link io.holdfast.kv.UnavailableException}, or with {@link
+ * io.holdfast.kv.IndeterminateException} if a write's reply was lost. The client reconnects and
+ * resumes watches automatically. Callbacks run on the scheduler's threads.
  */
 public final class RemoteStore implements KeyValueStore {
-  private final Link link;
+  private final Transport transport;
   private final Requester requester;
-  private final Streams streams;
-  private final Watches watches;
+  private final StreamClient streams;
+  private final WatchManager watches;
   private final Reads reads;
   private final Writes writes;
   private final RemoteBucket.@Nullable Direct direct;
-  private final Callbacks callbacks;
+  private final CallbackExecutor callbacks;
   private final Capabilities capabilities;
   private final Runnable closeScheduler;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private RemoteStore(
-      Link link,
+      Transport transport,
       Requester requester,
       Scheduler scheduler,
       RemoteOptions options,
@@ -47,12 +77,12 @@ public final class RemoteStore implements KeyValueStore {
       Runnable closeScheduler) {
     boolean holdfast = server.isPresent();
     var numbers = new RequestNumbers(UUID.randomUUID().toString().replace("-", ""));
-    this.link = link;
+    this.transport = transport;
     this.requester = requester;
     this.closeScheduler = closeScheduler;
-    var features = new ServerFeatures(link, holdfast);
-    this.streams = new Streams(requester, features);
-    this.watches = new Watches(link, requester, streams, scheduler, options, features);
+    var features = new ServerFeatures(transport, holdfast);
+    this.streams = new StreamClient(requester, features);
+    this.watches = new WatchManager(transport, requester, streams, scheduler, options, features);
     var consumers = new ConsumerListing(watches, scheduler, options.requestTimeout());
     this.reads =
         holdfast
@@ -60,50 +90,51 @@ public final class RemoteStore implements KeyValueStore {
             : new PlainReads(requester, streams, consumers);
     this.writes =
         holdfast
-            ? new HoldfastWrites(requester, link, numbers, options.requestTimeout())
+            ? new HoldfastWrites(requester, transport, numbers, options.requestTimeout())
             : new PlainWrites(requester, numbers, reads, streams, features);
     this.direct =
         holdfast
             ? new RemoteBucket.Direct(
                 new HoldfastReads(requester.direct(), consumers),
-                new HoldfastWrites(requester.direct(), link, numbers, options.requestTimeout()))
+                new HoldfastWrites(
+                    requester.direct(), transport, numbers, options.requestTimeout()))
             : null;
-    this.callbacks = new Callbacks(scheduler);
+    this.callbacks = new CallbackExecutor(scheduler);
     this.capabilities =
-        server.map(info -> holdfast(link, info)).orElseGet(() -> plain(link, features));
-    link.listen(watches);
-    requester.events().opened(link, requester, watches::open);
+        server.map(info -> holdfast(transport, info)).orElseGet(() -> plain(transport, features));
+    transport.addListener(watches);
+    requester.events().opened(transport, requester, watches::open);
   }
 
   /**
- * Connects to a server and detects its capabilities. Waits up to the connect timeout for each server, plus the request timeout.
- * @param options the servers and connection settings
- * @return the store, which the caller must close
- * @throws io.holdfast.kv.UnavailableException if no server is reachable
- * @throws io.holdfast.kv.UnauthorisedException if the credentials are rejected
- * @throws InterruptedException if interrupted; no connection is left open
- */
+   * Connects to a server and detects its capabilities. Waits up to the connect timeout for each
+   * server, plus the request timeout.
+   *
+   * @param options the servers and connection settings
+   * @return the store, which the caller must close
+   * @throws io.holdfast.kv.UnavailableException if no server is reachable
+   * @throws io.holdfast.kv.UnauthorisedException if the credentials are rejected
+   * @throws InterruptedException if interrupted; no connection is left open
+   */
   public static KeyValueStore connect(RemoteOptions options) throws InterruptedException {
-    Link link = LastingLink.connect(options.connectionSettings());
+    Transport transport = ReconnectingTransport.connect(options.connectionSettings());
     try {
-      return over(link, options);
+      return over(transport, options);
     } catch (RuntimeException | InterruptedException e) {
-      link.close();
+      transport.close();
       throw e;
     }
   }
 
-  /**
- * Creates a store on an existing transport.
- */
-  static RemoteStore over(Link link, RemoteOptions options) throws InterruptedException {
+  /** Creates a store on an existing transport. */
+  static RemoteStore over(Transport transport, RemoteOptions options) throws InterruptedException {
     Optional<Scheduler> callers = options.scheduler();
     if (callers.isPresent()) {
-      return over(link, callers.get(), options, () -> {});
+      return over(transport, callers.get(), options, () -> {});
     }
     var own = ThreadScheduler.create(options.connectionName());
     try {
-      return over(link, own, options, own::close);
+      return over(transport, own, options, own::close);
     } catch (RuntimeException | InterruptedException e) {
       own.close();
       throw e;
@@ -111,46 +142,43 @@ public final class RemoteStore implements KeyValueStore {
   }
 
   private static RemoteStore over(
-      Link link, Scheduler scheduler, RemoteOptions options, Runnable closeScheduler)
+      Transport transport, Scheduler scheduler, RemoteOptions options, Runnable closeScheduler)
       throws InterruptedException {
-    var requester = new Requester(link, scheduler, options, options.listener());
-    link.listen(requester);
+    var requester = new Requester(transport, scheduler, options, options.listener());
+    transport.addListener(requester);
     return new RemoteStore(
-        link, requester, scheduler, options, Waiting.on(probe(requester)), closeScheduler);
+        transport, requester, scheduler, options, Waiting.on(probe(requester)), closeScheduler);
   }
 
-  /**
- * Requests the server's extension info. The result is empty for a standard NATS server.
- */
+  /** Requests the server's extension info. The result is empty for a standard NATS server. */
   private static CompletionStage<Optional<InfoReply>> probe(Requester requester) {
-    return Edge.of(
+    return ApiFutures.of(
         requester
-            .make(
+            .send(
                 Call.read(
-                    "get server info",
-                    new Outgoing(ExtensionSubject.info(), InfoQuestion.BODY)))
+                    "get server info", new Outgoing(ExtensionSubject.info(), InfoRequest.BODY)))
             .thenApply(
                 reply ->
-                    reply.unserved() || reply.error().isPresent()
+                    reply.isNoResponders() || reply.error().isPresent()
                         ? Optional.empty()
                         : Optional.of(InfoReply.read(reply.result()))));
   }
 
-  private static Capabilities holdfast(Link link, InfoReply info) {
+  private static Capabilities holdfast(Transport transport, InfoReply info) {
     return new Capabilities(
-        "Holdfast server at " + link.url() + ": " + info.description(),
+        "Holdfast server at " + transport.url() + ": " + info.description(),
         true,
         true,
         TtlPrecision.MILLIS,
         info.durability());
   }
 
-  private static Capabilities plain(Link link, ServerFeatures features) {
+  private static Capabilities plain(Transport transport, ServerFeatures features) {
     return new Capabilities(
         "NATS server "
             + features.version()
             + " at "
-            + link.url()
+            + transport.url()
             + ", without owned keys and transactions",
         false,
         false,
@@ -160,32 +188,33 @@ public final class RemoteStore implements KeyValueStore {
 
   @Override
   public CompletionStage<Bucket> createBucketAsync(BucketConfig config) {
-    return Edge.of(
+    return ApiFutures.of(
         streams.create(CommandRules.check(config)).thenApply(done -> bucketOf(config.name())));
   }
 
   @Override
   public CompletionStage<Bucket> bucketAsync(String name) {
     Names.checkBucket(name);
-    return Edge.of(streams.standing(name, Call.Lane.NORMAL).thenApply(standing -> bucketOf(name)));
+    return ApiFutures.of(
+        streams.bucketState(name, Call.Lane.NORMAL).thenApply(bucketState -> bucketOf(name)));
   }
 
   @Override
   public CompletionStage<Bucket> updateBucketAsync(BucketConfig config) {
-    return Edge.of(
+    return ApiFutures.of(
         streams.update(CommandRules.check(config)).thenApply(done -> bucketOf(config.name())));
   }
 
   @Override
   public CompletionStage<Boolean> deleteBucketAsync(String name) {
     Names.checkBucket(name);
-    return Edge.of(streams.delete(name));
+    return ApiFutures.of(streams.delete(name));
   }
 
   @Override
   public CompletionStage<List<BucketStatus>> bucketsAsync() {
     CompletionStage<List<BucketStatus>> all = streams.all();
-    return Edge.of(all);
+    return ApiFutures.of(all);
   }
 
   private Bucket bucketOf(String name) {
@@ -203,7 +232,7 @@ public final class RemoteStore implements KeyValueStore {
       watches.close();
       requester.close();
       requester.events().closed();
-      link.close();
+      transport.close();
       closeScheduler.run();
     }
   }

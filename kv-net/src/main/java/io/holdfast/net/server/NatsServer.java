@@ -1,8 +1,8 @@
 package io.holdfast.net.server;
 
-import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.net.ListenAddress;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Gate;
@@ -39,12 +39,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a store over the NATS protocol. Supports the JetStream API for key/value buckets, and publish, subscribe and request between the clients of this node. Thread-safe. <p>The server does not own the store. Close the server first, then the store.
+ * Serves a store over the NATS protocol. Supports the JetStream API for key/value buckets, and
+ * publish, subscribe and request between the clients of this node. Thread-safe.
+ *
+ * <p>The server does not own the store. Close the server first, then the store.
  */
 public final class NatsServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NatsServer.class);
   private static final long CLOSE_SECONDS = 2;
-  private static final long DRAIN_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int BACKLOG = 1024;
 
   private final ServerOptions options;
@@ -52,7 +55,7 @@ public final class NatsServer implements AutoCloseable {
   private final Channel listener;
   private final Clients clients;
   private final Gate gate;
-  private final LiveTls tls;
+  private final ReloadableTls tls;
   private final JetStream jetStream;
   private final ServerListener events;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -63,7 +66,7 @@ public final class NatsServer implements AutoCloseable {
       Channel listener,
       Clients clients,
       Gate gate,
-      LiveTls tls,
+      ReloadableTls tls,
       JetStream jetStream,
       ServerListener events) {
     this.options = options;
@@ -77,36 +80,42 @@ public final class NatsServer implements AutoCloseable {
   }
 
   /**
- * Starts a standalone server.
- * @param options the server settings
- * @param store the store to serve, which must outlive the server
- * @param extensions additional services, consulted in order before the JetStream API
- * @return the running server
- * @throws InvalidArgumentException if the host is unknown, a TLS file is invalid, or a non-loopback host lacks authentication or TLS and {@link ServerOptions#insecure} is not set (guarantee G41)
- * @throws io.holdfast.kv.UnavailableException if the address cannot be bound
- */
+   * Starts a standalone server.
+   *
+   * @param options the server settings
+   * @param store the store to serve, which must outlive the server
+   * @param extensions additional services, consulted in order before the JetStream API
+   * @return the running server
+   * @throws InvalidArgumentException if the host is unknown, a TLS file is invalid, or a
+   *     non-loopback host lacks authentication or TLS and {@link ServerOptions#insecure} is not set
+   *     (guarantee G41)
+   * @throws io.holdfast.kv.UnavailableException if the address cannot be bound
+   */
   public static NatsServer start(
       ServerOptions options, LocalStore store, RequestService... extensions) {
     return start(options, store, () -> 1, extensions);
   }
 
   /**
- * Starts a server for one node of a cluster.
- * @param options the server settings
- * @param store the store to serve, which must outlive the server
- * @param clusterSize supplies the current member count, which limits the replicas of a bucket; must not block
- * @param extensions additional services, consulted in order before the JetStream API
- * @return the running server
- * @throws InvalidArgumentException as for {@link #start(ServerOptions, LocalStore, RequestService...)}
- * @throws io.holdfast.kv.UnavailableException if the address cannot be bound
- */
+   * Starts a server for one node of a cluster.
+   *
+   * @param options the server settings
+   * @param store the store to serve, which must outlive the server
+   * @param clusterSize supplies the current member count, which limits the replicas of a bucket;
+   *     must not block
+   * @param extensions additional services, consulted in order before the JetStream API
+   * @return the running server
+   * @throws InvalidArgumentException as for {@link #start(ServerOptions, LocalStore,
+   *     RequestService...)}
+   * @throws io.holdfast.kv.UnavailableException if the address cannot be bound
+   */
   public static NatsServer start(
       ServerOptions options,
       LocalStore store,
       IntSupplier clusterSize,
       RequestService... extensions) {
     ListenAddress listen = listenAddress(options);
-    var tls = new LiveTls(options.tls());
+    var tls = new ReloadableTls(options.tls());
     boolean epoll = Epoll.isAvailable();
     var loops =
         new MultiThreadIoEventLoopGroup(
@@ -127,8 +136,8 @@ public final class NatsServer implements AutoCloseable {
     jetStream.services().forEach(router::register);
     ServerListener events =
         options.meters() == null ? ServerListener.NONE : new ServerMeters(options.meters());
-    var listening = new Listening(serverId(), options);
-    var clients = new Clients(listening);
+    var serverInfo = new ServerInfoProvider(serverId(), options);
+    var clients = new Clients(serverInfo);
     var gate = new Gate(options.access());
     var pipeline =
         new NatsPipeline(options.connectionLimits(), router, clients, events, gate, tls::current);
@@ -152,41 +161,42 @@ public final class NatsServer implements AutoCloseable {
     log.info("Serving NATS clients on {}:{}", options.host(), address.getPort());
     events.opened(
         new ServerListener.Counts(clients::count, router::subscriptions, jetStream::consumers));
-    listening.at(address);
+    serverInfo.boundTo(address);
     return new NatsServer(options, loops, bound.channel(), clients, gate, tls, jetStream, events);
   }
 
   /**
- * Resolves the address that {@link #start} would bind.
- * @param options the server settings
- * @return the address
- * @throws InvalidArgumentException if the host is unknown, or a non-loopback host lacks authentication or TLS and {@link ServerOptions#insecure} is not set (guarantee G41)
- */
+   * Resolves the address that {@link #start} would bind.
+   *
+   * @param options the server settings
+   * @return the address
+   * @throws InvalidArgumentException if the host is unknown, or a non-loopback host lacks
+   *     authentication or TLS and {@link ServerOptions#insecure} is not set (guarantee G41)
+   */
   public static ListenAddress listenAddress(ServerOptions options) {
     return new ListenAddress(
         "", options.host(), new InetSocketAddress(resolve(options), options.port()));
   }
 
-  /**
- * {@return the bound address, including the actual port}
- */
+  /** {@return the bound address, including the actual port} */
   public InetSocketAddress address() {
     return (InetSocketAddress) listener.localAddress();
   }
 
-  /**
- * {@return the number of connected clients}
- */
+  /** {@return the number of connected clients} */
   public int connections() {
     return clients.count();
   }
 
   /**
- * Replaces the access rules and reloads the TLS files. Disconnects clients whose credentials or permissions have changed. If this method throws, nothing changes.
- * @param access the new access rules
- * @param encryption the TLS settings, or null if the server has no TLS
- * @throws InvalidArgumentException if a file is invalid, the TLS mode differs from the one at startup, or a non-loopback host would lose authentication (guarantee G41)
- */
+   * Replaces the access rules and reloads the TLS files. Disconnects clients whose credentials or
+   * permissions have changed. If this method throws, nothing changes.
+   *
+   * @param access the new access rules
+   * @param encryption the TLS settings, or null if the server has no TLS
+   * @throws InvalidArgumentException if a file is invalid, the TLS mode differs from the one at
+   *     startup, or a non-loopback host would lose authentication (guarantee G41)
+   */
   public synchronized void reload(AccessRules access, @Nullable TlsOptions encryption) {
     requireSecure(address().getAddress(), options, access, encryption);
     tls.reload(encryption);
@@ -195,58 +205,62 @@ public final class NatsServer implements AutoCloseable {
   }
 
   /**
- * Advertises failover addresses to current and future clients.
- * @param addresses the servers of the cluster, as {@code host:port}
- */
+   * Advertises failover addresses to current and future clients.
+   *
+   * @param addresses the servers of the cluster, as {@code host:port}
+   */
   public void advertise(List<String> addresses) {
     clients.alternatives(addresses);
   }
 
   /**
- * Disconnects clients gracefully and blocks until done. Stops accepting connections, announces lame duck mode, and then closes the remaining connections one by one. Call {@link #close} afterwards.
- * @param grace how long clients have to disconnect on their own
- * @param spread the period over which the remaining connections are closed
- * @throws InterruptedException if interrupted while waiting
- */
+   * Disconnects clients gracefully and blocks until done. Stops accepting connections, announces
+   * lame duck mode, and then closes the remaining connections one by one. Call {@link #close}
+   * afterwards.
+   *
+   * @param grace how long clients have to disconnect on their own
+   * @param spread the period over which the remaining connections are closed
+   * @throws InterruptedException if interrupted while waiting
+   */
   public void drain(Duration grace, Duration spread) throws InterruptedException {
     log.info(
         "Draining {} clients: waiting {} for them to disconnect, then closing the remaining connections over {}",
         clients.count(),
-        DurationText.display(grace), DurationText.display(spread));
+        DurationText.display(grace),
+        DurationText.display(spread));
     listener.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
     clients.warnAll();
     long end = System.nanoTime() + grace.toNanos();
     while (clients.count() > 0 && System.nanoTime() < end) {
       long left = Math.max(0, end - System.nanoTime());
-      TimeUnit.NANOSECONDS.sleep(Math.min(left, DRAIN_LOOK_NANOS));
+      TimeUnit.NANOSECONDS.sleep(Math.min(left, DRAIN_POLL_NANOS));
     }
     clients.dismissGradually(spread);
   }
 
   /**
- * Stops accepting connections, announces lame duck mode and closes all connections. Takes at most a few seconds. Idempotent.
- */
+   * Stops accepting connections, announces lame duck mode and closes all connections. Takes at most
+   * a few seconds. Idempotent.
+   */
   @Override
   public void close() {
     // Notify clients first, because shutting down an event loop closes its channels.
     close(() -> clients.dismissAll(Duration.ofSeconds(CLOSE_SECONDS)));
   }
 
-  /**
- * Stops the server without notifying clients, as if the process had been killed.
- */
+  /** Stops the server without notifying clients, as if the process had been killed. */
   public void abort() {
     close(() -> {});
   }
 
-  private void close(Runnable farewell) {
+  private void close(Runnable notifyClients) {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
     log.info("Stopped accepting connections; disconnecting {} clients", clients.count());
     listener.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
     jetStream.close();
-    farewell.run();
+    notifyClients.run();
     shutDown(loops);
     gate.close();
     events.closed();

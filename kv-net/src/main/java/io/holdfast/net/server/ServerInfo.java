@@ -12,19 +12,16 @@ import java.util.Map;
 
 /**
  * The server details sent to clients in {@code INFO}.
+ *
  * @param serverId an id that is unique to this server instance
  */
 record ServerInfo(String serverId, String host, int port, ServerOptions options) {
-  /**
- * The nats-server version whose protocol behaviour this server implements.
- */
+  /** The nats-server version whose protocol behaviour this server implements. */
   static final String VERSION = "2.12.0";
 
   private static final int EXTENSION_VERSION = 1;
 
-  /**
- * Returns the {@code INFO} frame for one client.
- */
+  /** Returns the {@code INFO} frame for one client. */
   ServerFrame.Info frame(Hello hello) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("server_id", serverId);

@@ -3,27 +3,17 @@ package io.holdfast.net.server;
 import io.holdfast.net.connection.ConnectionEvents;
 import java.util.function.IntSupplier;
 
-/**
- * Receives server events for metrics. Implementations must be thread-safe and must not block.
- */
+/** Receives server events for metrics. Implementations must be thread-safe and must not block. */
 interface ServerListener extends ConnectionEvents {
-  /**
- * A listener that ignores all events.
- */
+  /** A listener that ignores all events. */
   ServerListener NONE = new ServerListener() {};
 
-  /**
- * The sources of the server's gauges.
- */
+  /** The sources of the server's gauges. */
   record Counts(IntSupplier connections, IntSupplier subscriptions, IntSupplier consumers) {}
 
-  /**
- * Called when the server starts accepting connections.
- */
+  /** Called when the server starts accepting connections. */
   default void opened(Counts counts) {}
 
-  /**
- * Called when the server has closed.
- */
+  /** Called when the server has closed. */
   default void closed() {}
 }

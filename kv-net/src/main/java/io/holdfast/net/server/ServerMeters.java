@@ -21,12 +21,11 @@ import java.util.function.IntSupplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The Micrometer meters of a server. Adds two counting handlers to each client's pipeline, only if metrics are enabled. Thread-safe.
+ * The Micrometer meters of a server. Adds two counting handlers to each client's pipeline, only if
+ * metrics are enabled. Thread-safe.
  */
 final class ServerMeters implements ServerListener {
-  /**
- * The values of the error counter's {@code kind} tag.
- */
+  /** The values of the error counter's {@code kind} tag. */
   private enum ErrorKind {
     PROTOCOL,
     SUBJECT,
@@ -41,20 +40,20 @@ final class ServerMeters implements ServerListener {
     }
 
     static ErrorKind of(String text) {
-      String told = text.toLowerCase(Locale.ROOT);
-      if (told.contains("maximum payload")) {
+      String detail = text.toLowerCase(Locale.ROOT);
+      if (detail.contains("maximum payload")) {
         return PAYLOAD;
       }
-      if (told.contains("maximum")) {
+      if (detail.contains("maximum")) {
         return LIMIT;
       }
-      if (told.contains("subject")) {
+      if (detail.contains("subject")) {
         return SUBJECT;
       }
-      if (told.contains("stale")) {
+      if (detail.contains("stale")) {
         return STALE;
       }
-      return told.contains("protocol") || told.contains("control line") ? PROTOCOL : OTHER;
+      return detail.contains("protocol") || detail.contains("control line") ? PROTOCOL : OTHER;
     }
   }
 
@@ -139,9 +138,7 @@ final class ServerMeters implements ServerListener {
     gauges.clear();
   }
 
-  /**
- * Counts received and sent bytes.
- */
+  /** Counts received and sent bytes. */
   @Sharable
   private final class ByteMeter extends ChannelDuplexHandler {
     @Override
@@ -162,9 +159,7 @@ final class ServerMeters implements ServerListener {
     }
   }
 
-  /**
- * Counts messages and errors.
- */
+  /** Counts messages and errors. */
   @Sharable
   private final class FrameMeter extends ChannelDuplexHandler {
     @Override

@@ -1,6 +1,4 @@
-/**
- * The NATS protocol server. Start with {@link io.holdfast.net.server.NatsServer}.
- */
+/** The NATS protocol server. Start with {@link io.holdfast.net.server.NatsServer}. */
 @NullMarked
 package io.holdfast.net.server;
 

@@ -10,22 +10,20 @@ import java.util.Collection;
 import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/**
- * Extracts user names from a verified client certificate.
- */
+/** Extracts user names from a verified client certificate. */
 public final class CertificateNames {
-  /**
- * The subject alternative name types for email and DNS (RFC 5280, 4.2.1.6).
- */
+  /** The subject alternative name types for email and DNS (RFC 5280, 4.2.1.6). */
   private static final List<Integer> KINDS = List.of(1, 2);
 
   private CertificateNames() {}
 
   /**
- * Reads the names in a connection's client certificate.
- * @param pipeline the connection's pipeline
- * @return the email addresses, DNS names and subject, in that order, or an empty list without a verified certificate
- */
+   * Reads the names in a connection's client certificate.
+   *
+   * @param pipeline the connection's pipeline
+   * @return the email addresses, DNS names and subject, in that order, or an empty list without a
+   *     verified certificate
+   */
   public static List<String> of(ChannelPipeline pipeline) {
     SslHandler handler = pipeline.get(SslHandler.class);
     if (handler == null) {

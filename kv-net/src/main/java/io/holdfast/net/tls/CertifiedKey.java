@@ -11,24 +11,24 @@ import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/**
- * A certificate chain, leaf first, and its private key.
- */
+/** A certificate chain, leaf first, and its private key. */
 record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
   /**
- * Loads both PEM files.
- * @throws InvalidKeyException if the key does not match the certificate, as can happen during a renewal; otherwise only the peer would notice
- */
+   * Loads both PEM files.
+   *
+   * @throws InvalidKeyException if the key does not match the certificate, as can happen during a
+   *     renewal; otherwise only the peer would notice
+   */
   static CertifiedKey read(Path certificate, Path key)
       throws GeneralSecurityException, IOException {
     var read = new CertifiedKey(Pem.certificates(certificate), Pem.key(key));
-    if (!read.belongTogether()) {
+    if (!read.keyMatchesCertificate()) {
       throw new InvalidKeyException("the key does not match the certificate");
     }
     return read;
   }
 
-  private boolean belongTogether() throws GeneralSecurityException {
+  private boolean keyMatchesCertificate() throws GeneralSecurityException {
     PublicKey certified = chain.get(0).getPublicKey();
     // Netty reads only RSA, DSA and EC keys.
     String kind = certified.getAlgorithm();
@@ -42,9 +42,7 @@ record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
     return signature.verify(signed);
   }
 
-  /**
- * Exposes Netty's protected PEM readers. Never instantiated.
- */
+  /** Exposes Netty's protected PEM readers. Never instantiated. */
   private abstract static class Pem extends SslContext {
     static List<X509Certificate> certificates(Path file) throws GeneralSecurityException {
       return List.of(toX509Certificates(file.toFile()));

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS settings of a client. The server's host name is always verified (guarantee G42).
+ *
  * @param authorities a PEM file of trusted CA certificates, or null for the JVM's trust store
  * @param certificate a PEM file with the client's certificate chain, or null for none
  * @param key a PEM file with that certificate's unencrypted PKCS #8 key, or null for none
@@ -32,15 +33,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClientTls(
     @Nullable Path authorities, @Nullable Path certificate, @Nullable Path key, boolean first) {
-  /**
- * Settings that use the JVM's trust store and no client certificate.
- */
+  /** Settings that use the JVM's trust store and no client certificate. */
   public static final ClientTls SYSTEM = new ClientTls(null, null, null, false);
 
   /**
- * Validates the settings.
- * @throws InvalidArgumentException if only one of the certificate and key is given
- */
+   * Validates the settings.
+   *
+   * @throws InvalidArgumentException if only one of the certificate and key is given
+   */
   public ClientTls {
     if ((certificate == null) != (key == null)) {
       throw new InvalidArgumentException(
@@ -49,40 +49,42 @@ public record ClientTls(
   }
 
   /**
- * Returns a copy that trusts only the given CAs.
- * @param file a PEM file of CA certificates
- * @return the new settings
- */
+   * Returns a copy that trusts only the given CAs.
+   *
+   * @param file a PEM file of CA certificates
+   * @return the new settings
+   */
   public ClientTls trust(Path file) {
     return new ClientTls(file, certificate, key, first);
   }
 
   /**
- * Returns a copy that presents a client certificate.
- * @param certificateFile a PEM file with the certificate chain
- * @param keyFile a PEM file with the unencrypted PKCS #8 key
- * @return the new settings
- */
+   * Returns a copy that presents a client certificate.
+   *
+   * @param certificateFile a PEM file with the certificate chain
+   * @param keyFile a PEM file with the unencrypted PKCS #8 key
+   * @return the new settings
+   */
   public ClientTls show(Path certificateFile, Path keyFile) {
     return new ClientTls(authorities, certificateFile, keyFile, first);
   }
 
-  /**
- * {@return a copy that starts TLS immediately, for servers configured to handshake first}
- */
+  /** {@return a copy that starts TLS immediately, for servers configured to handshake first} */
   public ClientTls atOnce() {
     return new ClientTls(authorities, certificate, key, true);
   }
 
   /**
- * Loads the files into a TLS context. The context reloads changed files for each new connection, and keeps the previous ones if they are invalid.
- * @return the context
- * @throws InvalidArgumentException if a file is unreadable or invalid
- */
+   * Loads the files into a TLS context. The context reloads changed files for each new connection,
+   * and keeps the previous ones if they are invalid.
+   *
+   * @return the context
+   * @throws InvalidArgumentException if a file is unreadable or invalid
+   */
   public SSLContext context() {
     List<Path> files = Stream.of(authorities, certificate, key).filter(Objects::nonNull).toList();
     var newest = new KeyFiles<>(files, this::read);
-    return new NewestContext(newest::newest);
+    return new ReloadingSslContext(newest::newest);
   }
 
   private SSLContext read() {
@@ -93,7 +95,7 @@ public record ClientTls(
       var builder =
           SslContextBuilder.forClient()
               .sslProvider(SslProvider.JDK)
-              .trustManager(new CheckedNames(trusted()));
+              .trustManager(new HostnameVerifyingTrustManager(trusted()));
       if (certificate != null && key != null) {
         CertifiedKey shown = CertifiedKey.read(certificate, key);
         builder.keyManager(shown.key(), shown.chain());

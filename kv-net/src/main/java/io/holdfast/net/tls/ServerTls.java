@@ -14,9 +14,7 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A server's loaded TLS certificates and key. Immutable.
- */
+/** A server's loaded TLS certificates and key. Immutable. */
 public final class ServerTls {
   private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
@@ -29,11 +27,12 @@ public final class ServerTls {
   }
 
   /**
- * Loads the certificate files.
- * @param options the TLS settings
- * @return the loaded context
- * @throws InvalidArgumentException if a file is unreadable or invalid
- */
+   * Loads the certificate files.
+   *
+   * @param options the TLS settings
+   * @return the loaded context
+   * @throws InvalidArgumentException if a file is unreadable or invalid
+   */
   public static ServerTls load(TlsOptions options) {
     Path authorities = options.authorities();
     PemFiles.require("certificate", options.certificate());
@@ -54,16 +53,12 @@ public final class ServerTls {
     }
   }
 
-  /**
- * {@return the settings that this context was loaded from}
- */
+  /** {@return the settings that this context was loaded from} */
   public TlsOptions options() {
     return options;
   }
 
-  /**
- * Creates the TLS handler for one connection.
- */
+  /** Creates the TLS handler for one connection. */
   SslHandler handler(ByteBufAllocator allocator) {
     SslHandler handler = context.newHandler(allocator);
     handler.setHandshakeTimeout(options.timeout().toMillis(), TimeUnit.MILLISECONDS);

@@ -12,24 +12,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects from a connection's first byte whether the client uses TLS. It then installs TLS, allows plain text or rejects the client. Buffered input passes to the next handler only after that decision. Confined to the connection's event loop.
+ * Detects from a connection's first byte whether the client uses TLS. It then installs TLS, allows
+ * plain text or rejects the client. Buffered input passes to the next handler only after that
+ * decision. Confined to the connection's event loop.
  */
 public final class TlsGate extends ByteToMessageDecoder {
   private static final int TLS_RECORD = 0x16;
 
-  /**
- * The callbacks of a {@link TlsGate}, invoked on the event loop.
- */
+  /** The callbacks of a {@link TlsGate}, invoked on the event loop. */
   public interface Connection {
-    /**
- * Sends the initial {@code INFO}, encrypted if TLS is already established.
- */
+    /** Sends the initial {@code INFO}, encrypted if TLS is already established. */
     void greet();
 
     /**
- * Disconnects the client.
- * @param text the error to send, or null to close silently
- */
+     * Disconnects the client.
+     *
+     * @param text the error to send, or null to close silently
+     */
     void refuse(@Nullable String text);
   }
 
@@ -39,19 +38,21 @@ public final class TlsGate extends ByteToMessageDecoder {
   private @Nullable Future<?> timer;
 
   /**
- * Creates the handler for one connection.
- * @param tls the server's TLS context
- * @param connection the callbacks for this connection
- */
+   * Creates the handler for one connection.
+   *
+   * @param tls the server's TLS context
+   * @param connection the callbacks for this connection
+   */
   public TlsGate(ServerTls tls, Connection connection) {
     this.tls = tls;
     this.connection = connection;
   }
 
   /**
- * Starts negotiation. Call once the channel is active.
- * @param ctx this handler's context
- */
+   * Starts negotiation. Call once the channel is active.
+   *
+   * @param ctx this handler's context
+   */
   public void open(ChannelHandlerContext ctx) {
     TlsOptions options = tls.options();
     if (options.start() != TlsOptions.Start.HANDSHAKE_FIRST) {
@@ -118,9 +119,7 @@ public final class TlsGate extends ByteToMessageDecoder {
     stopTimer();
   }
 
-  /**
- * Waits for the handshake to finish, then removes itself from the pipeline.
- */
+  /** Waits for the handshake to finish, then removes itself from the pipeline. */
   private final class Handshake extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {

@@ -8,11 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS settings of a server.
+ *
  * @param certificate a PEM file with the server's certificate chain
  * @param key a PEM file with its unencrypted PKCS #8 key
- * @param authorities a PEM file of CAs for client certificates, or null if clients need no certificate
+ * @param authorities a PEM file of CAs for client certificates, or null if clients need no
+ *     certificate
  * @param start when the handshake takes place
- * @param fallback with {@link Start#HANDSHAKE_FIRST}, how long to wait for a handshake before sending {@code INFO} in plain text; zero disables the fallback
+ * @param fallback with {@link Start#HANDSHAKE_FIRST}, how long to wait for a handshake before
+ *     sending {@code INFO} in plain text; zero disables the fallback
  * @param timeout the handshake timeout
  */
 public record TlsOptions(
@@ -22,33 +25,24 @@ public record TlsOptions(
     Start start,
     Duration fallback,
     Duration timeout) {
-  /**
- * The default handshake timeout (guarantee G42).
- */
+  /** The default handshake timeout (guarantee G42). */
   public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /**
- * When the TLS handshake takes place.
- */
+  /** When the TLS handshake takes place. */
   public enum Start {
-    /**
- * After a plain-text {@code INFO}. Clients that do not start TLS are rejected.
- */
+    /** After a plain-text {@code INFO}. Clients that do not start TLS are rejected. */
     REQUIRED,
-    /**
- * After a plain-text {@code INFO}, if the client chooses TLS.
- */
+    /** After a plain-text {@code INFO}, if the client chooses TLS. */
     OFFERED,
-    /**
- * Immediately, so that {@code INFO} is encrypted too.
- */
+    /** Immediately, so that {@code INFO} is encrypted too. */
     HANDSHAKE_FIRST
   }
 
   /**
- * Validates the settings.
- * @throws InvalidArgumentException if the fallback is negative or the timeout is less than 1 ms
- */
+   * Validates the settings.
+   *
+   * @throws InvalidArgumentException if the fallback is negative or the timeout is less than 1 ms
+   */
   public TlsOptions {
     if (fallback.isNegative()) {
       throw new InvalidArgumentException(
@@ -61,49 +55,54 @@ public record TlsOptions(
   }
 
   /**
- * Creates settings that require TLS after {@code INFO}, without client certificates.
- * @param certificate a PEM file with the server's certificate chain
- * @param key a PEM file with its unencrypted PKCS #8 key
- * @return the settings
- */
+   * Creates settings that require TLS after {@code INFO}, without client certificates.
+   *
+   * @param certificate a PEM file with the server's certificate chain
+   * @param key a PEM file with its unencrypted PKCS #8 key
+   * @return the settings
+   */
   public static TlsOptions of(Path certificate, Path key) {
     return new TlsOptions(certificate, key, null, Start.REQUIRED, Duration.ZERO, TIMEOUT);
   }
 
   /**
- * Returns a copy that requires client certificates.
- * @param authoritiesFile a PEM file of the CAs that may sign them
- * @return the new settings
- */
+   * Returns a copy that requires client certificates.
+   *
+   * @param authoritiesFile a PEM file of the CAs that may sign them
+   * @return the new settings
+   */
   public TlsOptions verify(Path authoritiesFile) {
     return new TlsOptions(certificate, key, authoritiesFile, start, fallback, timeout);
   }
 
   /**
- * Returns a copy with a different handshake mode.
- * @param when when the handshake takes place
- * @return the new settings
- */
+   * Returns a copy with a different handshake mode.
+   *
+   * @param when when the handshake takes place
+   * @return the new settings
+   */
   public TlsOptions start(Start when) {
     return new TlsOptions(certificate, key, authorities, when, fallback, timeout);
   }
 
   /**
- * Returns a copy with a fallback for clients that do not support {@link Start#HANDSHAKE_FIRST}.
- * @param delay how long to wait for a handshake before sending {@code INFO} in plain text
- * @return the new settings
- * @throws InvalidArgumentException if the delay is negative
- */
+   * Returns a copy with a fallback for clients that do not support {@link Start#HANDSHAKE_FIRST}.
+   *
+   * @param delay how long to wait for a handshake before sending {@code INFO} in plain text
+   * @return the new settings
+   * @throws InvalidArgumentException if the delay is negative
+   */
   public TlsOptions fallback(Duration delay) {
     return new TlsOptions(certificate, key, authorities, start, delay, timeout);
   }
 
   /**
- * Returns a copy with a different handshake timeout.
- * @param longest the timeout
- * @return the new settings
- * @throws InvalidArgumentException if it is less than 1 ms
- */
+   * Returns a copy with a different handshake timeout.
+   *
+   * @param longest the timeout
+   * @return the new settings
+   * @throws InvalidArgumentException if it is less than 1 ms
+   */
   public TlsOptions timeout(Duration longest) {
     return new TlsOptions(certificate, key, authorities, start, fallback, longest);
   }

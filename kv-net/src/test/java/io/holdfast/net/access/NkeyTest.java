@@ -33,17 +33,16 @@ class NkeyTest {
     var key = new Nkey(PUBLIC);
     String signature = signed(NONCE);
 
-    assertTrue(key.hasSigned(NONCE, signature));
-    assertTrue(
-        key.hasSigned(NONCE, signature.replace('-', '+').replace('_', '/') + "=="), "padded");
-    assertFalse(key.hasSigned("another-nonce--", signature));
-    assertFalse(key.hasSigned(NONCE, signed("another-nonce--")));
+    assertTrue(key.verify(NONCE, signature));
+    assertTrue(key.verify(NONCE, signature.replace('-', '+').replace('_', '/') + "=="), "padded");
+    assertFalse(key.verify("another-nonce--", signature));
+    assertFalse(key.verify(NONCE, signed("another-nonce--")));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "AAAA", "no base64 at all", "\u00e9"})
   void shouldTakeNothingElseForASignature(String signature) {
-    assertFalse(new Nkey(PUBLIC).hasSigned(NONCE, signature));
+    assertFalse(new Nkey(PUBLIC).verify(NONCE, signature));
   }
 
   @ParameterizedTest

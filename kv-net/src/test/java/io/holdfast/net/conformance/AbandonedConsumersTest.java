@@ -3,7 +3,7 @@ package io.holdfast.net.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class AbandonedConsumersTest {
   private static final long NOISE_BYTES = 1024 * 1024;
 
   /** They come to rest after a second; collecting takes its time on a busy machine. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir Path directory;
 
@@ -37,8 +37,8 @@ class AbandonedConsumersTest {
   @Tag("W126")
   void shouldCostLittleMemory() throws Exception {
     try (var served =
-        ServedStore.start(options -> options.consumers(directory.resolve("consumers")))) {
-      Wire wire = Wire.to(served);
+        ServerFixture.start(options -> options.consumers(directory.resolve("consumers")))) {
+      WireClient wire = WireClient.to(served);
       wire.bucket("B", "");
       for (int i = 0; i < 100; i++) {
         wire.put("$KV.B.key" + i, "value");
@@ -51,7 +51,7 @@ class AbandonedConsumersTest {
       assertEquals(
           CONSUMERS + 200, wire.request("$JS.API.STREAM.INFO.KV_B").number("state.consumer_count"));
       long limit = CONSUMERS * BYTES_EACH + NOISE_BYTES;
-      long deadline = System.nanoTime() + PATIENCE.toNanos();
+      long deadline = System.nanoTime() + TIMEOUT.toNanos();
       long taken = heap() - before;
       while (taken > limit && System.nanoTime() < deadline) {
         taken = heap() - before;
@@ -64,7 +64,7 @@ class AbandonedConsumersTest {
   }
 
   /** Consumers as the JavaScript client makes them, that live for five minutes. */
-  private static void abandon(Wire wire, int from, int count) throws IOException {
+  private static void abandon(WireClient wire, int from, int count) throws IOException {
     for (int i = from; i < from + count; i++) {
       String name = "oc_7QF3ZL0YJ3VZ4ZJ4TX7A" + i + "_1";
       wire.request(

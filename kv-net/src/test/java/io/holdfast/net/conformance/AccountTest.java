@@ -3,7 +3,7 @@ package io.holdfast.net.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Timeout;
 /** {@code $JS.API.INFO}: what JetStream is like here. */
 @Timeout(60)
 class AccountTest {
-  private final ServedStore served = ServedStore.start();
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.start();
+  private WireClient wire;
 
   @BeforeEach
   void connect() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
   }
 
   @AfterEach
@@ -34,7 +34,7 @@ class AccountTest {
     wire.bucket("B", "");
     wire.put("$KV.B.k", "v");
 
-    Answer info = wire.request("$JS.API.INFO").success();
+    JsonResponse info = wire.request("$JS.API.INFO").success();
 
     assertEquals("account_info_response", info.type());
     for (String field : List.of("memory", "reserved_memory", "reserved_storage", "consumers")) {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class AtomicBatchTest {
   private final VirtualScheduler time = new VirtualScheduler(1);
-  private final ServedStore served = ServedStore.inTimeOf(time);
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.inTimeOf(time);
+  private WireClient wire;
 
   @BeforeEach
   void connect() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
     wire.bucket("B", "'allow_atomic':true,'max_msgs_per_subject':5");
   }
 
@@ -43,7 +43,7 @@ class AtomicBatchTest {
     wire.post("$KV.B.b", "2", of("b", 2));
     wire.put("$KV.B.between", "x");
     assertEquals("404 Message Not Found", get("a"));
-    Answer ack = wire.publish("$KV.B.a", "3", of("b", 3, "Nats-Batch-Commit: 1")).success();
+    JsonResponse ack = wire.publish("$KV.B.a", "3", of("b", 3, "Nats-Batch-Commit: 1")).success();
 
     assertEquals("{\"stream\":\"KV_B\",\"seq\":5,\"batch\":\"b\",\"count\":3}", ack.json());
     assertEquals("1 2 3", at(3) + " " + at(4) + " " + at(5));
@@ -56,7 +56,7 @@ class AtomicBatchTest {
   void shouldCommitWithoutTheMessageThatSaysSo() throws IOException {
     wire.post("$KV.B.a", "1", of("b", 1));
 
-    Answer ack = wire.publish("$KV.B.a", "", of("b", 2, "Nats-Batch-Commit: eob")).success();
+    JsonResponse ack = wire.publish("$KV.B.a", "", of("b", 2, "Nats-Batch-Commit: eob")).success();
 
     assertEquals(1, ack.number("seq"));
     assertEquals(1, ack.number("count"));
@@ -71,7 +71,7 @@ class AtomicBatchTest {
 
     wire.post("$KV.B.a", "new", of("b", 1, expected + 1));
     wire.post("$KV.B.b", "new", of("b", 2, expected + 7));
-    Answer refused = wire.publish("$KV.B.c", "new", of("b", 3, "Nats-Batch-Commit: 1"));
+    JsonResponse refused = wire.publish("$KV.B.c", "new", of("b", 3, "Nats-Batch-Commit: 1"));
 
     assertEquals("400/10071 wrong last sequence: 0", refused.error());
     assertEquals(1, lastSequence());
@@ -107,8 +107,8 @@ class AtomicBatchTest {
   @Test
   @Tag("W109")
   void shouldAnswerARepeatedBatchAsTheFirstTime() throws IOException {
-    Answer first = second("Nats-Msg-Id: m").success();
-    Answer again = second("Nats-Msg-Id: m").success();
+    JsonResponse first = second("Nats-Msg-Id: m").success();
+    JsonResponse again = second("Nats-Msg-Id: m").success();
 
     assertEquals(first.number("seq"), again.number("seq"));
     assertEquals(true, again.at("duplicate"));
@@ -177,7 +177,7 @@ class AtomicBatchTest {
       wire.post("$KV.B.k" + i, "v", of("largest", i, expected));
     }
 
-    Answer ack =
+    JsonResponse ack =
         wire.publish("$KV.B.k1000", "v", of("largest", 1000, expected, "Nats-Batch-Commit: 1"))
             .success();
 
@@ -196,9 +196,9 @@ class AtomicBatchTest {
   @Test
   @Tag("W109")
   void shouldTakeBatchesOnlyWhereTheStreamAllowsThem() throws IOException {
-    Answer plain = wire.bucket("C", "");
+    JsonResponse plain = wire.bucket("C", "");
     assertFalse(plain.has("config.allow_atomic"), plain.json());
-    Answer info = wire.request("$JS.API.STREAM.INFO.KV_B").success();
+    JsonResponse info = wire.request("$JS.API.STREAM.INFO.KV_B").success();
     assertEquals(true, info.at("config.allow_atomic"));
     assertTrue(wire.request("$JS.API.INFO").number("api.level") >= 2);
 
@@ -208,7 +208,7 @@ class AtomicBatchTest {
   }
 
   /** The ack of a batch of two messages of one key, the second with {@code headers}. */
-  private Answer second(String... headers) throws IOException {
+  private JsonResponse second(String... headers) throws IOException {
     wire.post("$KV.B.a", "1", of("b", 1));
     List<String> all = new ArrayList<>(List.of(headers));
     all.add("Nats-Batch-Commit: 1");

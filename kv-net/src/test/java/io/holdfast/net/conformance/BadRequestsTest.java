@@ -3,7 +3,7 @@ package io.holdfast.net.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -19,13 +19,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Requests that are wrong: each is answered, in its type, and changes nothing. */
 @Timeout(60)
 class BadRequestsTest {
-  private final ServedStore served = ServedStore.start();
-  private Wire wire;
-  private Answer before;
+  private final ServerFixture served = ServerFixture.start();
+  private WireClient wire;
+  private JsonResponse before;
 
   @BeforeEach
   void connect() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
     wire.bucket("B", "'deny_delete':false");
     wire.put("$KV.B.k", "v");
     before = state();
@@ -34,14 +34,14 @@ class BadRequestsTest {
   /** The same connection still serves, and the bucket is as it was. */
   @AfterEach
   void close() throws IOException {
-    Answer after = state();
+    JsonResponse after = state();
     assertEquals(before.at("config"), after.at("config"));
     assertEquals(before.at("state"), after.at("state"));
     assertEquals(0, wire.delivered().size());
     served.close();
   }
 
-  private Answer state() throws IOException {
+  private JsonResponse state() throws IOException {
     return wire.request("$JS.API.STREAM.INFO.KV_B").success();
   }
 
@@ -77,7 +77,7 @@ class BadRequestsTest {
             "STREAM.LIST",
             "STREAM.MSG.GET.KV_B",
             "STREAM.MSG.DELETE.KV_B")) {
-      Answer refused = Answer.parse(wire.ask("$JS.API." + verb, body).payload());
+      JsonResponse refused = JsonResponse.parse(wire.ask("$JS.API." + verb, body).payload());
       assertEquals("400/10025", refused.errorCodes(), verb);
       assertTrue(refused.text("error.description").startsWith("invalid JSON"), refused.json());
     }
@@ -90,7 +90,8 @@ class BadRequestsTest {
     String number = "{\"seq\":" + "9".repeat(100_000) + "}";
 
     for (String body : List.of(deep, number)) {
-      Answer refused = Answer.parse(wire.ask("$JS.API.STREAM.MSG.GET.KV_B", body).payload());
+      JsonResponse refused =
+          JsonResponse.parse(wire.ask("$JS.API.STREAM.MSG.GET.KV_B", body).payload());
       assertEquals("400/10025", refused.errorCodes());
       assertTrue(refused.json().length() < 500, "repeats what was sent");
     }
@@ -124,8 +125,8 @@ class BadRequestsTest {
   @Tag("W38")
   void shouldRefuseAFieldOfAnotherType(String field) throws IOException {
     for (String verb : List.of("CREATE", "UPDATE")) {
-      Answer refused =
-          wire.request("$JS.API.STREAM." + verb + ".KV_B", Wire.bucketConfig("B", field));
+      JsonResponse refused =
+          wire.request("$JS.API.STREAM." + verb + ".KV_B", WireClient.bucketConfig("B", field));
       assertEquals("400/10025", refused.errorCodes(), verb);
       String name = field.substring(1, field.indexOf("':"));
       boolean nested = name.equals("metadata") && field.endsWith("1}");
@@ -156,7 +157,7 @@ class BadRequestsTest {
       })
   @Tag("W38")
   void shouldRefuseAnArgumentOfAnotherType(String verb, String body) throws IOException {
-    Answer refused = wire.request("$JS.API." + verb, body);
+    JsonResponse refused = wire.request("$JS.API." + verb, body);
 
     assertEquals("400/10025", refused.errorCodes());
     String type = verb.replace(".KV_B", "").replace('.', '_').toLowerCase(Locale.ROOT);
@@ -186,7 +187,7 @@ class BadRequestsTest {
   @Tag("W38")
   @Tag("W42")
   void shouldAnswerEveryVerb(String verb, String type, String error) throws IOException {
-    Answer answer = wire.request("$JS.API." + verb);
+    JsonResponse answer = wire.request("$JS.API." + verb);
 
     assertEquals(type, answer.type());
     assertEquals(error, answer.errorCodes());
@@ -214,7 +215,7 @@ class BadRequestsTest {
   void shouldServeUpToItsApiLevel(String level, String error) throws IOException {
     String header = "Nats-Required-Api-Level: " + level;
 
-    Answer answer = wire.request("$JS.API.STREAM.INFO.KV_B", "", header);
+    JsonResponse answer = wire.request("$JS.API.STREAM.INFO.KV_B", "", header);
 
     assertEquals(error, answer.errorCodes());
     assertEquals("stream_info_response", answer.type());
@@ -223,10 +224,10 @@ class BadRequestsTest {
   @Test
   @Tag("W43")
   void shouldCountRequestsAndErrors() throws IOException {
-    Answer first = wire.request("$JS.API.INFO");
+    JsonResponse first = wire.request("$JS.API.INFO");
     wire.request("$JS.API.NONE");
     wire.request("$JS.API.STREAM.INFO.KV_NONE");
-    Answer second = wire.request("$JS.API.INFO");
+    JsonResponse second = wire.request("$JS.API.INFO");
 
     assertEquals(3, second.number("api.total") - first.number("api.total"));
     assertEquals(2, second.number("api.errors") - first.number("api.errors"));

@@ -1,17 +1,17 @@
 package io.holdfast.net.conformance;
 
-import static io.holdfast.net.conformance.Consuming.body;
-import static io.holdfast.net.conformance.Consuming.key;
-import static io.holdfast.net.conformance.Consuming.number;
-import static io.holdfast.net.conformance.Consuming.pending;
-import static io.holdfast.net.conformance.Consuming.revision;
-import static io.holdfast.net.conformance.Consuming.status;
+import static io.holdfast.net.conformance.ConsumerFixture.body;
+import static io.holdfast.net.conformance.ConsumerFixture.key;
+import static io.holdfast.net.conformance.ConsumerFixture.number;
+import static io.holdfast.net.conformance.ConsumerFixture.pending;
+import static io.holdfast.net.conformance.ConsumerFixture.revision;
+import static io.holdfast.net.conformance.ConsumerFixture.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.net.server.RawClient.Received;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,16 +29,16 @@ import org.junit.jupiter.api.Timeout;
 class ConsumerTest {
   private static final String CREATE = "$JS.API.CONSUMER.CREATE.KV_B";
 
-  private ServedStore served;
-  private Wire wire;
-  private Consuming consuming;
+  private ServerFixture served;
+  private WireClient wire;
+  private ConsumerFixture consuming;
 
   @BeforeEach
   void serve() throws Exception {
-    served = ServedStore.start();
-    wire = Wire.to(served);
+    served = ServerFixture.start();
+    wire = WireClient.to(served);
     wire.bucket("B", "'max_msgs_per_subject':3");
-    consuming = new Consuming(wire);
+    consuming = new ConsumerFixture(wire);
   }
 
   @AfterEach
@@ -59,17 +59,17 @@ class ConsumerTest {
     wire.subscribe("_D", "7");
     String deliver = "'deliver_subject':'_D','filter_subject':'$KV.B.a.*.c'";
 
-    Answer generated = wire.request(CREATE, body(deliver)).success();
+    JsonResponse generated = wire.request(CREATE, body(deliver)).success();
     assertEquals("a.b.c a.q.c", consuming.keys(2));
     assertFalse(generated.text("name").isEmpty());
     assertEquals(generated.text("name"), generated.text("config.name"));
-    Answer inBody = wire.request(CREATE, body("'name':'own'," + deliver)).success();
+    JsonResponse inBody = wire.request(CREATE, body("'name':'own'," + deliver)).success();
     assertEquals("own", inBody.text("name"));
     assertEquals("a.b.c a.q.c", consuming.keys(2));
-    Answer named = wire.request(CREATE + ".two", body(deliver)).success();
+    JsonResponse named = wire.request(CREATE + ".two", body(deliver)).success();
     assertEquals("two", named.text("name"));
     assertEquals("a.b.c a.q.c", consuming.keys(2));
-    Answer filtered =
+    JsonResponse filtered =
         wire.request(CREATE + ".three.$KV.B.a.*.c", body("'name':'three'," + deliver)).success();
     assertEquals("three", filtered.text("name"));
     assertEquals("a.b.c a.q.c", consuming.keys(2));
@@ -85,7 +85,7 @@ class ConsumerTest {
     put("a");
     wire.subscribe("_D.c", "7");
 
-    Answer created = consuming.push("c", "").success();
+    JsonResponse created = consuming.push("c", "").success();
 
     assertEquals(true, created.at("push_bound"));
     Received first = wire.next();
@@ -140,7 +140,7 @@ class ConsumerTest {
     String several =
         "'deliver_subject':'_D','deliver_policy':'last_per_subject','filter_subjects':['$KV.B.a.*','$KV.B.b.1']";
 
-    Answer created = wire.request(CREATE + ".c", body(several)).success();
+    JsonResponse created = wire.request(CREATE + ".c", body(several)).success();
 
     assertEquals(3, created.number("num_pending"));
     assertEquals(List.of("$KV.B.a.*", "$KV.B.b.1"), created.list("config.filter_subjects"));
@@ -182,7 +182,7 @@ class ConsumerTest {
                 Map.entry("'ack_policy':'perhaps'", "400/10025"),
                 Map.entry("'backoff':[1,2,3],'max_deliver':2", "400/10116"))
             .entrySet()) {
-      Answer refused = wire.request(CREATE, body(deliver + "," + each.getKey()));
+      JsonResponse refused = wire.request(CREATE, body(deliver + "," + each.getKey()));
       assertEquals(each.getValue(), refused.errorCodes(), each.getKey());
       assertEquals("consumer_create_response", refused.type());
     }
@@ -219,10 +219,10 @@ class ConsumerTest {
       wire.request(CREATE, body("'name':'c" + (1000 + i) + "','deliver_subject':'_D" + i + "'"));
     }
 
-    Answer first = wire.request("$JS.API.CONSUMER.LIST.KV_B", "{'offset':0}").success();
-    Answer second = wire.request("$JS.API.CONSUMER.LIST.KV_B", "{'offset':256}").success();
-    Answer names = wire.request("$JS.API.CONSUMER.NAMES.KV_B", "{'offset':298}").success();
-    Answer beyond = wire.request("$JS.API.CONSUMER.NAMES.KV_B", "{'offset':300}").success();
+    JsonResponse first = wire.request("$JS.API.CONSUMER.LIST.KV_B", "{'offset':0}").success();
+    JsonResponse second = wire.request("$JS.API.CONSUMER.LIST.KV_B", "{'offset':256}").success();
+    JsonResponse names = wire.request("$JS.API.CONSUMER.NAMES.KV_B", "{'offset':298}").success();
+    JsonResponse beyond = wire.request("$JS.API.CONSUMER.NAMES.KV_B", "{'offset':300}").success();
 
     assertEquals(256, first.list("consumers").size());
     assertEquals(300, first.number("total"));
@@ -257,7 +257,7 @@ class ConsumerTest {
     Received c = wire.next();
     assertEquals("a 1, c 0", key(a) + " " + pending(a) + ", " + key(c) + " " + pending(c));
     assertEquals("100 Idle Heartbeat", status(wire.next()));
-    Answer info = consuming.info("c");
+    JsonResponse info = consuming.info("c");
     assertEquals(0, info.number("num_pending"));
     assertEquals(2, info.number("delivered.consumer_seq"));
   }

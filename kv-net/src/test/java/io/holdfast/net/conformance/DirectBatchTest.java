@@ -8,7 +8,7 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.net.server.RawClient;
 import io.holdfast.net.server.RawClient.Received;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Timeout;
 class DirectBatchTest {
   private static final String EOB = "NATS/1.0 204 EOB\r\nNats-Num-Pending: ";
 
-  private ServedStore served;
+  private ServerFixture served;
   private RawClient client;
   private Bucket bucket;
 
   @BeforeEach
   void serve() throws Exception {
-    served = ServedStore.start();
+    served = ServerFixture.start();
     client = served.raw().connect();
     bucket = served.store().createBucket(BucketConfig.builder("B").history(3).build());
     client.send("SUB _D 1\r\n");

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.net.server.RawClient;
 import io.holdfast.net.server.RawClient.Received;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,8 +18,8 @@ class DirectReadTest {
   @Test
   @Tag("W80")
   void shouldSeeWhatAnotherConnectionWasToldIsWritten() throws Exception {
-    try (var served = ServedStore.start()) {
-      Wire writer = Wire.to(served);
+    try (var served = ServerFixture.start()) {
+      WireClient writer = WireClient.to(served);
       RawClient reader = served.raw().connect().send("SUB _READ 1\r\n");
       writer.bucket("B", "");
       for (int i = 0; i < 300; i++) {
@@ -37,8 +37,8 @@ class DirectReadTest {
   @Test
   @Tag("W72")
   void shouldFindEveryLegalKey() throws Exception {
-    try (var served = ServedStore.start()) {
-      Wire wire = Wire.to(served);
+    try (var served = ServerFixture.start()) {
+      WireClient wire = WireClient.to(served);
       wire.bucket("B", "");
       for (String key :
           new String[] {"a", "a.b.c", "-/_=.9", "A-b_c=d/e", "x".repeat(400), "1.2.3.4.5.6.7.8"}) {
@@ -56,8 +56,8 @@ class DirectReadTest {
   @Tag("W71")
   @Tag("W76")
   void shouldLeaveOutStoredHeadersWhenAskedTo() throws Exception {
-    try (var served = ServedStore.start()) {
-      Wire wire = Wire.to(served);
+    try (var served = ServerFixture.start()) {
+      WireClient wire = WireClient.to(served);
       wire.bucket("B", "");
       wire.put("$KV.B.k", "v", "Mine: yes", "Other:no");
 

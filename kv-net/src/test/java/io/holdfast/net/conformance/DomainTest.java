@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.net.server.RawClient;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Timeout;
 /** Requests that name a domain. */
 @Timeout(60)
 class DomainTest {
-  private ServedStore served;
+  private ServerFixture served;
   private RawClient client;
 
   @BeforeEach
   void serve() throws Exception {
-    served = ServedStore.start();
+    served = ServerFixture.start();
     client = served.raw().connect();
     served.store().createBucket(BucketConfig.builder("B").build());
   }

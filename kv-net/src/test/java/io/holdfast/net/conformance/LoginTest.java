@@ -10,7 +10,7 @@ import io.holdfast.net.access.NkeySeed;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.User;
 import io.holdfast.net.server.RawClient;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import io.nats.client.AuthHandler;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
@@ -46,7 +46,7 @@ class LoginTest {
               User.withPassword("hashed", HASHED, Permissions.ALL),
               User.withNkey(NkeySeed.of(SEED).publicKey().text(), Permissions.ALL)));
 
-  private final ServedStore served = ServedStore.start(options -> options.access(USERS));
+  private final ServerFixture served = ServerFixture.start(options -> options.access(USERS));
 
   @AfterEach
   void close() {
@@ -64,7 +64,7 @@ class LoginTest {
   }
 
   private static String info(RawClient client, String field) {
-    Object value = Answer.parse(client.info().substring("INFO ".length())).at(field);
+    Object value = JsonResponse.parse(client.info().substring("INFO ".length())).at(field);
     return String.valueOf(value);
   }
 

@@ -3,7 +3,7 @@ package io.holdfast.net.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -23,13 +23,13 @@ class MessageApiTest {
   private static final String GET = "$JS.API.STREAM.MSG.GET.KV_B";
   private static final String DELETE = "$JS.API.STREAM.MSG.DELETE.KV_B";
 
-  private final ServedStore served = ServedStore.start();
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.start();
+  private WireClient wire;
 
   /** Sequences 1 to 4: a.b with a header, empty, a.b without, z. */
   @BeforeEach
   void fill() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
     wire.bucket("B", "'max_msgs_per_subject':5,'deny_delete':false");
     wire.put("$KV.B.a.b", "first", "X-Mine:é");
     wire.put("$KV.B.empty", "");
@@ -61,7 +61,7 @@ class MessageApiTest {
   @Tag("W66")
   @Tag("W68")
   void shouldFindTheMessage(String selector, int sequence) throws IOException {
-    Answer found = wire.request(GET, "{" + selector + "}").success();
+    JsonResponse found = wire.request(GET, "{" + selector + "}").success();
 
     assertEquals("stream_msg_get_response", found.type());
     assertEquals(sequence, found.number("message.seq"));
@@ -70,20 +70,20 @@ class MessageApiTest {
   @Test
   @Tag("W66")
   void shouldCarryHeadersAndBodyAsBase64() throws IOException {
-    Answer found = wire.request(GET, "{'seq':1}").success();
+    JsonResponse found = wire.request(GET, "{'seq':1}").success();
 
     assertEquals("$KV.B.a.b", found.text("message.subject"));
     assertEquals("NATS/1.0\r\nX-Mine:é\r\n\r\n", decoded(found.text("message.hdrs")));
     assertEquals("first", decoded(found.text("message.data")));
     Instant.parse(found.text("message.time"));
-    Answer bare = wire.request(GET, "{'seq':1,'no_hdr':true}").success();
+    JsonResponse bare = wire.request(GET, "{'seq':1,'no_hdr':true}").success();
     assertFalse(bare.has("message.hdrs"), bare.json());
   }
 
   @Test
   @Tag("W66")
   void shouldLeaveOutWhatIsEmpty() throws IOException {
-    Answer found = wire.request(GET, "{'last_by_subj':'$KV.B.empty'}").success();
+    JsonResponse found = wire.request(GET, "{'last_by_subj':'$KV.B.empty'}").success();
 
     assertFalse(found.has("message.hdrs") || found.has("message.data"), found.json());
   }
@@ -126,7 +126,7 @@ class MessageApiTest {
     wire.bucket("D", "");
     wire.put("$KV.D.k", "v");
 
-    Answer refused = wire.request("$JS.API.STREAM.MSG.DELETE.KV_D", "{'seq':1}");
+    JsonResponse refused = wire.request("$JS.API.STREAM.MSG.DELETE.KV_D", "{'seq':1}");
 
     assertEquals("500/10057 message delete not permitted", refused.error());
     wire.request("$JS.API.STREAM.MSG.GET.KV_D", "{'seq':1}").success();
@@ -135,13 +135,13 @@ class MessageApiTest {
   @Test
   @Tag("W69")
   void shouldDeleteOneMessageWhereDeletesAreAllowed() throws IOException {
-    Answer deleted = wire.request(DELETE, "{'seq':3,'no_erase':true}").success();
+    JsonResponse deleted = wire.request(DELETE, "{'seq':3,'no_erase':true}").success();
 
     assertEquals(true, deleted.at("success"));
     assertEquals("404/10037", wire.request(GET, "{'seq':3}").errorCodes());
     assertEquals(1, wire.request(GET, "{'last_by_subj':'$KV.B.a.b'}").number("message.seq"));
     for (String sequence : new String[] {"3", "0", "99"}) {
-      Answer unknown = wire.request(DELETE, "{'seq':" + sequence + "}");
+      JsonResponse unknown = wire.request(DELETE, "{'seq':" + sequence + "}");
       assertEquals("400/10043 sequence " + sequence + " not found", unknown.error());
     }
   }

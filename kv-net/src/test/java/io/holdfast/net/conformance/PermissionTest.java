@@ -10,7 +10,7 @@ import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.SubjectRules;
 import io.holdfast.net.access.User;
 import io.holdfast.net.server.RawClient;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ class PermissionTest {
                       new SubjectRules(List.of("news.>", "_INBOX.news.>"), List.of("news.secret")),
                       false))));
 
-  private final ServedStore served = ServedStore.start(options -> options.access(USERS));
+  private final ServerFixture served = ServerFixture.start(options -> options.access(USERS));
   private RawClient admin;
 
   private static User user(String name, BucketRight right) {

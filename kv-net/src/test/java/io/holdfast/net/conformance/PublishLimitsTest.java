@@ -2,7 +2,7 @@ package io.holdfast.net.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class PublishLimitsTest {
   private final VirtualScheduler time = new VirtualScheduler(1);
-  private final ServedStore served = ServedStore.inTimeOf(time);
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.inTimeOf(time);
+  private WireClient wire;
 
   @BeforeEach
   void connect() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
   }
 
   @AfterEach
@@ -38,8 +38,8 @@ class PublishLimitsTest {
 
     assertEquals(1, wire.put("$KV.B.k", "x".repeat(40)));
     assertEquals(2, wire.put("$KV.B.k", "x".repeat(22), header));
-    Answer body = wire.publish("$KV.B.k", "x".repeat(41));
-    Answer both = wire.publish("$KV.B.k", "x".repeat(23), header);
+    JsonResponse body = wire.publish("$KV.B.k", "x".repeat(41));
+    JsonResponse both = wire.publish("$KV.B.k", "x".repeat(23), header);
     assertEquals("400/10054 message size exceeds maximum allowed", body.error());
     assertEquals("400/10054 message size exceeds maximum allowed", both.error());
   }
@@ -50,7 +50,7 @@ class PublishLimitsTest {
     wire.bucket("B", "'max_bytes':1000,'max_msgs_per_subject':5");
     wire.put("$KV.B.a", "x".repeat(900));
 
-    Answer refused = wire.publish("$KV.B.b", "x".repeat(200));
+    JsonResponse refused = wire.publish("$KV.B.b", "x".repeat(200));
 
     assertEquals("503/10077 maximum bytes exceeded", refused.error());
     wire.put("$KV.B.a", "", "KV-Operation: PURGE", "Nats-Rollup: sub");
@@ -65,7 +65,7 @@ class PublishLimitsTest {
       wire.put("$KV.B." + key, "x".repeat(400));
     }
 
-    Answer info = wire.request("$JS.API.STREAM.INFO.KV_B").success();
+    JsonResponse info = wire.request("$JS.API.STREAM.INFO.KV_B").success();
 
     assertEquals(2, info.number("state.messages"));
     assertEquals(2, info.number("state.first_seq"));
@@ -78,7 +78,7 @@ class PublishLimitsTest {
     int frame = "NATS/1.0\r\nA: \r\n\r\n".length();
 
     assertEquals(1, wire.put("$KV.B.k", "v", "A: " + "x".repeat(65_535 - frame)));
-    Answer refused = wire.publish("$KV.B.k", "v", "A: " + "x".repeat(65_536 - frame));
+    JsonResponse refused = wire.publish("$KV.B.k", "v", "A: " + "x".repeat(65_536 - frame));
     assertEquals("400/10097 header size exceeds maximum allowed of 64k", refused.error());
   }
 
@@ -90,7 +90,7 @@ class PublishLimitsTest {
 
     wire.put("$KV.B.k", "first", id);
     time.advance(Duration.ofSeconds(9));
-    Answer again = wire.publish("$KV.B.other", "second", id);
+    JsonResponse again = wire.publish("$KV.B.other", "second", id);
     assertEquals(Map.of("stream", "KV_B", "seq", 1, "duplicate", true), again.fields());
     assertEquals(1, wire.request("$JS.API.STREAM.INFO.KV_B").number("state.messages"));
 
@@ -105,7 +105,8 @@ class PublishLimitsTest {
     wire.bucket("B", "");
     String id = "Nats-Msg-Id: m";
 
-    Answer refused = wire.publish("$KV.B.k", "v", id, "Nats-Expected-Last-Subject-Sequence: 5");
+    JsonResponse refused =
+        wire.publish("$KV.B.k", "v", id, "Nats-Expected-Last-Subject-Sequence: 5");
 
     assertEquals("400/10071", refused.errorCodes());
     assertEquals(1, wire.put("$KV.B.k", "v", id));
@@ -119,7 +120,7 @@ class PublishLimitsTest {
     wire.put("$KV.B.k", "v", create);
     wire.put("$KV.B.k", "changed meanwhile");
 
-    Answer again = wire.publish("$KV.B.k", "v", create).success();
+    JsonResponse again = wire.publish("$KV.B.k", "v", create).success();
 
     assertEquals(1, again.number("seq"));
     assertEquals(true, again.at("duplicate"));

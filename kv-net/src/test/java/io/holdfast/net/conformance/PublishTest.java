@@ -3,7 +3,7 @@ package io.holdfast.net.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -19,12 +19,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PublishTest {
   private static final String EXPECTED = "Nats-Expected-Last-Subject-Sequence:";
 
-  private final ServedStore served = ServedStore.start();
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.start();
+  private WireClient wire;
 
   @BeforeEach
   void connect() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
     wire.bucket("B", "'max_msgs_per_subject':3");
   }
 
@@ -36,8 +36,8 @@ class PublishTest {
   @Test
   @Tag("W81")
   void shouldAcknowledgeWithStreamAndSequenceAlone() throws IOException {
-    Answer stored = wire.publish("$KV.B.k", "v");
-    Answer refused = wire.publish("$KV.B.k", "v", EXPECTED + " 7");
+    JsonResponse stored = wire.publish("$KV.B.k", "v");
+    JsonResponse refused = wire.publish("$KV.B.k", "v", EXPECTED + " 7");
 
     assertEquals(Map.of("stream", "KV_B", "seq", 1), stored.fields());
     assertEquals("KV_B", refused.text("stream"));
@@ -79,7 +79,7 @@ class PublishTest {
     for (int i = 1; i <= 500; i++) {
       var ack = wire.next();
       assertEquals("acks." + i, ack.subject());
-      assertEquals(i, Answer.parse(ack.payload()).success().number("seq"));
+      assertEquals(i, JsonResponse.parse(ack.payload()).success().number("seq"));
     }
   }
 
@@ -94,10 +94,10 @@ class PublishTest {
     assertEquals(4, wire.put("$KV.B.k", "v", EXPECTED + "   3  "));
 
     for (String wrong : new String[] {"0", "3", "5", "-1", "banana", "99999999999999999999"}) {
-      Answer refused = wire.publish("$KV.B.k", "v", EXPECTED + wrong);
+      JsonResponse refused = wire.publish("$KV.B.k", "v", EXPECTED + wrong);
       assertEquals("400/10071 wrong last sequence: 4", refused.error(), wrong);
     }
-    Answer absent = wire.publish("$KV.B.none", "v", EXPECTED + "1");
+    JsonResponse absent = wire.publish("$KV.B.none", "v", EXPECTED + "1");
     assertEquals("400/10071 wrong last sequence: 0", absent.error());
   }
 
@@ -141,9 +141,9 @@ class PublishTest {
     assertEquals(4, wire.put("$KV.B.k", "v", EXPECTED + "2", other + "$KV.B.a.*"));
     assertEquals(5, wire.put("$KV.B.k", "v", EXPECTED + "0", other + "$KV.B.none"));
     assertEquals(6, wire.put("$KV.B.k", "v", EXPECTED + "0", other + "$KV.C.k"));
-    Answer wrong = wire.publish("$KV.B.k", "v", EXPECTED + "1", other + "$KV.B.a.*");
+    JsonResponse wrong = wire.publish("$KV.B.k", "v", EXPECTED + "1", other + "$KV.B.a.*");
     assertEquals("400/10071 wrong last sequence: 2", wrong.error());
-    Answer alone = wire.publish("$KV.B.k", "v", other + "$KV.B.a.x");
+    JsonResponse alone = wire.publish("$KV.B.k", "v", other + "$KV.B.a.x");
     assertEquals(
         "400/10193 missing sequence for expected last sequence per subject", alone.error());
   }
@@ -156,11 +156,12 @@ class PublishTest {
       wire.put("$KV.B.other", "v" + i);
     }
 
-    Answer info = wire.request("$JS.API.STREAM.INFO.KV_B", "{'subjects_filter':'>'}").success();
+    JsonResponse info =
+        wire.request("$JS.API.STREAM.INFO.KV_B", "{'subjects_filter':'>'}").success();
 
     assertEquals(Map.of("$KV.B.k", 3, "$KV.B.other", 3), info.at("state.subjects"));
     assertEquals(15, info.number("state.first_seq"));
-    Answer oldest = wire.request("$JS.API.STREAM.MSG.GET.KV_B", "{'next_by_subj':'$KV.B.k'}");
+    JsonResponse oldest = wire.request("$JS.API.STREAM.MSG.GET.KV_B", "{'next_by_subj':'$KV.B.k'}");
     assertEquals(15, oldest.number("message.seq"));
   }
 
@@ -172,12 +173,13 @@ class PublishTest {
     }
 
     assertEquals(5, wire.put("$KV.B.k", "new", "Nats-Rollup: SUB"));
-    Answer info = wire.request("$JS.API.STREAM.INFO.KV_B", "{'subjects_filter':'>'}").success();
+    JsonResponse info =
+        wire.request("$JS.API.STREAM.INFO.KV_B", "{'subjects_filter':'>'}").success();
     assertEquals(
         Map.of("$KV.B.k", 1, "$KV.B.other", 1, "$KV.B.k.below", 1), info.at("state.subjects"));
 
     assertEquals(6, wire.put("$KV.B.k", "all", "Nats-Rollup: all"));
-    Answer rolled = wire.request("$JS.API.STREAM.INFO.KV_B").success();
+    JsonResponse rolled = wire.request("$JS.API.STREAM.INFO.KV_B").success();
     assertEquals(1, rolled.number("state.messages"));
     assertEquals(6, rolled.number("state.first_seq"));
   }
@@ -188,9 +190,9 @@ class PublishTest {
     wire.bucket("N", "'allow_rollup_hdrs':false");
     wire.put("$KV.N.k", "v");
 
-    Answer sub = wire.publish("$KV.N.k", "v", "Nats-Rollup: sub");
-    Answer purge = wire.publish("$KV.N.k", "", "KV-Operation: PURGE", "Nats-Rollup: sub");
-    Answer other = wire.publish("$KV.B.k", "v", "Nats-Rollup: some");
+    JsonResponse sub = wire.publish("$KV.N.k", "v", "Nats-Rollup: sub");
+    JsonResponse purge = wire.publish("$KV.N.k", "", "KV-Operation: PURGE", "Nats-Rollup: sub");
+    JsonResponse other = wire.publish("$KV.B.k", "v", "Nats-Rollup: some");
 
     assertEquals("500/10111 rollup not permitted", sub.error());
     assertEquals("500/10111 rollup not permitted", purge.error());
@@ -215,10 +217,11 @@ class PublishTest {
   @Test
   @Tag("W81")
   void shouldRefuseAMarkerWithAValueRatherThanLoseTheValue() throws IOException {
-    Answer refused = wire.publish("$KV.B.k", "precious", "KV-Operation: DEL");
+    JsonResponse refused = wire.publish("$KV.B.k", "precious", "KV-Operation: DEL");
 
     assertEquals("400/10003", refused.errorCodes());
-    assertTrue(refused.text("error.description").contains("must have an empty body"), refused.json());
+    assertTrue(
+        refused.text("error.description").contains("must have an empty body"), refused.json());
   }
 
   @Test

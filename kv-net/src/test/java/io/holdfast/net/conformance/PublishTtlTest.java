@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.net.server.RawClient.Received;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,12 +23,12 @@ class PublishTtlTest {
   private static final String CREATE = "Nats-Expected-Last-Subject-Sequence: 0";
 
   private final VirtualScheduler time = new VirtualScheduler(1);
-  private final ServedStore served = ServedStore.inTimeOf(time);
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.inTimeOf(time);
+  private WireClient wire;
 
   @BeforeEach
   void connect() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
   }
 
   @AfterEach
@@ -95,7 +95,7 @@ class PublishTtlTest {
   void shouldRefuseWhatIsNoTimeToLive(String ttl) throws IOException {
     wire.bucket("B", "'allow_msg_ttl':true");
 
-    Answer refused = wire.publish("$KV.B.k", "v", "Nats-TTL: " + ttl);
+    JsonResponse refused = wire.publish("$KV.B.k", "v", "Nats-TTL: " + ttl);
 
     assertEquals("400/10165 invalid per-message TTL", refused.error());
     assertEquals(0, messages());
@@ -118,7 +118,7 @@ class PublishTtlTest {
   void shouldRefuseATimeToLiveWhereNoneIsAllowed(String ttl) throws IOException {
     wire.bucket("B", "");
 
-    Answer refused = wire.publish("$KV.B.k", "v", "Nats-TTL: " + ttl);
+    JsonResponse refused = wire.publish("$KV.B.k", "v", "Nats-TTL: " + ttl);
 
     assertEquals("400/10166 per-message TTL is disabled", refused.error());
   }
@@ -157,7 +157,7 @@ class PublishTtlTest {
     assertEquals("MaxAge", got.header("Nats-Marker-Reason"));
     assertEquals("2", got.header("Nats-Sequence"));
     assertEquals(1, messages());
-    Answer create = wire.publish("$KV.B.k", "v", CREATE);
+    JsonResponse create = wire.publish("$KV.B.k", "v", CREATE);
     assertEquals("400/10071 wrong last sequence: 2", create.error());
     assertEquals(3, wire.put("$KV.B.k", "over", "Nats-Expected-Last-Subject-Sequence: 2"));
     assertEquals("over", wire.next().payload());
@@ -255,7 +255,7 @@ class PublishTtlTest {
 
     pass(6);
 
-    Answer info = wire.request("$JS.API.STREAM.INFO.KV_B");
+    JsonResponse info = wire.request("$JS.API.STREAM.INFO.KV_B");
     assertEquals(0, info.number("state.bytes"));
     assertEquals(2, wire.put("$KV.B.b", "x".repeat(900)));
   }

@@ -1,16 +1,16 @@
 package io.holdfast.net.conformance;
 
-import static io.holdfast.net.conformance.Consuming.deliveries;
-import static io.holdfast.net.conformance.Consuming.key;
-import static io.holdfast.net.conformance.Consuming.number;
-import static io.holdfast.net.conformance.Consuming.pending;
-import static io.holdfast.net.conformance.Consuming.revision;
-import static io.holdfast.net.conformance.Consuming.status;
+import static io.holdfast.net.conformance.ConsumerFixture.deliveries;
+import static io.holdfast.net.conformance.ConsumerFixture.key;
+import static io.holdfast.net.conformance.ConsumerFixture.number;
+import static io.holdfast.net.conformance.ConsumerFixture.pending;
+import static io.holdfast.net.conformance.ConsumerFixture.revision;
+import static io.holdfast.net.conformance.ConsumerFixture.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.net.server.RawClient.Received;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import io.holdfast.testkit.Eventually;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,16 +24,16 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 @Tag("W132")
 class PullTest {
-  private ServedStore served;
-  private Wire wire;
-  private Consuming consuming;
+  private ServerFixture served;
+  private WireClient wire;
+  private ConsumerFixture consuming;
 
   @BeforeEach
   void serve() throws Exception {
-    served = ServedStore.start();
-    wire = Wire.to(served);
+    served = ServerFixture.start();
+    wire = WireClient.to(served);
     wire.bucket("B", "");
-    consuming = new Consuming(wire);
+    consuming = new ConsumerFixture(wire);
     wire.subscribe("_P.*", "5");
   }
 
@@ -66,7 +66,7 @@ class PullTest {
   @Test
   void shouldDeliverWhatIsAskedForAndFillInTheConfiguration() throws Exception {
     put("a", "b", "c");
-    Answer created = consuming.create("p", "'ack_policy':'explicit'").success();
+    JsonResponse created = consuming.create("p", "'ack_policy':'explicit'").success();
     assertEquals(512, created.number("config.max_waiting"));
     assertEquals(1000, created.number("config.max_ack_pending"));
     assertEquals(30_000_000_000L, created.number("config.ack_wait"));
@@ -81,7 +81,7 @@ class PullTest {
     assertTrue(first.replyTo().startsWith("$JS.ACK.KV_B.p.1.1.1."), first.replyTo());
     assertEquals(2, pending(first));
     assertEquals("b c", consuming.keys(2));
-    Answer info = consuming.info("p");
+    JsonResponse info = consuming.info("p");
     assertEquals(3, info.number("num_ack_pending"));
     assertEquals(1, info.number("num_waiting"));
     put("d");
@@ -208,7 +208,7 @@ class PullTest {
     Received third = wire.next();
     assertEquals(3, deliveries(third));
     wire.ask(third.replyTo(), "+TERM");
-    Answer info = consuming.info("p");
+    JsonResponse info = consuming.info("p");
     assertEquals(0, info.number("num_ack_pending"));
     assertEquals(0, info.number("num_redelivered"));
     assertEquals(4, info.number("ack_floor.consumer_seq"));
@@ -256,7 +256,7 @@ class PullTest {
 
     wire.ask(b.replyTo(), "");
 
-    Answer info = consuming.info("p");
+    JsonResponse info = consuming.info("p");
     assertEquals(1, info.number("num_ack_pending"));
     assertEquals(2, info.number("ack_floor.stream_seq"));
   }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.holdfast.net.server.RawClient.Received;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Timeout;
 /** What a bucket stores, sent to plain subscribers as well. */
 @Timeout(60)
 class RepublishTest {
-  private final ServedStore served = ServedStore.start();
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.start();
+  private WireClient wire;
 
   @BeforeEach
   void connect() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
   }
 
   @AfterEach
@@ -58,7 +58,7 @@ class RepublishTest {
   @Test
   @Tag("W107")
   void shouldSendHeadersAloneWhereAskedAndNothingRefusedOrOfOtherSubjects() throws IOException {
-    Answer created =
+    JsonResponse created =
         wire.bucket("B", "'republish':{'src':'$KV.B.t.*','dest':'out.$1.x','headers_only':true}");
     assertEquals("out.$1.x", created.text("config.republish.dest"));
     assertEquals(true, created.at("config.republish.headers_only"));
@@ -79,7 +79,7 @@ class RepublishTest {
   @Tag("W107")
   void shouldTakeUpdatesOfTheRuleAndCompareItWhenCreatingAgain() throws IOException {
     String rule = "'republish':{'dest':'out.>'}";
-    Answer created = wire.bucket("B", rule);
+    JsonResponse created = wire.bucket("B", rule);
     assertEquals(">", created.text("config.republish.src"));
     wire.bucket("B", rule);
     String other = config("'republish':{'dest':'elsewhere.>'}");
@@ -90,7 +90,7 @@ class RepublishTest {
     wire.put("$KV.B.k", "v");
     assertEquals("elsewhere.$KV.B.k", wire.next().subject());
 
-    Answer none = wire.request("$JS.API.STREAM.UPDATE.KV_B", config("")).success();
+    JsonResponse none = wire.request("$JS.API.STREAM.UPDATE.KV_B", config("")).success();
     assertFalse(none.has("config.republish"), none.json());
     wire.put("$KV.B.k", "v");
     assertEquals(0, wire.delivered().size());
@@ -115,7 +115,7 @@ class RepublishTest {
   @Tag("W107")
   void shouldSendEveryWriteInOrderHoweverFastTheyCome() throws IOException {
     wire.bucket("B", "'republish':{'dest':'out.>'}");
-    Wire other = Wire.to(served).subscribe("out.>", "o");
+    WireClient other = WireClient.to(served).subscribe("out.>", "o");
     other.delivered(); // The server has the subscription now.
     for (int i = 0; i < 500; i++) {
       wire.post("$KV.B.k", "v" + i);
@@ -130,7 +130,7 @@ class RepublishTest {
     assertEquals("end", other.next().payload());
   }
 
-  private Answer create(String rule) throws IOException {
+  private JsonResponse create(String rule) throws IOException {
     return wire.request("$JS.API.STREAM.CREATE.KV_B", config("'republish':{" + rule + "}"));
   }
 

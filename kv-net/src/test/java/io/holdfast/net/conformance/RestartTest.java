@@ -1,16 +1,16 @@
 package io.holdfast.net.conformance;
 
-import static io.holdfast.net.conformance.Consuming.deliveries;
-import static io.holdfast.net.conformance.Consuming.key;
-import static io.holdfast.net.conformance.Consuming.number;
-import static io.holdfast.net.conformance.Consuming.revision;
+import static io.holdfast.net.conformance.ConsumerFixture.deliveries;
+import static io.holdfast.net.conformance.ConsumerFixture.key;
+import static io.holdfast.net.conformance.ConsumerFixture.number;
+import static io.holdfast.net.conformance.ConsumerFixture.revision;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.net.server.RawClient.Received;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,14 +40,14 @@ class RestartTest {
   @TempDir Path directory;
 
   private Path file;
-  private ServedStore served;
-  private Wire wire;
-  private Consuming consuming;
+  private ServerFixture served;
+  private WireClient wire;
+  private ConsumerFixture consuming;
 
   @BeforeEach
   void serve() throws Exception {
     file = directory.resolve("consumers");
-    served = ServedStore.start(options -> options.consumers(file));
+    served = ServerFixture.start(options -> options.consumers(file));
     connect();
     wire.bucket("B", "'max_msgs_per_subject':64");
   }
@@ -58,8 +58,8 @@ class RestartTest {
   }
 
   private void connect() throws IOException {
-    wire = Wire.to(served);
-    consuming = new Consuming(wire);
+    wire = WireClient.to(served);
+    consuming = new ConsumerFixture(wire);
   }
 
   private void restart() throws IOException {
@@ -78,7 +78,7 @@ class RestartTest {
   void shouldGoOnWhereItWasWithoutBeingMadeAgain() throws Exception {
     put("a", "b");
     wire.subscribe("_D.w", "7");
-    Answer before = consuming.push("w", WATCH).success();
+    JsonResponse before = consuming.push("w", WATCH).success();
     assertEquals("a b", consuming.keys(2));
 
     served.stop();
@@ -94,7 +94,7 @@ class RestartTest {
     }
     put("d");
     assertEquals(5, revision(wire.next()));
-    Answer after = consuming.info("w").success();
+    JsonResponse after = consuming.info("w").success();
     assertEquals(before.text("created"), after.text("created"));
     assertEquals(before.at("config"), after.at("config"));
     assertEquals(5, after.number("delivered.consumer_seq"));
@@ -150,7 +150,7 @@ class RestartTest {
     assertEquals("b", key(second));
     assertEquals(1, deliveries(second));
     assertEquals("c", consuming.keys(1));
-    Answer info = consuming.info("w");
+    JsonResponse info = consuming.info("w");
     assertEquals(1, info.number("ack_floor.stream_seq"));
     assertEquals(2, info.number("num_ack_pending"));
   }

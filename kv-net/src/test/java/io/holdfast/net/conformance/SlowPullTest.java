@@ -3,7 +3,7 @@ package io.holdfast.net.conformance;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -15,21 +15,21 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 @Tag("W132")
 class SlowPullTest {
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   /** A consumer that spins takes what the machine has left; one that waits takes nothing. */
   private static final double BUSY = 0.1;
 
   @Test
   void shouldNotSpinWhileTheClientDoesNotRead() throws Exception {
-    try (var served = ServedStore.start()) {
-      var wire = Wire.to(served);
+    try (var served = ServerFixture.start()) {
+      var wire = WireClient.to(served);
       wire.bucket("B", "");
       for (int i = 0; i < 40; i++) {
-        served.store().bucket("B").put("k" + i, Bytes.wrap(new byte[MOST_BYTES / 2]));
+        served.store().bucket("B").put("k" + i, Bytes.wrap(new byte[MAX_BYTES / 2]));
       }
       // Everything that is delivered is due again at once.
-      new Consuming(wire)
+      new ConsumerFixture(wire)
           .create("p", "'ack_policy':'explicit','ack_wait':1000000,'max_ack_pending':1000")
           .success();
       var slow = served.raw().connect();
@@ -37,14 +37,14 @@ class SlowPullTest {
       for (int i = 0; i < 4; i++) {
         slow.send("PUB $JS.API.CONSUMER.MSG.NEXT.KV_B.p _S." + i + " 3\r\n500\r\n");
       }
-      awaitFullBacklog(new Consuming(wire));
+      awaitFullBacklog(new ConsumerFixture(wire));
 
       assertTrue(busiest(Duration.ofMillis(500)) < BUSY, "the consumer spins");
     }
   }
 
   /** Until nothing more is delivered, although much is left: the client takes nothing. */
-  private static void awaitFullBacklog(Consuming consuming) throws Exception {
+  private static void awaitFullBacklog(ConsumerFixture consuming) throws Exception {
     long before = -1;
     long now = 0;
     while (now != before || now == 0) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.net.server.RawClient.Received;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,14 +21,14 @@ class SourceTest {
   private static final String ALL_OF_A = source("A", "{'src':'$KV.A.>','dest':'$KV.B.>'}", "");
 
   /** Copying takes milliseconds; a machine that is busy gets much more. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private final ServedStore served = ServedStore.start();
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.start();
+  private WireClient wire;
 
   @BeforeEach
   void connect() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
   }
 
   @AfterEach
@@ -98,7 +98,7 @@ class SourceTest {
 
     assertEquals(301, until(301));
     assertEquals("404 Message Not Found", get("c.k1").status());
-    Answer info = wire.request("$JS.API.STREAM.INFO.KV_B").success();
+    JsonResponse info = wire.request("$JS.API.STREAM.INFO.KV_B").success();
     List<?> sources = info.list("sources");
     assertEquals(2, sources.size());
     assertTrue(sources.get(1).toString().contains("name=KV_C"), info.json());
@@ -122,7 +122,7 @@ class SourceTest {
 
     served.stop();
     served.restart();
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
     wire.put("$KV.A.k", "v22");
 
     copied("k", "v22");
@@ -153,8 +153,8 @@ class SourceTest {
     wire.bucket("B", ALL_OF_A + ",'max_bytes':400");
     wire.put("$KV.B.large", "x".repeat(300));
     wire.put("$KV.A.k", "y".repeat(200));
-    Answer told = wire.request("$JS.API.STREAM.INFO.KV_B");
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    JsonResponse told = wire.request("$JS.API.STREAM.INFO.KV_B");
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!told.json().contains("maximum bytes exceeded") && System.nanoTime() < end) {
       told = wire.request("$JS.API.STREAM.INFO.KV_B");
     }
@@ -176,7 +176,7 @@ class SourceTest {
         "{'name':'KV_B','subjects':['$KV.B.>'],'max_msgs_per_subject':1,'deny_delete':true,"
             + "'discard':'new','allow_rollup_hdrs':true,'allow_direct':true";
 
-    Answer updated = wire.request("$JS.API.STREAM.UPDATE.KV_B", plain + "}").success();
+    JsonResponse updated = wire.request("$JS.API.STREAM.UPDATE.KV_B", plain + "}").success();
     assertFalse(updated.has("sources") || updated.has("config.sources"), updated.json());
     wire.put("$KV.A.k", "2");
     wire.request("$JS.API.STREAM.UPDATE.KV_B", plain + "," + ALL_OF_A + "}").success();
@@ -196,7 +196,7 @@ class SourceTest {
             one("B", "{'src':'$KV.B.>','dest':'$KV.B.x.>'}", ""),
             one("A", "{'src':'$KV.A.>','dest':'$KV.B.>'}", "'external':{'api':'$JS.x.API'}"),
             "{'name':'ORDERS','subject_transforms':[{'src':'o.>','dest':'$KV.B.>'}]}")) {
-      Answer refused = create("B", "'sources':[" + source + "]");
+      JsonResponse refused = create("B", "'sources':[" + source + "]");
       assertEquals("500/10052", refused.errorCodes(), source + refused.json());
     }
     String twice = one("A", "{'src':'$KV.A.>','dest':'$KV.B.>'}", "");
@@ -212,7 +212,7 @@ class SourceTest {
         wire.publish("$KV.B.k", "v", "Nats-Stream-Source: KV_A 1 > > $KV.A.k").error());
   }
 
-  private Answer create(String bucket, String more) throws IOException {
+  private JsonResponse create(String bucket, String more) throws IOException {
     return wire.request(
         "$JS.API.STREAM." + (bucket.equals("A") ? "UPDATE" : "CREATE") + ".KV_" + bucket,
         "{'name':'KV_"
@@ -227,7 +227,7 @@ class SourceTest {
 
   /** The copy of a key once it has that value. */
   private Received copied(String key, String value) throws IOException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     Received got = get(key);
     while (!(got.status().isEmpty() && got.payload().equals(value)) && System.nanoTime() < end) {
       got = get(key);
@@ -239,7 +239,7 @@ class SourceTest {
 
   /** How many entries the bucket B has, once there are {@code expected}. */
   private long until(long expected) throws IOException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     long messages = messages();
     while (messages != expected && System.nanoTime() < end) {
       messages = messages();

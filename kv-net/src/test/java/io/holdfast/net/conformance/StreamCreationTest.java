@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -68,12 +68,12 @@ class StreamCreationTest {
        'allow_direct':true,'allow_rollup_hdrs':true,'compression':'none'}\
       """;
 
-  private final ServedStore served = ServedStore.start();
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.start();
+  private WireClient wire;
 
   @BeforeEach
   void connect() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
   }
 
   @AfterEach
@@ -86,8 +86,8 @@ class StreamCreationTest {
   @Tag("W45")
   @Tag("W46")
   void shouldCreateWhatEachClientAsksForAndAgainWithoutChange(String body) throws IOException {
-    Answer first = wire.request(CREATE, body).success();
-    Answer again = wire.request(CREATE, body).success();
+    JsonResponse first = wire.request(CREATE, body).success();
+    JsonResponse again = wire.request(CREATE, body).success();
 
     assertEquals(true, first.at("did_create"));
     assertEquals("limits", first.text("config.retention"));
@@ -105,11 +105,11 @@ class StreamCreationTest {
   @Test
   @Tag("W47")
   void shouldTakeTheSameBucketInTheSpellingOfEveryOtherClient() throws IOException {
-    Answer first = wire.request(CREATE, JAVA).success();
+    JsonResponse first = wire.request(CREATE, JAVA).success();
     wire.put("$KV.B.k", "kept");
 
     for (String other : List.of(GO, RUST, JAVA)) {
-      Answer again = wire.request(CREATE, other).success();
+      JsonResponse again = wire.request(CREATE, other).success();
       assertEquals(first.at("config"), again.at("config"));
       assertEquals(1, again.number("state.messages"));
     }
@@ -120,7 +120,7 @@ class StreamCreationTest {
   void shouldTakeTheUsualWindowOfAShortAgeAsAbsent() throws IOException {
     wire.bucket("B", "'max_age':30000000000");
 
-    Answer again = wire.bucket("B", "'max_age':30000000000,'duplicate_window':30000000000");
+    JsonResponse again = wire.bucket("B", "'max_age':30000000000,'duplicate_window':30000000000");
 
     assertEquals(30_000_000_000L, again.number("config.duplicate_window"));
   }
@@ -128,8 +128,8 @@ class StreamCreationTest {
   @Test
   @Tag("W47")
   void shouldIgnoreTheOrderAndTheServersPartOfMetadata() throws IOException {
-    Answer first = wire.bucket("B", "'metadata':{'a':'1','b':'2'}");
-    Answer again = wire.bucket("B", "'metadata':{'b':'2','_nats.req.level':'0','a':'1'}");
+    JsonResponse first = wire.bucket("B", "'metadata':{'a':'1','b':'2'}");
+    JsonResponse again = wire.bucket("B", "'metadata':{'b':'2','_nats.req.level':'0','a':'1'}");
 
     assertEquals(Map.of("a", "1", "b", "2"), again.at("config.metadata"));
     assertEquals(first.at("config"), again.at("config"));
@@ -155,9 +155,9 @@ class StreamCreationTest {
       })
   @Tag("W48")
   void shouldRefuseAnotherBucketUnderTheSameName(String other) throws IOException {
-    Answer before = wire.bucket("B", "");
+    JsonResponse before = wire.bucket("B", "");
 
-    Answer refused = wire.request(CREATE, config(other));
+    JsonResponse refused = wire.request(CREATE, config(other));
 
     assertEquals(
         "400/10058 stream name already in use with a different configuration", refused.error());
@@ -168,7 +168,7 @@ class StreamCreationTest {
   @Test
   @Tag("W45")
   void shouldEchoEverythingThatWasAskedFor() throws IOException {
-    Answer created =
+    JsonResponse created =
         wire.bucket(
             "B",
             """
@@ -197,7 +197,7 @@ class StreamCreationTest {
 
     assertEquals("400/10157", wire.request(CREATE, body).errorCodes());
     wire.request(CREATE, body.replace("'pedantic':true", "'deny_purge':true")).success();
-    Answer info = wire.request("$JS.API.STREAM.INFO.KV_B");
+    JsonResponse info = wire.request("$JS.API.STREAM.INFO.KV_B");
     assertEquals(true, info.at("config.allow_msg_ttl"));
     assertEquals(false, info.at("config.deny_purge"));
   }
@@ -205,7 +205,7 @@ class StreamCreationTest {
   @Test
   @Tag("W49")
   void shouldRefuseANameOtherThanTheSubjects() throws IOException {
-    Answer refused = wire.request("$JS.API.STREAM.CREATE.KV_C", JAVA);
+    JsonResponse refused = wire.request("$JS.API.STREAM.CREATE.KV_C", JAVA);
 
     assertEquals("400/10056 stream name in subject does not match request", refused.error());
   }
@@ -217,7 +217,7 @@ class StreamCreationTest {
 
     for (String subject : List.of("$KV.B.>", "$KV.*.x", ">", "$KV.B.a")) {
       String body = "{'name':'KV_C','subjects':['$KV.C.>','%s'],'max_msgs_per_subject':1}";
-      Answer refused = wire.request("$JS.API.STREAM.CREATE.KV_C", body.formatted(subject));
+      JsonResponse refused = wire.request("$JS.API.STREAM.CREATE.KV_C", body.formatted(subject));
       assertEquals("400/10065 subjects overlap with an existing stream", refused.error(), subject);
     }
   }
@@ -253,7 +253,7 @@ class StreamCreationTest {
       })
   @Tag("W50")
   void shouldSayWhatCannotBe(String field, String reason) throws IOException {
-    Answer refused = wire.request(CREATE, config(field));
+    JsonResponse refused = wire.request(CREATE, config(field));
 
     assertEquals("500/10052 " + reason, refused.error());
     assertEquals("stream_create_response", refused.type());
@@ -265,8 +265,8 @@ class StreamCreationTest {
   void shouldBoundDescriptionAndMetadata() throws IOException {
     String longText = "x".repeat(4097);
 
-    Answer description = wire.request(CREATE, config("'description':'" + longText + "'"));
-    Answer metadata =
+    JsonResponse description = wire.request(CREATE, config("'description':'" + longText + "'"));
+    JsonResponse metadata =
         wire.request(CREATE, config("'metadata':{'a':'" + "x".repeat(128 * 1024) + "'}"));
 
     assertEquals("500/10052", description.errorCodes());
@@ -277,7 +277,7 @@ class StreamCreationTest {
   @Test
   @Tag("W51")
   void shouldFillInTheWindowAndRefuseOneLongerThanTheAge() throws IOException {
-    Answer refused =
+    JsonResponse refused =
         wire.request(CREATE, config("'max_age':1000000000,'duplicate_window':1000000001"));
     assertEquals("500/10052 duplicates window can not be larger then max age", refused.error());
 
@@ -292,12 +292,12 @@ class StreamCreationTest {
   @Test
   @Tag("W52")
   void shouldTakeAsManyReplicasAsThereAreNodes() throws IOException {
-    Answer refused = wire.request(CREATE, config("'num_replicas':3"));
+    JsonResponse refused = wire.request(CREATE, config("'num_replicas':3"));
 
     assertEquals("500/10074 replicas > 1 not supported in non-clustered mode", refused.error());
     assertEquals(1, wire.bucket("A", "'num_replicas':0").number("config.num_replicas"));
-    try (var three = ServedStore.start(options -> options.maxReplicas(3))) {
-      Wire cluster = Wire.to(three);
+    try (var three = ServerFixture.start(options -> options.maxReplicas(3))) {
+      WireClient cluster = WireClient.to(three);
       assertEquals(3, cluster.bucket("A", "'num_replicas':3").number("config.num_replicas"));
       assertEquals("400/10005", cluster.request(CREATE, config("'num_replicas':5")).errorCodes());
     }
@@ -306,8 +306,8 @@ class StreamCreationTest {
   @Test
   @Tag("W52")
   void shouldFindNoPeersForAPlacementThatNobodyHas() throws IOException {
-    Answer tags = wire.request(CREATE, config("'placement':{'tags':['ssd']}"));
-    Answer cluster = wire.request(CREATE, config("'placement':{'cluster':'east'}"));
+    JsonResponse tags = wire.request(CREATE, config("'placement':{'tags':['ssd']}"));
+    JsonResponse cluster = wire.request(CREATE, config("'placement':{'cluster':'east'}"));
 
     assertEquals("400/10005 no suitable peers for placement, tags not matched [ssd]", tags.error());
     assertEquals("400/10005", cluster.errorCodes());
@@ -318,19 +318,19 @@ class StreamCreationTest {
   @Tag("W42")
   @Tag("W50")
   void shouldSayThatOnlyBucketsAreServed() throws IOException {
-    Answer refused =
+    JsonResponse refused =
         wire.request("$JS.API.STREAM.CREATE.ORDERS", "{'name':'ORDERS','subjects':['orders.>']}");
 
     assertEquals("500/10052", refused.errorCodes());
     assertTrue(
         refused.text("error.description").contains("only key/value buckets"), refused.json());
     for (String verb : List.of("INFO", "UPDATE", "DELETE", "PURGE", "MSG.GET", "MSG.DELETE")) {
-      Answer missing = wire.request("$JS.API.STREAM." + verb + ".ORDERS");
+      JsonResponse missing = wire.request("$JS.API.STREAM." + verb + ".ORDERS");
       assertEquals("404/10059 stream not found", missing.error(), verb);
     }
   }
 
   private static String config(String more) {
-    return Wire.bucketConfig("B", more);
+    return WireClient.bucketConfig("B", more);
   }
 }

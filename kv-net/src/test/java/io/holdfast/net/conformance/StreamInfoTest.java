@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,12 +24,12 @@ class StreamInfoTest {
   private static final String INFO = "$JS.API.STREAM.INFO.KV_B";
 
   private final VirtualScheduler time = new VirtualScheduler(1);
-  private final ServedStore served = ServedStore.inTimeOf(time);
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.inTimeOf(time);
+  private WireClient wire;
 
   @BeforeEach
   void connect() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
   }
 
   @AfterEach
@@ -40,7 +40,7 @@ class StreamInfoTest {
   @Test
   @Tag("W53")
   void shouldSayInExactlyTheseWordsThatThereIsNone() throws IOException {
-    Answer missing = wire.request(INFO);
+    JsonResponse missing = wire.request(INFO);
 
     assertEquals("404/10059 stream not found", missing.error());
     assertEquals("stream_info_response", missing.type());
@@ -51,7 +51,7 @@ class StreamInfoTest {
   void shouldHaveEveryFieldAndTheZeroTimeWhereThereIsNone() throws IOException {
     wire.bucket("B", "");
 
-    Answer info = wire.request(INFO).success();
+    JsonResponse info = wire.request(INFO).success();
 
     assertEquals("KV_B", info.text("config.name"));
     for (String field : List.of("messages", "bytes", "first_seq", "last_seq", "consumer_count")) {
@@ -79,7 +79,7 @@ class StreamInfoTest {
       wire.put("$KV.B." + key, "12345");
     }
 
-    Answer info = wire.request(INFO).success();
+    JsonResponse info = wire.request(INFO).success();
 
     assertEquals(3, info.number("state.messages"));
     assertEquals(2, info.number("state.num_subjects"));
@@ -107,14 +107,14 @@ class StreamInfoTest {
     wire.put("$KV.B.b", "x".repeat(100), "Nats-TTL: 10s");
     assertTrue(wire.request(INFO).number("state.bytes") >= 2 * one);
     time.advance(Duration.ofSeconds(11));
-    Answer expired = wire.request(INFO);
+    JsonResponse expired = wire.request(INFO);
     assertEquals(one, expired.number("state.bytes"), "expired");
     assertEquals(1, expired.number("state.messages"));
     assertEquals(1, expired.number("state.num_subjects"));
     assertEquals(3, expired.number("state.last_seq"));
 
     wire.request("$JS.API.STREAM.PURGE.KV_B").success();
-    Answer purged = wire.request(INFO);
+    JsonResponse purged = wire.request(INFO);
     assertEquals(0, purged.number("state.messages"));
     assertEquals(0, purged.number("state.bytes"));
     assertEquals(4, purged.number("state.first_seq"));
@@ -130,10 +130,10 @@ class StreamInfoTest {
       wire.put("$KV.B." + key, "v");
     }
 
-    Answer some = wire.request(INFO, "{'subjects_filter':'$KV.B.a.*'}").success();
-    Answer all = wire.request(INFO, "{'subjects_filter':'>'}").success();
-    Answer rest = wire.request(INFO, "{'subjects_filter':'$KV.B.>','offset':2}").success();
-    Answer none = wire.request(INFO, "{'subjects_filter':'$KV.C.>'}").success();
+    JsonResponse some = wire.request(INFO, "{'subjects_filter':'$KV.B.a.*'}").success();
+    JsonResponse all = wire.request(INFO, "{'subjects_filter':'>'}").success();
+    JsonResponse rest = wire.request(INFO, "{'subjects_filter':'$KV.B.>','offset':2}").success();
+    JsonResponse none = wire.request(INFO, "{'subjects_filter':'$KV.C.>'}").success();
 
     assertEquals(Map.of("$KV.B.a.1", 1, "$KV.B.a.2", 2), some.at("state.subjects"));
     assertEquals(2, some.number("total"));
@@ -155,8 +155,8 @@ class StreamInfoTest {
       wire.put("$KV.B." + key, "v");
     }
 
-    Answer plain = wire.request(INFO).success();
-    Answer detailed = wire.request(INFO, "{'deleted_details':true}").success();
+    JsonResponse plain = wire.request(INFO).success();
+    JsonResponse detailed = wire.request(INFO, "{'deleted_details':true}").success();
 
     assertEquals(2, plain.number("state.num_deleted"));
     assertFalse(plain.has("state.deleted"), plain.json());

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Timeout;
 /** {@code STREAM.NAMES}, {@code LIST} and {@code DELETE}. */
 @Timeout(60)
 class StreamListingTest {
-  private final ServedStore served = ServedStore.start();
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.start();
+  private WireClient wire;
 
   @BeforeEach
   void connect() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
   }
 
   @AfterEach
@@ -34,7 +34,7 @@ class StreamListingTest {
   @Tag("W62")
   void shouldListNothingAsAnEmptyArray() throws IOException {
     for (String verb : List.of("NAMES", "LIST")) {
-      Answer none = wire.request("$JS.API.STREAM." + verb).success();
+      JsonResponse none = wire.request("$JS.API.STREAM." + verb).success();
       assertEquals(List.of(), none.list("streams"), verb);
       assertEquals(0, none.number("total"), verb);
     }
@@ -49,14 +49,14 @@ class StreamListingTest {
     }
     wire.put("$KV.b.k", "v");
 
-    Answer names = wire.request("$JS.API.STREAM.NAMES", "{'subject':'$KV.*.>'}").success();
-    Answer list = wire.request("$JS.API.STREAM.LIST", "{'subject':'$KV.*.>'}").success();
+    JsonResponse names = wire.request("$JS.API.STREAM.NAMES", "{'subject':'$KV.*.>'}").success();
+    JsonResponse list = wire.request("$JS.API.STREAM.LIST", "{'subject':'$KV.*.>'}").success();
 
     assertEquals(List.of("KV_a", "KV_b", "KV_c"), names.list("streams"));
     assertEquals(1024, names.number("limit"));
     assertEquals(256, list.number("limit"));
     assertEquals(3, list.number("total"));
-    Answer second = list.objects("streams").get(1);
+    JsonResponse second = list.objects("streams").get(1);
     assertEquals("KV_b", second.text("config.name"));
     assertEquals(1, second.number("state.messages"));
     assertTrue(second.has("created"), second.json());
@@ -88,7 +88,7 @@ class StreamListingTest {
     for (String verb : List.of("NAMES", "LIST")) {
       var all = new ArrayList<Object>();
       int pages = 0;
-      Answer page;
+      JsonResponse page;
       do {
         page = wire.request("$JS.API.STREAM." + verb, "{'offset':" + all.size() + "}").success();
         assertEquals(all.size(), page.number("offset"));
@@ -99,7 +99,7 @@ class StreamListingTest {
       assertEquals(1030, all.size(), verb);
       assertEquals(verb.equals("NAMES") ? 2 : 5, pages, verb);
     }
-    Answer beyond = wire.request("$JS.API.STREAM.NAMES", "{'offset':5000}").success();
+    JsonResponse beyond = wire.request("$JS.API.STREAM.NAMES", "{'offset':5000}").success();
     assertEquals(List.of(), beyond.list("streams"));
     assertEquals(1030, beyond.number("total"));
   }
@@ -110,7 +110,7 @@ class StreamListingTest {
     wire.bucket("B", "");
     wire.put("$KV.B.k", "v");
 
-    Answer deleted = wire.request("$JS.API.STREAM.DELETE.KV_B").success();
+    JsonResponse deleted = wire.request("$JS.API.STREAM.DELETE.KV_B").success();
 
     assertEquals(true, deleted.at("success"));
     assertEquals("stream_delete_response", deleted.type());
@@ -119,7 +119,7 @@ class StreamListingTest {
     assertEquals("503", wire.ask("$KV.B.k", "v").status());
     assertEquals("503", wire.ask("$KV.B.k", "v", "Nats-TTL: abc").status());
     assertEquals("503", wire.ask("$JS.API.DIRECT.GET.KV_B.$KV.B.k", "").status());
-    Answer get = wire.request("$JS.API.STREAM.MSG.GET.KV_B", "{'seq':1}");
+    JsonResponse get = wire.request("$JS.API.STREAM.MSG.GET.KV_B", "{'seq':1}");
     assertEquals("404/10059", get.errorCodes());
     wire.bucket("B", "");
     assertEquals(1, wire.put("$KV.B.k", "v"), "another life begins anew");
@@ -130,7 +130,7 @@ class StreamListingTest {
   void shouldExpectNothingInTheBodyOfADelete() throws IOException {
     wire.bucket("B", "");
 
-    Answer refused = wire.request("$JS.API.STREAM.DELETE.KV_B", "{'no':'way'}");
+    JsonResponse refused = wire.request("$JS.API.STREAM.DELETE.KV_B", "{'no':'way'}");
 
     assertEquals("400/10038 expected an empty request payload", refused.error());
     wire.request("$JS.API.STREAM.INFO.KV_B").success();

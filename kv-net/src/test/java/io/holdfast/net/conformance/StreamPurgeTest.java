@@ -2,7 +2,7 @@ package io.holdfast.net.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,13 +19,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StreamPurgeTest {
   private static final String PURGE = "$JS.API.STREAM.PURGE.KV_B";
 
-  private final ServedStore served = ServedStore.start();
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.start();
+  private WireClient wire;
 
   /** Sequences 1 to 6: a, b, a, b, a, c.d. */
   @BeforeEach
   void fill() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
     wire.bucket("B", "'max_msgs_per_subject':5");
     for (String key : new String[] {"a", "b", "a", "b", "a", "c.d"}) {
       wire.put("$KV.B." + key, "v");
@@ -61,12 +61,12 @@ class StreamPurgeTest {
   @Tag("W65")
   void shouldRemoveExactlyWhatIsAskedFor(String body, int purged, int a, int b, int c)
       throws IOException {
-    Answer answer = wire.request(PURGE, body.equals("''") ? "" : "{" + body + "}").success();
+    JsonResponse answer = wire.request(PURGE, body.equals("''") ? "" : "{" + body + "}").success();
 
     assertEquals("stream_purge_response", answer.type());
     assertEquals(true, answer.at("success"));
     assertEquals(purged, answer.number("purged"));
-    Answer info = wire.request("$JS.API.STREAM.INFO.KV_B", "{'subjects_filter':'>'}");
+    JsonResponse info = wire.request("$JS.API.STREAM.INFO.KV_B", "{'subjects_filter':'>'}");
     assertEquals(a + b + c, info.number("state.messages"));
     assertEquals(6, info.number("state.last_seq"));
     var left = new TreeMap<String, Object>(Map.of("$KV.B.a", a, "$KV.B.b", b, "$KV.B.c.d", c));
@@ -78,7 +78,7 @@ class StreamPurgeTest {
   @Test
   @Tag("W65")
   void shouldRefuseSequenceAndKeepTogether() throws IOException {
-    Answer refused = wire.request(PURGE, "{'seq':3,'keep':1}");
+    JsonResponse refused = wire.request(PURGE, "{'seq':3,'keep':1}");
 
     assertEquals("400/10003", refused.errorCodes());
     assertEquals(6, wire.request("$JS.API.STREAM.INFO.KV_B").number("state.messages"));
@@ -89,7 +89,7 @@ class StreamPurgeTest {
   void shouldRefuseWherePurgesAreDenied() throws IOException {
     wire.bucket("D", "'deny_purge':true,'allow_rollup_hdrs':false");
 
-    Answer refused = wire.request("$JS.API.STREAM.PURGE.KV_D");
+    JsonResponse refused = wire.request("$JS.API.STREAM.PURGE.KV_D");
 
     assertEquals("500/10110 stream purge not permitted", refused.error());
   }

@@ -2,7 +2,7 @@ package io.holdfast.net.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,12 +21,12 @@ class StreamUpdateTest {
   private static final String UPDATE = "$JS.API.STREAM.UPDATE.KV_B";
 
   private final VirtualScheduler time = new VirtualScheduler(1);
-  private final ServedStore served = ServedStore.inTimeOf(time);
-  private Wire wire;
+  private final ServerFixture served = ServerFixture.inTimeOf(time);
+  private WireClient wire;
 
   @BeforeEach
   void connect() throws IOException {
-    wire = Wire.to(served);
+    wire = WireClient.to(served);
   }
 
   @AfterEach
@@ -34,8 +34,8 @@ class StreamUpdateTest {
     served.close();
   }
 
-  private Answer update(String more) throws IOException {
-    return wire.request(UPDATE, Wire.bucketConfig("B", more));
+  private JsonResponse update(String more) throws IOException {
+    return wire.request(UPDATE, WireClient.bucketConfig("B", more));
   }
 
   @Test
@@ -43,7 +43,7 @@ class StreamUpdateTest {
   void shouldChangeWhatMayChange() throws IOException {
     wire.bucket("B", "");
 
-    Answer updated =
+    JsonResponse updated =
         update(
                 """
                 'description':'d','max_msgs_per_subject':5,'max_age':600000000000,
@@ -65,7 +65,7 @@ class StreamUpdateTest {
     assertEquals(1_000_000_000L, updated.number("config.duplicate_window"));
     assertEquals(false, updated.at("config.allow_direct"));
     assertEquals("old", updated.text("config.discard"));
-    Answer info = wire.request("$JS.API.STREAM.INFO.KV_B");
+    JsonResponse info = wire.request("$JS.API.STREAM.INFO.KV_B");
     assertEquals(updated.at("config"), info.at("config"));
   }
 
@@ -77,7 +77,7 @@ class StreamUpdateTest {
       wire.put("$KV.B.k", "v" + i);
     }
 
-    Answer updated = update("'max_msgs_per_subject':2").success();
+    JsonResponse updated = update("'max_msgs_per_subject':2").success();
 
     assertEquals(2, updated.number("state.messages"));
     assertEquals(4, updated.number("state.first_seq"));
@@ -105,7 +105,7 @@ class StreamUpdateTest {
       wire.put("$KV.B." + key, "x".repeat(100));
     }
 
-    Answer updated = update("'discard':'old','max_bytes':250").success();
+    JsonResponse updated = update("'discard':'old','max_bytes':250").success();
 
     assertEquals(2, updated.number("state.messages"));
     assertEquals(2, updated.number("state.first_seq"));
@@ -124,15 +124,15 @@ class StreamUpdateTest {
   @Tag("W59")
   void shouldRefuseWhatMayNotBeTakenBack(String field, String reason) throws IOException {
     String before = "'allow_msg_ttl':true,'deny_purge':true,'allow_rollup_hdrs':false";
-    Answer created = wire.bucket("B", before);
+    JsonResponse created = wire.bucket("B", before);
     String name = field.substring(0, field.indexOf(':'));
-    String body = Wire.bucketConfig("B", before).replace(name + ":true", field);
-    String asked = body.contains(field) ? body : Wire.bucketConfig("B", before + "," + field);
+    String body = WireClient.bucketConfig("B", before).replace(name + ":true", field);
+    String asked = body.contains(field) ? body : WireClient.bucketConfig("B", before + "," + field);
 
-    Answer refused = wire.request(UPDATE, asked);
+    JsonResponse refused = wire.request(UPDATE, asked);
 
     assertEquals("500/10052 " + reason, refused.error());
-    Answer info = wire.request("$JS.API.STREAM.INFO.KV_B");
+    JsonResponse info = wire.request("$JS.API.STREAM.INFO.KV_B");
     assertEquals(created.at("config"), info.at("config"));
   }
 
@@ -140,7 +140,7 @@ class StreamUpdateTest {
   @Tag("W60")
   void shouldSayThatThereIsNoneToUpdate() throws IOException {
     assertEquals("404/10059 stream not found", update("").error());
-    Answer noBucket =
+    JsonResponse noBucket =
         wire.request("$JS.API.STREAM.UPDATE.ORDERS", "{'name':'ORDERS','subjects':['orders.>']}");
     assertEquals("404/10059 stream not found", noBucket.error());
   }

@@ -11,7 +11,7 @@ import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.User;
 import io.holdfast.net.server.RawClient;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import io.holdfast.net.server.ServerOptions;
 import io.holdfast.net.tls.TlsOptions;
 import io.holdfast.net.tls.TlsOptions.Start;
@@ -59,8 +59,8 @@ class TlsTest {
     tls = TlsOptions.of(authority.certificateOf("server"), authority.keyOf("server"));
   }
 
-  private static ServedStore served(UnaryOperator<TlsOptions> options) {
-    return ServedStore.start(server -> server.tls(options.apply(tls)));
+  private static ServerFixture served(UnaryOperator<TlsOptions> options) {
+    return ServerFixture.start(server -> server.tls(options.apply(tls)));
   }
 
   /** Trusts the authority; with {@code own}, shows that certificate. */
@@ -146,7 +146,7 @@ class TlsTest {
   }
 
   /** {@code INFO} comes only after the handshake, so there is nothing to be read before. */
-  private static RawClient handshake(ServedStore served, String own) throws IOException {
+  private static RawClient handshake(ServerFixture served, String own) throws IOException {
     var plain = new Socket(InetAddress.getLoopbackAddress(), served.port());
     var layered =
         (SSLSocket)
@@ -210,7 +210,7 @@ class TlsTest {
         AccessRules.ofUsers(List.of(User.withPassword("CN=somebody", "-", Permissions.ALL)));
     TlsOptions verified = tls.verify(authority.certificate());
     try (var served =
-        ServedStore.start(server -> server.tls(verified).access(byMail.byCertificate()))) {
+        ServerFixture.start(server -> server.tls(verified).access(byMail.byCertificate()))) {
       assertEquals("", served.raw().encrypted(client("app")).connect().untilPong());
       served.server().reload(bySubject.byCertificate(), verified);
       assertEquals("", served.raw().encrypted(client("app")).connect().untilPong());
@@ -226,7 +226,7 @@ class TlsTest {
     Path key = folder.resolve("live-key.pem");
     install("server", certificate, key);
     TlsOptions live = TlsOptions.of(certificate, key);
-    try (var served = ServedStore.start(server -> server.tls(live))) {
+    try (var served = ServerFixture.start(server -> server.tls(live))) {
       String first = subjectShown(served);
       install("next", certificate, key);
       served.server().reload(AccessRules.OPEN, live);
@@ -259,7 +259,7 @@ class TlsTest {
     Files.copy(authority.keyOf(name), key, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private static String subjectShown(ServedStore served) throws IOException {
+  private static String subjectShown(ServerFixture served) throws IOException {
     try (RawClient plain = served.raw();
         RawClient client = plain.encrypted(client(""))) {
       var shown = (X509Certificate) client.session().getPeerCertificates()[0];
@@ -272,7 +272,7 @@ class TlsTest {
   void shouldListenBeyondLoopbackOnceUsersAndTlsAreThere() {
     AccessRules users = AccessRules.ofUsers(List.of(User.withPassword("u", "p", Permissions.ALL)));
 
-    ServedStore.start(server -> server.host("0.0.0.0").tls(tls).access(users)).close();
+    ServerFixture.start(server -> server.host("0.0.0.0").tls(tls).access(users)).close();
     refusesToListen(server -> server.host("0.0.0.0").tls(tls), "authenticated");
     refusesToListen(server -> server.host("0.0.0.0").access(users), "encrypted");
     refusesToListen(
@@ -283,7 +283,8 @@ class TlsTest {
   @Tag("G41")
   void shouldNotLoseItsUsersWhileItListensBeyondLoopback() {
     AccessRules users = AccessRules.ofUsers(List.of(User.withPassword("u", "p", Permissions.ALL)));
-    try (var served = ServedStore.start(server -> server.host("0.0.0.0").tls(tls).access(users))) {
+    try (var served =
+        ServerFixture.start(server -> server.host("0.0.0.0").tls(tls).access(users))) {
       assertThrows(
           InvalidArgumentException.class, () -> served.server().reload(AccessRules.OPEN, tls));
     }
@@ -291,7 +292,7 @@ class TlsTest {
 
   private static void refusesToListen(
       UnaryOperator<ServerOptions.Builder> options, String missing) {
-    var refused = assertThrows(InvalidArgumentException.class, () -> ServedStore.start(options));
+    var refused = assertThrows(InvalidArgumentException.class, () -> ServerFixture.start(options));
     assertTrue(
         String.valueOf(refused.getMessage()).contains("nothing " + missing + " their"),
         refused.getMessage());

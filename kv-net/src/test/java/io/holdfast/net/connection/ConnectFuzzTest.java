@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
-import io.holdfast.net.fuzz.JsonDice;
-import io.holdfast.net.fuzz.Mangler;
-import io.holdfast.net.fuzz.Seeds;
+import io.holdfast.net.fuzz.ByteMutator;
+import io.holdfast.net.fuzz.FuzzRunner;
+import io.holdfast.net.fuzz.JsonGenerator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -23,7 +23,7 @@ class ConnectFuzzTest {
 
   @Test
   void shouldReadOrRefuseAnyConnect() {
-    Seeds.run(
+    FuzzRunner.run(
         "ConnectFuzzTest#shouldReadOrRefuseAnyConnect",
         7,
         (dice, seed) -> {
@@ -34,7 +34,7 @@ class ConnectFuzzTest {
           fields.put("no_responders", true);
           fields.put("protocol", 1);
           fields.put("name", "someone");
-          byte[] json = JsonDice.write(dice, fields);
+          byte[] json = JsonGenerator.write(dice, fields);
           try {
             assertNotNull(ConnectOptions.parse(Bytes.wrap(json)));
           } catch (IOException refused) {
@@ -46,7 +46,7 @@ class ConnectFuzzTest {
 
   @Test
   void shouldTakeExactlyTheBlocksThatHaveTheShape() {
-    Seeds.run(
+    FuzzRunner.run(
         "ConnectFuzzTest#shouldTakeExactlyTheBlocksThatHaveTheShape",
         10,
         (dice, seed) -> {
@@ -58,7 +58,7 @@ class ConnectFuzzTest {
                 .append(dice.text(12, "0129 sä:\t"));
           }
           byte[] right = text.append("\r\n\r\n").toString().getBytes(StandardCharsets.UTF_8);
-          byte[] bytes = dice.oneIn(3) ? right : Mangler.mangle(dice, right);
+          byte[] bytes = dice.oneIn(3) ? right : ByteMutator.mangle(dice, right);
           Bytes block = Bytes.wrap(bytes);
           boolean shaped =
               bytes.length == 0

@@ -16,7 +16,7 @@ class RoomTest {
 
   private void room(boolean some) {
     Objects.requireNonNull(channel.unsafe().outboundBuffer()).setUserDefinedWritability(1, some);
-    connection.signalRoom();
+    connection.notifyWritable();
   }
 
   @Test
@@ -25,7 +25,7 @@ class RoomTest {
     room(false);
 
     for (int i = 0; i < 1_000; i++) {
-      connection.whenRoom(task);
+      connection.whenWritable(task);
     }
     room(true);
 
@@ -37,7 +37,7 @@ class RoomTest {
     Runnable task = () -> told.add("told");
     for (int i = 0; i < 3; i++) {
       room(false);
-      connection.whenRoom(task);
+      connection.whenWritable(task);
       room(true);
     }
 
@@ -47,8 +47,8 @@ class RoomTest {
   @Test
   void shouldKeepTheRestWaitingWhenTheRoomIsTaken() {
     room(false);
-    connection.whenRoom(() -> takeTheRoom("one"));
-    connection.whenRoom(() -> takeTheRoom("another"));
+    connection.whenWritable(() -> takeTheRoom("one"));
+    connection.whenWritable(() -> takeTheRoom("another"));
 
     room(true);
     assertEquals(1, told.size());

@@ -47,12 +47,12 @@ class ConnectionFuzzTest {
   @Test
   void shouldEndEveryConnectionAndServeItsNeighbour() throws IOException {
     try (FuzzClient neighbour = server.connect().hello()) {
-      Seeds.run(
+      FuzzRunner.run(
           "ConnectionFuzzTest#shouldEndEveryConnectionAndServeItsNeighbour",
           1,
           (dice, seed) -> {
             try (FuzzClient client = server.connect()) {
-              converse(client, dice, script(dice, World.of(seed % 50)));
+              converse(client, dice, script(dice, NamePool.of(seed % 50)));
             }
             neighbour.ping();
             server.complaints().assertNone();
@@ -62,30 +62,33 @@ class ConnectionFuzzTest {
     }
   }
 
-  private static byte[] script(Dice dice, World world) {
+  private static byte[] script(FuzzRandom dice, NamePool world) {
     var script = new ByteArrayOutputStream();
     if (!dice.oneIn(5)) {
-      script.writeBytes(FrameDice.connect(dice).bytes().toArray());
+      script.writeBytes(FrameGenerator.connect(dice).bytes().toArray());
     }
     for (int left = dice.between(1, 12); left > 0; left--) {
       Publication publication =
           switch (dice.below(5)) {
-            case 0 -> ApiDice.request(dice, world);
-            case 1 -> WriteDice.put(dice, world);
-            case 2 -> WriteDice.extension(dice, world);
-            case 3 -> ApiDice.bucket(dice, dice.of(world.buckets()));
-            default -> Publication.of(FrameDice.subject(dice), WriteDice.put(dice, world).body());
+            case 0 -> ApiRequestGenerator.request(dice, world);
+            case 1 -> WriteGenerator.put(dice, world);
+            case 2 -> WriteGenerator.extension(dice, world);
+            case 3 -> ApiRequestGenerator.bucket(dice, dice.of(world.buckets()));
+            default ->
+                Publication.of(
+                    FrameGenerator.subject(dice), WriteGenerator.put(dice, world).body());
           };
-      script.writeBytes(FrameDice.any(dice, publication).bytes().toArray());
+      script.writeBytes(FrameGenerator.any(dice, publication).bytes().toArray());
     }
     return switch (dice.below(8)) {
       case 0 -> dice.bytes(dice.between(1, 3000));
       case 1, 2 -> script.toByteArray();
-      default -> Mangler.mangle(dice, script.toByteArray());
+      default -> ByteMutator.mangle(dice, script.toByteArray());
     };
   }
 
-  private static void converse(FuzzClient client, Dice dice, byte[] script) throws IOException {
+  private static void converse(FuzzClient client, FuzzRandom dice, byte[] script)
+      throws IOException {
     try {
       int longest = dice.of(3000, 3000, 3000, 40);
       for (int from = 0; from < script.length; ) {

@@ -23,12 +23,12 @@ public final class FuzzServer implements AutoCloseable {
   private static final int MAX_CONTROL_LINE = 1024;
 
   /** What all connections of a run may leave on the heap and outside it: none holds anything. */
-  private static final long MOST_LEFT_BYTES = 48L << 20;
+  private static final long MAX_LEFT_BYTES = 48L << 20;
 
-  private static final long MOST_DIRECT_BYTES = 64L << 20;
+  private static final long MAX_DIRECT_BYTES = 64L << 20;
 
   private final ResourceLeakDetector.Level levelBefore = ResourceLeakDetector.getLevel();
-  private final Complaints complaints;
+  private final ErrorLogCapture complaints;
   private final LocalStore store = InMemoryStore.open();
   private final ExecutorService readers = Executors.newSingleThreadExecutor();
   private final NatsServer server;
@@ -36,7 +36,7 @@ public final class FuzzServer implements AutoCloseable {
 
   public FuzzServer() {
     ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
-    complaints = new Complaints();
+    complaints = new ErrorLogCapture();
     server =
         NatsServer.start(
             ServerOptions.builder()
@@ -60,7 +60,7 @@ public final class FuzzServer implements AutoCloseable {
     return server.connections();
   }
 
-  public Complaints complaints() {
+  public ErrorLogCapture complaints() {
     return complaints;
   }
 
@@ -71,11 +71,11 @@ public final class FuzzServer implements AutoCloseable {
   public void assertNothingLeft() throws IOException {
     long direct =
         ((ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT).metric().usedDirectMemory();
-    if (direct > MOST_DIRECT_BYTES) {
+    if (direct > MAX_DIRECT_BYTES) {
       throw new AssertionError(direct + " bytes outside the heap are in use");
     }
     long left = usedHeap() - heapAtStart;
-    if (left > MOST_LEFT_BYTES) {
+    if (left > MAX_LEFT_BYTES) {
       throw new AssertionError(left + " bytes stayed on the heap");
     }
     // A lost buffer is told when another one is made after its collection.

@@ -24,7 +24,7 @@ class RequestFuzzTest {
   private static final int BATCH = 25;
 
   /** As in {@link FuzzClient}: much longer than any answer takes. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** A suite whose requests are all refused would look at parsers only. */
   private static final int LEAST_DONE_PERCENT = 15;
@@ -48,27 +48,28 @@ class RequestFuzzTest {
 
   @Test
   void shouldAnswerEveryApiRequest() {
-    run("RequestFuzzTest#shouldAnswerEveryApiRequest", 8, ApiDice::request);
+    run("RequestFuzzTest#shouldAnswerEveryApiRequest", 8, ApiRequestGenerator::request);
   }
 
   @Test
   void shouldAnswerEveryPublish() {
-    run("RequestFuzzTest#shouldAnswerEveryPublish", 4, WriteDice::put);
+    run("RequestFuzzTest#shouldAnswerEveryPublish", 4, WriteGenerator::put);
   }
 
   @Test
   void shouldAnswerEveryRequestOfTheExtension() {
-    run("RequestFuzzTest#shouldAnswerEveryRequestOfTheExtension", 4, WriteDice::extension);
+    run("RequestFuzzTest#shouldAnswerEveryRequestOfTheExtension", 4, WriteGenerator::extension);
   }
 
-  private static void run(String test, int percent, BiFunction<Dice, World, Publication> chosen) {
+  private static void run(
+      String test, int percent, BiFunction<FuzzRandom, NamePool, Publication> chosen) {
     var done = new AtomicLong();
     var asked = new AtomicLong();
-    Seeds.run(
+    FuzzRunner.run(
         test,
         percent,
         (dice, seed) -> {
-          var world = World.of(seed);
+          var world = NamePool.of(seed);
           try (FuzzClient client = server.connect().hello()) {
             client.send(
                 ascii("SUB _R.* 1\r\nSUB _P 3\r\n" + (dice.oneIn(2) ? "SUB _D.> 2\r\n" : "")));
@@ -76,12 +77,14 @@ class RequestFuzzTest {
                 client,
                 dice,
                 world,
-                world.buckets().stream().map(name -> ApiDice.bucket(dice, name)).toList());
+                world.buckets().stream()
+                    .map(name -> ApiRequestGenerator.bucket(dice, name))
+                    .toList());
             for (int left = BATCHES; left > 0; left--) {
               var batch = new ArrayList<Publication>();
               while (batch.size() < BATCH) {
                 Publication next =
-                    dice.oneIn(3) ? WriteDice.put(dice, world) : chosen.apply(dice, world);
+                    dice.oneIn(3) ? WriteGenerator.put(dice, world) : chosen.apply(dice, world);
                 // What is larger than the limit ends the connection; that is another suite's
                 // matter.
                 if (next.size() <= FuzzServer.MAX_PAYLOAD) {
@@ -110,23 +113,26 @@ class RequestFuzzTest {
   }
 
   /** Sends all at once and takes the answers as they come; returns how many were no errors. */
-  private static int ask(FuzzClient client, Dice dice, World world, List<Publication> requests)
+  private static int ask(
+      FuzzClient client, FuzzRandom dice, NamePool world, List<Publication> requests)
       throws IOException {
     var bytes = new ByteArrayOutputStream();
     for (int i = 0; i < requests.size(); i++) {
       if (dice.oneIn(5)) {
-        Publication toConsumer = ApiDice.toConsumer(dice, world);
+        Publication toConsumer = ApiRequestGenerator.toConsumer(dice, world);
         if (toConsumer.size() <= FuzzServer.MAX_PAYLOAD) {
           bytes.writeBytes(
-              FrameDice.publish(dice, toConsumer, dice.oneIn(2) ? "_P" : null).bytes().toArray());
+              FrameGenerator.publish(dice, toConsumer, dice.oneIn(2) ? "_P" : null)
+                  .bytes()
+                  .toArray());
         }
       }
-      bytes.writeBytes(FrameDice.publish(dice, requests.get(i), "_R." + i).bytes().toArray());
+      bytes.writeBytes(FrameGenerator.publish(dice, requests.get(i), "_R." + i).bytes().toArray());
     }
     client.send(bytes.toByteArray());
     var answered = new BitSet();
     int done = 0;
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (answered.cardinality() < requests.size()) {
       FuzzClient.Received answer = next(client, requests, answered);
       if (answer.subject().startsWith("_R.")) {
@@ -134,11 +140,11 @@ class RequestFuzzTest {
         if (index >= requests.size() || answered.get(index)) {
           throw new AssertionError("answered twice: " + answer);
         }
-        if (Answers.isOneOfSeveral(requests.get(index), answer)) {
+        if (ResponseValidator.isOneOfSeveral(requests.get(index), answer)) {
           continue;
         }
         answered.set(index);
-        done += Answers.check(requests.get(index), answer) ? 1 : 0;
+        done += ResponseValidator.check(requests.get(index), answer) ? 1 : 0;
       } else if (System.nanoTime() - deadline > 0) {
         // What consumers deliver goes on for ever, so the client's own patience does not end.
         throw new AssertionError("no answer to " + requests.get(answered.nextClearBit(0)));

@@ -1,7 +1,7 @@
 package io.holdfast.net.jetstream;
 
 import io.holdfast.net.server.RawClient;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
@@ -23,10 +23,10 @@ final class Conversation {
   private static final Pattern FLOW = Pattern.compile("(\\$JS\\.FC\\.[^.]+\\.[^.]+)\\.\\w{4}");
 
   private final List<String> script;
-  private final ServedStore served;
+  private final ServerFixture served;
   private final Map<Character, RawClient> clients = new TreeMap<>();
 
-  Conversation(List<String> script, ServedStore served) {
+  Conversation(List<String> script, ServerFixture served) {
     this.script = script;
     this.served = served;
   }

@@ -2,7 +2,7 @@ package io.holdfast.net.jetstream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class ConversationTest {
   void shouldGoAsWritten(String name) throws IOException {
     Path file = FOLDER.resolve(name);
     List<String> script = Files.readAllLines(file);
-    try (ServedStore served = ServedStore.start()) {
+    try (ServerFixture served = ServerFixture.start()) {
       List<String> actual = new Conversation(script, served).replay();
       if (Boolean.getBoolean("conversations.record")) {
         Files.write(file, actual);

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.command.Command;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.KeyValue;
@@ -41,13 +41,13 @@ import org.junit.jupiter.api.Timeout;
 /** The key/value API of the unmodified official Java client, against a served in-memory store. */
 @Timeout(60)
 class JnatsKeyValueTest {
-  private ServedStore served;
+  private ServerFixture served;
   private Connection client;
   private KeyValueManagement buckets;
 
   @BeforeEach
   void serve() throws Exception {
-    served = ServedStore.start();
+    served = ServerFixture.start();
     client = served.connect();
     buckets = client.keyValueManagement();
   }

@@ -12,7 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Keeps what a watch delivers, for a test to take in order. */
-final class RecordingWatcher implements KeyValueWatcher {
+public final class RecordingWatcher implements KeyValueWatcher {
   /** Longer than a client needs to notice a lost consumer: three heartbeats. */
   private static final long PATIENCE_SECONDS = 60;
 
@@ -40,7 +40,7 @@ final class RecordingWatcher implements KeyValueWatcher {
   }
 
   /** Waits until {@code condition} holds; there is no event to wait for where this is used. */
-  static void await(Callable<Boolean> condition) throws Exception {
+  public static void await(Callable<Boolean> condition) throws Exception {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (!condition.call()) {
       assertTrue(System.nanoTime() < deadline, "condition did not come to hold in time");

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.holdfast.kv.Bytes;
-import io.holdfast.net.fuzz.Dice;
-import io.holdfast.net.fuzz.FrameDice;
-import io.holdfast.net.fuzz.Mangler;
+import io.holdfast.net.fuzz.ByteMutator;
+import io.holdfast.net.fuzz.FrameGenerator;
+import io.holdfast.net.fuzz.FuzzRandom;
+import io.holdfast.net.fuzz.FuzzRunner;
 import io.holdfast.net.fuzz.Publication;
-import io.holdfast.net.fuzz.Seeds;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.ByteArrayOutputStream;
@@ -31,22 +31,22 @@ class FrameDecoderFuzzTest {
    * What may be held: one control line and one payload, in a buffer that grows by doubling; read
    * bytes in front of them that are discarded after 16 reads; and the piece that just came.
    */
-  private static final int MOST_HELD = 2 * (512 + 4096 + 4 + 18 * PIECE);
+  private static final int MAX_HELD = 2 * (512 + 4096 + 4 + 18 * PIECE);
 
   /** Allocated per byte of input: an empty frame of six bytes costs an object and its place. */
-  private static final int MOST_ALLOCATED_PER_BYTE = 200;
+  private static final int MAX_ALLOCATED_PER_BYTE = 200;
 
   private static final int ALLOCATED_ANYWAY = 256 * 1024;
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   @Test
   void shouldDecodeEverySpellingOfRightFrames() {
-    Seeds.run(
+    FuzzRunner.run(
         "FrameDecoderFuzzTest#shouldDecodeEverySpellingOfRightFrames",
         15,
         (dice, seed) -> {
-          List<FrameDice.Spelled> frames = frames(dice);
-          List<ClientFrame> meant = frames.stream().map(FrameDice.Spelled::frame).toList();
+          List<FrameGenerator.Spelled> frames = frames(dice);
+          List<ClientFrame> meant = frames.stream().map(FrameGenerator.Spelled::frame).toList();
 
           assertEquals(meant, decode(pieces(dice, bytes(frames))));
           return 1;
@@ -55,11 +55,11 @@ class FrameDecoderFuzzTest {
 
   @Test
   void shouldDecodeBrokenBytesAlikeHoweverTheyAreCut() {
-    Seeds.run(
+    FuzzRunner.run(
         "FrameDecoderFuzzTest#shouldDecodeBrokenBytesAlikeHoweverTheyAreCut",
         35,
         (dice, seed) -> {
-          byte[] bytes = Mangler.mangle(dice, bytes(frames(dice)));
+          byte[] bytes = ByteMutator.mangle(dice, bytes(frames(dice)));
           List<ClientFrame> whole = decode(List.of(bytes));
 
           assertEquals(untold(whole), untold(decode(pieces(dice, bytes))));
@@ -72,14 +72,14 @@ class FrameDecoderFuzzTest {
 
   @Test
   void shouldHoldNoMoreThanTheLimitsOfAFlood() {
-    Seeds.run(
+    FuzzRunner.run(
         "FrameDecoderFuzzTest#shouldHoldNoMoreThanTheLimitsOfAFlood",
         1,
         (dice, seed) -> {
           byte[] once = dice.oneIn(2) ? dice.bytes(40) : bytes(frames(dice));
-          byte[] start = Mangler.mangle(dice, once);
+          byte[] start = ByteMutator.mangle(dice, once);
           var flood = new ByteArrayOutputStream();
-          while (flood.size() < 4 * MOST_HELD) {
+          while (flood.size() < 4 * MAX_HELD) {
             flood.writeBytes(start.length == 0 ? new byte[] {'P'} : start);
           }
           decode(pieces(dice, flood.toByteArray()));
@@ -96,28 +96,28 @@ class FrameDecoderFuzzTest {
         .toList();
   }
 
-  private static List<FrameDice.Spelled> frames(Dice dice) {
-    var frames = new ArrayList<FrameDice.Spelled>();
-    frames.add(FrameDice.connect(dice));
+  private static List<FrameGenerator.Spelled> frames(FuzzRandom dice) {
+    var frames = new ArrayList<FrameGenerator.Spelled>();
+    frames.add(FrameGenerator.connect(dice));
     for (int left = dice.below(8); left > 0; left--) {
       String headers = dice.oneIn(3) ? "NATS/1.0\r\nName: " + dice.below(100) + "\r\n\r\n" : "";
       int length = dice.oneIn(10) ? dice.below(4096 - 40) : dice.below(60);
       frames.add(
-          FrameDice.any(
+          FrameGenerator.any(
               dice,
               new Publication(
-                  "a" + FrameDice.subject(dice), headers, Bytes.wrap(dice.bytes(length)))));
+                  "a" + FrameGenerator.subject(dice), headers, Bytes.wrap(dice.bytes(length)))));
     }
     return frames;
   }
 
-  private static byte[] bytes(List<FrameDice.Spelled> frames) {
+  private static byte[] bytes(List<FrameGenerator.Spelled> frames) {
     var bytes = new ByteArrayOutputStream();
     frames.forEach(frame -> bytes.writeBytes(frame.bytes().toArray()));
     return bytes.toByteArray();
   }
 
-  private static List<byte[]> pieces(Dice dice, byte[] bytes) {
+  private static List<byte[]> pieces(FuzzRandom dice, byte[] bytes) {
     var pieces = new ArrayList<byte[]>();
     int longest = dice.of(1, 7, 60, PIECE);
     int least = Math.max(1, bytes.length / 400);
@@ -131,7 +131,7 @@ class FrameDecoderFuzzTest {
 
   private static List<ClientFrame> decode(List<byte[]> pieces) {
     int arrived = pieces.stream().mapToInt(piece -> piece.length).sum();
-    long most = ALLOCATED_ANYWAY + (long) MOST_ALLOCATED_PER_BYTE * arrived + 1024L * pieces.size();
+    long most = ALLOCATED_ANYWAY + (long) MAX_ALLOCATED_PER_BYTE * arrived + 1024L * pieces.size();
     long before = THREADS.getCurrentThreadAllocatedBytes();
     List<ClientFrame> frames = decodeOnce(pieces);
     long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
@@ -156,7 +156,7 @@ class FrameDecoderFuzzTest {
     for (byte[] piece : pieces) {
       channel.writeInbound(memory.buffer(piece.length).writeBytes(piece));
       long held = memory.metric().usedHeapMemory() + memory.metric().usedDirectMemory();
-      assertTrue(held <= Math.max(MOST_HELD, 2 * piece.length), held + " bytes held");
+      assertTrue(held <= Math.max(MAX_HELD, 2 * piece.length), held + " bytes held");
       take(channel, frames);
     }
     channel.finish();

@@ -3,8 +3,8 @@ package io.holdfast.net.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.net.fuzz.Dice;
-import io.holdfast.net.fuzz.Seeds;
+import io.holdfast.net.fuzz.FuzzRandom;
+import io.holdfast.net.fuzz.FuzzRunner;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class SubjectsFuzzTest {
 
   @Test
   void shouldAgreeWithTheRulesWrittenDownThePlainWay() {
-    Seeds.run(
+    FuzzRunner.run(
         "SubjectsFuzzTest#shouldAgreeWithTheRulesWrittenDownThePlainWay",
         15,
         (dice, seed) -> {
@@ -38,7 +38,7 @@ class SubjectsFuzzTest {
         });
   }
 
-  private static String text(Dice dice) {
+  private static String text(FuzzRandom dice) {
     return dice.text(9, dice.oneIn(4) ? CHARACTERS : LEGAL);
   }
 

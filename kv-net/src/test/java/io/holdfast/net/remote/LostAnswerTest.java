@@ -41,18 +41,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(60)
 class LostAnswerTest {
   /** For what takes a tenth of a second, on a machine that has much else to do. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private ServedStore served;
+  private RemoteFixture served;
   private Proxy proxy;
   private KeyValueStore store;
   private Bucket bucket;
 
   @BeforeEach
   void open() throws InterruptedException {
-    served = new ServedStore();
+    served = new RemoteFixture();
     proxy = new Proxy(served.port());
-    store = RemoteStore.connect(ServedStore.optionsFor(proxy.url()).build());
+    store = RemoteStore.connect(RemoteFixture.optionsFor(proxy.url()).build());
     bucket = store.createBucket(BucketConfig.builder("B").history(10).build());
   }
 
@@ -237,7 +237,7 @@ class LostAnswerTest {
 
   private KeyValueStore connectFor(Duration requestTimeout) throws InterruptedException {
     return RemoteStore.connect(
-        ServedStore.optionsFor(proxy.url())
+        RemoteFixture.optionsFor(proxy.url())
             .requestTimeout(requestTimeout)
             .attemptTimeout(Duration.ofMillis(200))
             .build());
@@ -245,11 +245,11 @@ class LostAnswerTest {
 
   /** A read tells when the client has noticed: it changes nothing. */
   private static void awaitAway(Bucket bucket) throws Exception {
-    Eventually.until(PATIENCE, "a client that has lost its server", () -> !answers(bucket));
+    Eventually.until(TIMEOUT, "a client that has lost its server", () -> !answers(bucket));
   }
 
   private static void awaitBack(Bucket bucket) throws Exception {
-    Eventually.until(PATIENCE, "a client that is back", () -> answers(bucket));
+    Eventually.until(TIMEOUT, "a client that is back", () -> answers(bucket));
   }
 
   private static boolean answers(Bucket bucket) throws InterruptedException {

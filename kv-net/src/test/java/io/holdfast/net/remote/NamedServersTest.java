@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.holdfast.kv.UnavailableException;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import io.holdfast.net.tls.ClientTls;
 import io.holdfast.net.tls.TlsOptions;
 import io.holdfast.testkit.TestAuthority;
@@ -43,8 +43,8 @@ class NamedServersTest {
     NatsInetAddress.setProvider(null);
   }
 
-  private static ServedStore serve(String certificate) {
-    return ServedStore.start(server -> server.tls(tls(certificate)));
+  private static ServerFixture serve(String certificate) {
+    return ServerFixture.start(server -> server.tls(tls(certificate)));
   }
 
   private static TlsOptions tls(String certificate) {

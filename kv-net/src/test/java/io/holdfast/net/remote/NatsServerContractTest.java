@@ -55,7 +55,7 @@ class NatsServerContractTest extends KeyValueStoreContract {
   @Override
   protected KeyValueStore openStore() {
     try {
-      return RemoteStore.connect(ServedStore.optionsFor(server().url()).build());
+      return RemoteStore.connect(RemoteFixture.optionsFor(server().url()).build());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while connecting", e);
@@ -84,7 +84,8 @@ class NatsServerContractTest extends KeyValueStoreContract {
     if (lacking) {
       var refused =
           refused(InvalidArgumentException.class, () -> store().createBucketAsync(config));
-      assertTrue(refused.toString().contains(" which requires version " + needed), refused::toString);
+      assertTrue(
+          refused.toString().contains(" which requires version " + needed), refused::toString);
       refused(NotFoundException.class, () -> store().bucketAsync(config.name()));
     } else {
       BucketConfig made = await(await(store().createBucketAsync(config)).statusAsync()).config();

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
+import io.holdfast.net.remote.internal.connection.Transport;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.NatsServerProcess;
 import java.io.IOException;
@@ -26,17 +28,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 @Tag("extended")
 class NatsServerPermissionsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path folder = Path.of("");
 
   @Test
   void shouldHearAnswersAgainOnceAMistakeInThePermissionsIsMended() throws Exception {
     try (var server = NatsServerProcess.startByFileOrSkip(permit(">"))) {
-      var options = ServedStore.optionsFor(server.url()).user("app", "s3cret").build();
-      Link link = LastingLink.connect(options.connectionSettings());
+      var options = RemoteFixture.optionsFor(server.url()).user("app", "s3cret").build();
+      Transport link = ReconnectingTransport.connect(options.connectionSettings());
       var refusals = new Refusals(2);
-      link.listen(refusals);
+      link.addListener(refusals);
       try (var store = RemoteStore.over(link, options)) {
         Bucket bucket = store.createBucket(BucketConfig.of("B"));
         bucket.put("k", "v");
@@ -47,14 +49,14 @@ class NatsServerPermissionsTest {
         permit(">");
         server.reload();
 
-        var entry = Eventually.once(PATIENCE, UnavailableException.class, () -> bucket.get("k"));
+        var entry = Eventually.once(TIMEOUT, UnavailableException.class, () -> bucket.get("k"));
         assertEquals("v", entry.orElseThrow().value().utf8());
       }
     }
   }
 
   /** Waits for what the server says: that it takes a subscription away, or does not give it. */
-  private static final class Refusals implements Link.Listener {
+  private static final class Refusals implements Transport.Listener {
     private final CountDownLatch missing;
 
     Refusals(int wanted) {
@@ -65,12 +67,12 @@ class NatsServerPermissionsTest {
     public void reconnected() {}
 
     @Override
-    public void refused(String text) {
+    public void serverError(String text) {
       missing.countDown();
     }
 
     void await() throws InterruptedException {
-      assertTrue(missing.await(PATIENCE.toSeconds(), TimeUnit.SECONDS), "it did not ask again");
+      assertTrue(missing.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "it did not ask again");
     }
   }
 

@@ -46,7 +46,7 @@ class PlainServerTest {
     local = InMemoryStore.open();
     server = NatsServer.start(ServerOptions.builder().port(0).build(), local);
     url = "nats://127.0.0.1:" + server.address().getPort();
-    store = RemoteStore.connect(ServedStore.optionsFor(url).build());
+    store = RemoteStore.connect(RemoteFixture.optionsFor(url).build());
     bucket = store.createBucket(BucketConfig.builder("B").history(5).build());
   }
 
@@ -110,9 +110,9 @@ class PlainServerTest {
   void shouldListThoughTheServerCountsAnEntryThatNeverComes() throws InterruptedException {
     bucket.put("a", "1");
     bucket.put("b", "2");
-    var options = ServedStore.optionsFor(url).watchHeartbeat(Duration.ofMinutes(1)).build();
+    var options = RemoteFixture.optionsFor(url).watchHeartbeat(Duration.ofMinutes(1)).build();
 
-    try (var miscounted = RemoteStore.over(new MiscountingLink(options), options)) {
+    try (var miscounted = RemoteStore.over(new MiscountingTransport(options), options)) {
       assertEquals(List.of("a", "b"), miscounted.bucket("B").keys().items());
     }
   }

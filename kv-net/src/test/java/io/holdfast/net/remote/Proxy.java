@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe: each direction of a connection has a thread of its own, and what to do next is
  * volatile.
  */
-final class Proxy implements AutoCloseable {
+public final class Proxy implements AutoCloseable {
   /** What happens to bytes on their way from the server. */
-  enum Answers {
+  public enum Answers {
     /** They pass. */
     PASS,
     /** They are swallowed, and the connection stays. */
@@ -45,7 +45,7 @@ final class Proxy implements AutoCloseable {
   private volatile boolean refusing;
   private volatile CountDownLatch affected = new CountDownLatch(1);
 
-  Proxy(int target) {
+  public Proxy(int target) {
     this.target = target;
     try {
       listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -55,12 +55,12 @@ final class Proxy implements AutoCloseable {
     daemon(this::accept);
   }
 
-  String url() {
+  public String url() {
     return "nats://127.0.0.1:" + listener.getLocalPort();
   }
 
   /** From now on answers are treated so; a cut happens once. */
-  void answers(Answers treatment) {
+  public void answers(Answers treatment) {
     affected = new CountDownLatch(1);
     answers = treatment;
   }
@@ -79,7 +79,7 @@ final class Proxy implements AutoCloseable {
   }
 
   /** How many connections were made. */
-  int connections() {
+  public int connections() {
     return connections.get();
   }
 

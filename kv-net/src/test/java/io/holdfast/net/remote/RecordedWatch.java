@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Keeps what a watch tells, in order, as short lines. */
 final class RecordedWatch implements WatchListener {
-  private static final long LONGEST_WAIT_SECONDS = 10;
+  private static final long MAX_WAIT_SECONDS = 10;
 
   private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
 
@@ -49,8 +49,8 @@ final class RecordedWatch implements WatchListener {
    * watch.
    */
   String next() throws InterruptedException {
-    String line = heard.poll(LONGEST_WAIT_SECONDS, TimeUnit.SECONDS);
-    return line == null ? fail("the watch told nothing for " + LONGEST_WAIT_SECONDS + " s") : line;
+    String line = heard.poll(MAX_WAIT_SECONDS, TimeUnit.SECONDS);
+    return line == null ? fail("the watch told nothing for " + MAX_WAIT_SECONDS + " s") : line;
   }
 
   /** The next {@code count} lines. */

@@ -12,6 +12,8 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
+import io.holdfast.net.remote.internal.connection.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +33,7 @@ class RemoteLoadTest {
   private static final List<KeyRange> RANGES =
       List.of(KeyRange.oldest("q.", 1), KeyRange.newest("q.", 1).before(50));
 
-  private final ServedStore server = new ServedStore();
+  private final RemoteFixture server = new RemoteFixture();
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicLong replyBytes = new AtomicLong();
   private final CompletableFuture<String> publishesPass = new CompletableFuture<>();
@@ -47,7 +49,9 @@ class RemoteLoadTest {
             .attemptTimeout(Duration.ofSeconds(60))
             .maxInFlight(200)
             .build();
-    store = RemoteStore.over(new ObservedLink(LastingLink.connect(options.connectionSettings())), options);
+    store =
+        RemoteStore.over(
+            new ObservedLink(ReconnectingTransport.connect(options.connectionSettings())), options);
     local = server.local().createBucket(BucketConfig.of("b"));
     remote = store.bucket("b");
   }
@@ -145,8 +149,8 @@ class RemoteLoadTest {
     return replyBytes.get();
   }
 
-  private final class ObservedLink extends ForwardingLink {
-    ObservedLink(Link real) {
+  private final class ObservedLink extends ForwardingTransport {
+    ObservedLink(Transport real) {
       super(real);
     }
 

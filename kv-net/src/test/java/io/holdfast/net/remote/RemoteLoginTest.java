@@ -14,7 +14,7 @@ import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.NkeySeed;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.User;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import io.holdfast.net.tls.ClientTls;
 import io.holdfast.net.tls.TlsOptions;
 import io.holdfast.net.tls.TlsOptions.Start;
@@ -71,7 +71,7 @@ class RemoteLoginTest {
   }
 
   private static void connect(
-      ServedStore served, String scheme, UnaryOperator<RemoteOptions.Builder> options)
+      ServerFixture served, String scheme, UnaryOperator<RemoteOptions.Builder> options)
       throws InterruptedException {
     var builder =
         RemoteOptions.to(scheme + "://127.0.0.1:" + served.port())
@@ -84,7 +84,7 @@ class RemoteLoginTest {
   }
 
   private static <T extends HoldfastException> void refuses(
-      Class<T> kind, String words, ServedStore served, UnaryOperator<RemoteOptions.Builder> how) {
+      Class<T> kind, String words, ServerFixture served, UnaryOperator<RemoteOptions.Builder> how) {
     // A refused certificate is told when this is over: long enough on a busy machine.
     var refused =
         assertThrows(
@@ -100,7 +100,7 @@ class RemoteLoginTest {
 
   @Test
   void shouldLogInByPasswordAndByKeyAndBeRefusedWithoutThem() throws Exception {
-    try (var served = ServedStore.start(server -> server.access(USERS))) {
+    try (var served = ServerFixture.start(server -> server.access(USERS))) {
       connect(served, "nats", client -> client.user("app", "s3cret"));
       connect(served, "nats", client -> client.nkey(folder.resolve("user.nk")));
       refuses(UnauthorisedException.class, "refused the credentials", served, client -> client);
@@ -118,8 +118,8 @@ class RemoteLoginTest {
   /** The time to connect is longer than this test may take. */
   @Test
   void shouldTellOfARefusalWithoutWaitingForTheTimeToConnect() throws Exception {
-    try (var served = ServedStore.start(server -> server.access(USERS));
-        var other = ServedStore.start(server -> server.access(USERS))) {
+    try (var served = ServerFixture.start(server -> server.access(USERS));
+        var other = ServerFixture.start(server -> server.access(USERS))) {
       var patient =
           RemoteOptions.to(urlOf(served), urlOf(other)).connectTimeout(Duration.ofMinutes(10));
       var refused =
@@ -135,9 +135,9 @@ class RemoteLoginTest {
   /** As while a password is changed on one server after the other. */
   @Test
   void shouldTryEachServerBeforeItGivesUp() throws Exception {
-    try (var knows = ServedStore.start(server -> server.access(USERS));
-        var doesNot = ServedStore.start(server -> server.access(others()));
-        var nobody = ServedStore.start(server -> server.access(others()))) {
+    try (var knows = ServerFixture.start(server -> server.access(USERS));
+        var doesNot = ServerFixture.start(server -> server.access(others()));
+        var nobody = ServerFixture.start(server -> server.access(others()))) {
       // The order is by chance: that it is the right one first each time is one in 729.
       for (int i = 0; i < 6; i++) {
         var options =
@@ -154,8 +154,8 @@ class RemoteLoginTest {
   /** The nodes tell of each other, and not how to log in. */
   @Test
   void shouldLogInWithTheCredentialsOfItsUrlAtNodesThatItWasToldOf() throws Exception {
-    try (var named = ServedStore.start(server -> server.access(USERS));
-        var told = ServedStore.start(server -> server.access(USERS))) {
+    try (var named = ServerFixture.start(server -> server.access(USERS));
+        var told = ServerFixture.start(server -> server.access(USERS))) {
       named.server().advertise(List.of("127.0.0.1:" + told.port()));
       var options = soon("nats://app:s3cret@127.0.0.1:" + named.port());
       try (var store = RemoteStore.connect(options.build())) {
@@ -169,7 +169,7 @@ class RemoteLoginTest {
   @Test
   @Tag("extended")
   void shouldComeBackOnceItIsNoLongerRefused() throws Exception {
-    try (var served = ServedStore.start(server -> server.access(USERS))) {
+    try (var served = ServerFixture.start(server -> server.access(USERS))) {
       var options = soon(urlOf(served)).user("app", "s3cret");
       try (var store = RemoteStore.connect(options.build())) {
         served.stop();
@@ -197,7 +197,7 @@ class RemoteLoginTest {
     return AccessRules.ofUsers(List.of(User.withPassword("app", "other", Permissions.ALL)));
   }
 
-  private static String urlOf(ServedStore served) {
+  private static String urlOf(ServerFixture served) {
     return "nats://127.0.0.1:" + served.port();
   }
 
@@ -219,17 +219,21 @@ class RemoteLoginTest {
 
   @Test
   void shouldEncryptAndTellWhatIsMissingWhenItDoesNot() throws Exception {
-    try (var served = ServedStore.start(server -> server.tls(tls("server")))) {
+    try (var served = ServerFixture.start(server -> server.tls(tls("server")))) {
       connect(served, "tls", client -> client.tls(trusting()));
       connect(served, "nats", client -> client.tls(trusting()));
-      refuses(UnavailableException.class, "the server requires TLS: use a tls://", served, client -> client);
+      refuses(
+          UnavailableException.class,
+          "the server requires TLS: use a tls://",
+          served,
+          client -> client);
       refuses(
           UnavailableException.class,
           "the TLS handshake failed: ",
           served,
           client -> client.tls(ClientTls.SYSTEM));
     }
-    try (var clear = ServedStore.start()) {
+    try (var clear = ServerFixture.start()) {
       refuses(
           UnavailableException.class,
           "the server does not support TLS",
@@ -240,17 +244,18 @@ class RemoteLoginTest {
 
   @Test
   void shouldTrustNobodyByDefaultWhoseAuthorityIsUnknown() {
-    try (var served = ServedStore.start(server -> server.tls(tls("server")))) {
+    try (var served = ServerFixture.start(server -> server.tls(tls("server")))) {
       var refused =
           assertThrows(UnavailableException.class, () -> connect(served, "tls", client -> client));
       assertTrue(
-          String.valueOf(refused.getMessage()).contains("the TLS handshake failed"), refused.getMessage());
+          String.valueOf(refused.getMessage()).contains("the TLS handshake failed"),
+          refused.getMessage());
     }
   }
 
   @Test
   void shouldRefuseACertificateOfAnotherName() {
-    try (var served = ServedStore.start(server -> server.tls(tls("elsewhere")))) {
+    try (var served = ServerFixture.start(server -> server.tls(tls("elsewhere")))) {
       refuses(
           UnavailableException.class,
           "check the CA file and the host name in the server's certificate",
@@ -263,7 +268,7 @@ class RemoteLoginTest {
   @Tag("extended")
   void shouldShowItsOwnCertificateWhereOneIsDemanded() throws Exception {
     TlsOptions verified = tls("server").verify(authority.certificate());
-    try (var served = ServedStore.start(server -> server.tls(verified))) {
+    try (var served = ServerFixture.start(server -> server.tls(verified))) {
       connect(
           served,
           "tls",
@@ -280,7 +285,7 @@ class RemoteLoginTest {
   @Test
   void shouldBeginWithTheHandshakeWhereTheServerDoes() throws Exception {
     try (var served =
-        ServedStore.start(server -> server.tls(tls("server").start(Start.HANDSHAKE_FIRST)))) {
+        ServerFixture.start(server -> server.tls(tls("server").start(Start.HANDSHAKE_FIRST)))) {
       connect(served, "tls", client -> client.tls(trusting().atOnce()));
     }
   }

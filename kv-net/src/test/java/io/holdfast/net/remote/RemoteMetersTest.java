@@ -8,9 +8,12 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.WatchOptions;
-import io.holdfast.net.remote.Call.Effect;
-import io.holdfast.net.remote.Call.Lane;
 import io.holdfast.net.remote.RemoteOptions.BreakerOptions;
+import io.holdfast.net.remote.internal.connection.Transport;
+import io.holdfast.net.remote.internal.request.Call;
+import io.holdfast.net.remote.internal.request.Call.Effect;
+import io.holdfast.net.remote.internal.request.Call.Lane;
+import io.holdfast.net.remote.internal.request.Requester;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -26,8 +29,8 @@ class RemoteMetersTest {
 
   @Test
   void shouldShowWhatAStoreDoesOverItsConnection() throws Exception {
-    try (var served = new ServedStore()) {
-      var options = ServedStore.optionsFor(served.url()).meters(registry).build();
+    try (var served = new RemoteFixture()) {
+      var options = RemoteFixture.optionsFor(served.url()).meters(registry).build();
       try (var store = RemoteStore.connect(options)) {
         Bucket bucket = store.createBucket(BucketConfig.of("b"));
         // The caller is told first, then the meter.
@@ -68,25 +71,22 @@ class RemoteMetersTest {
   @Test
   void shouldTellOutcomesApartAndCountRetries() {
     var scheduler = new VirtualScheduler(1);
-    var link = new FakeLink();
-RemoteOptions metered = 
-            RemoteOptions.to("nats://fake:4222")
-                .connectionName("test")
-                .requestTimeout(Duration.ofSeconds(5))
-                .attemptTimeout(Duration.ofSeconds(1))
-                .maxInFlight(2)
-                .breaker(new BreakerOptions(4, 50, Duration.ofSeconds(2)))
-                .meters(registry)
-                .build();
-    var requester =
-        new Requester(
-            link,
-            scheduler, metered, metered.listener());
-    var message = new Link.Outgoing("subject", Bytes.EMPTY);
+    var link = new FakeTransport();
+    RemoteOptions metered =
+        RemoteOptions.to("nats://fake:4222")
+            .connectionName("test")
+            .requestTimeout(Duration.ofSeconds(5))
+            .attemptTimeout(Duration.ofSeconds(1))
+            .maxInFlight(2)
+            .breaker(new BreakerOptions(4, 50, Duration.ofSeconds(2)))
+            .meters(registry)
+            .build();
+    var requester = new Requester(link, scheduler, metered, metered.listener());
+    var message = new Transport.Outgoing("subject", Bytes.EMPTY);
     var read = new Call("read it", Lane.NORMAL, Effect.READ, left -> message);
-    var write = new Call("write it", Lane.NORMAL, Effect.REPEATABLE, left -> message);
+    var write = new Call("write it", Lane.NORMAL, Effect.IDEMPOTENT, left -> message);
 
-    requester.make(read);
+    requester.send(read);
     scheduler.advance(Duration.ofMillis(1100));
     link.answer(1, "{}");
     scheduler.advance(Duration.ofMillis(1));
@@ -94,9 +94,9 @@ RemoteOptions metered =
     assertEquals(1, counter("holdfast.remote.retries"));
     assertTrue(seconds("read", "answered") >= 1.1);
 
-    requester.make(read);
-    requester.make(write);
-    requester.make(write);
+    requester.send(read);
+    requester.send(write);
+    requester.send(write);
     assertEquals(1, requests("change", "overloaded"));
     assertEquals(2, requester.inFlight());
     scheduler.advance(Duration.ofSeconds(6));
@@ -105,10 +105,10 @@ RemoteOptions metered =
     assertTrue(counter("holdfast.remote.retries") >= 9, "of calls without an answer, too");
     assertEquals(0, requester.inFlight());
 
-    requester.make(read);
+    requester.send(read);
     scheduler.advance(Duration.ofSeconds(6));
-    assertTrue(requester.isRefusing(), "three of four were not answered");
-    requester.make(write);
+    assertTrue(requester.isBreakerOpen(), "three of four were not answered");
+    requester.send(write);
     assertEquals(1, requests("change", "unavailable"), "refused by the breaker");
   }
 

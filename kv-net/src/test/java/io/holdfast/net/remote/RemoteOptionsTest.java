@@ -8,6 +8,7 @@ import io.github.resilience4j.core.IntervalFunction;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.command.MessageId;
 import io.holdfast.net.remote.RemoteOptions.BreakerOptions;
+import io.holdfast.net.remote.internal.connection.ConnectionSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -54,7 +55,8 @@ class RemoteOptionsTest {
   @Test
   void shouldSpreadThePausesByAHalfAndDoubleThemUpToTheLongest() {
     var pauses =
-        ConnectionSettings.backoff(options.backoff(Duration.ofMillis(100), Duration.ofSeconds(1)).build());
+        ConnectionSettings.backoff(
+            options.backoff(Duration.ofMillis(100), Duration.ofSeconds(1)).build());
 
     assertTrue(pauses(pauses, 1).stream().allMatch(millis -> millis >= 50 && millis <= 150));
     assertTrue(pauses(pauses, 3).stream().allMatch(millis -> millis >= 200 && millis <= 600));

@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @TestInstance(Lifecycle.PER_CLASS)
 class RemoteStoreContractTest extends KeyValueStoreContract {
-  private ServedStore served;
+  private RemoteFixture served;
 
   @BeforeAll
   void serve() {
-    served = new ServedStore();
+    served = new RemoteFixture();
   }
 
   @AfterAll

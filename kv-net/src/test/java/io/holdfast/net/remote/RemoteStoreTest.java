@@ -40,13 +40,13 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class RemoteStoreTest {
-  private ServedStore served;
+  private RemoteFixture served;
   private KeyValueStore store;
   private Bucket bucket;
 
   @BeforeEach
   void open() throws InterruptedException {
-    served = new ServedStore();
+    served = new RemoteFixture();
     store = served.connect();
     bucket = store.createBucket(BucketConfig.builder("B").history(5).build());
   }
@@ -268,7 +268,7 @@ class RemoteStoreTest {
 
     assertTrue(bucket.get("k", Consistency.atLeast(revision)).isPresent());
     assertTrue(bucket.get("k", Consistency.LOCAL).isPresent());
-    var impatient = ServedStore.optionsFor(served.url()).requestTimeout(Duration.ofMillis(300));
+    var impatient = RemoteFixture.optionsFor(served.url()).requestTimeout(Duration.ofMillis(300));
     try (var other = RemoteStore.connect(impatient.build())) {
       Bucket same = other.bucket("B");
       assertThrows(

@@ -6,7 +6,7 @@ import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.NkeySeed;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.User;
-import io.holdfast.net.server.ServedStore;
+import io.holdfast.net.server.ServerFixture;
 import io.holdfast.net.tls.ClientTls;
 import io.holdfast.net.tls.TlsOptions;
 import io.holdfast.testkit.LogText;
@@ -75,18 +75,18 @@ class RenewedFilesTest {
         .verify(trusted.certificate());
   }
 
-  private static RemoteOptions.Builder to(ServedStore served) {
+  private static RemoteOptions.Builder to(ServerFixture served) {
     return RemoteOptions.to("nats://127.0.0.1:" + served.port())
         .backoff(Duration.ofMillis(10), Duration.ofMillis(100));
   }
 
-  private RemoteOptions encrypted(ServedStore served) {
+  private RemoteOptions encrypted(ServerFixture served) {
     return to(served).tls(ClientTls.SYSTEM.trust(authorities).show(certificate, key)).build();
   }
 
   @Test
   void shouldUseRenewedCertificatesForTheNextConnection() throws Exception {
-    try (var served = ServedStore.start(server -> server.tls(only(before)));
+    try (var served = ServerFixture.start(server -> server.tls(only(before)));
         var store = RemoteStore.connect(encrypted(served))) {
       replace(after.certificate(), authorities);
       replace(after.certificateOf("app"), certificate);
@@ -101,7 +101,7 @@ class RenewedFilesTest {
   @Test
   void shouldKeepItsCertificateWhileTheNewOneHasNoKey() throws Exception {
     try (var log = new LogText();
-        var served = ServedStore.start(server -> server.tls(only(before)));
+        var served = ServerFixture.start(server -> server.tls(only(before)));
         var store = RemoteStore.connect(encrypted(served))) {
       replace(after.certificateOf("app"), certificate);
       served.restart();
@@ -114,7 +114,7 @@ class RenewedFilesTest {
   @Test
   void shouldLogInWithARenewedKey() throws Exception {
     Path seed = Files.writeString(folder.resolve("user.nk"), OLD_SEED);
-    try (var served = ServedStore.start(server -> server.access(only(OLD_SEED)));
+    try (var served = ServerFixture.start(server -> server.access(only(OLD_SEED)));
         var store = RemoteStore.connect(to(served).nkey(seed).build())) {
       Files.writeString(seed, NEW_SEED);
       served.stop();

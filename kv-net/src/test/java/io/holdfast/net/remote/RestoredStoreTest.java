@@ -62,7 +62,7 @@ class RestoredStoreTest {
     NatsServer server = serve(0, plain);
     int port = server.address().getPort();
     var heard = new RecordedWatch();
-    var options = ServedStore.optionsFor("nats://127.0.0.1:" + port).build();
+    var options = RemoteFixture.optionsFor("nats://127.0.0.1:" + port).build();
     try (var store = RemoteStore.connect(options);
         var watch = store.bucket("B").watch(WatchOptions.all(), heard)) {
       assertEquals(List.of("PUT kept@2=new", "PUT lost@3=1", "synced 3"), heard.next(3));

@@ -15,6 +15,8 @@ import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.command.Command;
 import io.holdfast.net.remote.Proxy.Answers;
+import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
+import io.holdfast.net.remote.internal.request.StreamClient;
 import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,18 +37,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class WatchResumeTest {
   /** For what takes a tenth of a second, on a machine that has much else to do. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private ServedStore served;
+  private RemoteFixture served;
   private Proxy proxy;
   private KeyValueStore store;
   private Bucket local;
 
   @BeforeEach
   void open() throws InterruptedException {
-    served = new ServedStore();
+    served = new RemoteFixture();
     proxy = new Proxy(served.port());
-    store = RemoteStore.connect(ServedStore.optionsFor(proxy.url()).build());
+    store = RemoteStore.connect(RemoteFixture.optionsFor(proxy.url()).build());
     local = served.local().createBucket(BucketConfig.builder("B").history(20).build());
   }
 
@@ -77,7 +79,7 @@ class WatchResumeTest {
       }
       assertTrue(all.await(30, TimeUnit.SECONDS), () -> "still missing " + all.getCount());
       // The watch counts an entry as delivered once the listener has returned from it.
-      Eventually.until(PATIENCE, "a watch at its end", () -> watch.revision() >= entries);
+      Eventually.until(TIMEOUT, "a watch at its end", () -> watch.revision() >= entries);
       assertEquals(entries, watch.revision());
     }
     var expected = new ArrayList<Long>();
@@ -145,8 +147,9 @@ class WatchResumeTest {
   void shouldListAgainWhenTheBucketBecomesAnotherWhileItGoesOn(boolean longer)
       throws InterruptedException {
     int entries = longer ? 4 : 2;
-    var options = ServedStore.optionsFor(proxy.url()).build();
-    var link = new InterposedLink(LastingLink.connect(options.connectionSettings()));
+    var options = RemoteFixture.optionsFor(proxy.url()).build();
+    var link =
+        new InterceptingTransport(ReconnectingTransport.connect(options.connectionSettings()));
     local.put("k1", "old");
     local.put("k2", "old");
     local.put("k3", "old");
@@ -156,7 +159,7 @@ class WatchResumeTest {
       assertEquals("synced 3", heard.next(4).get(3));
       var replaced = new CompletableFuture<Void>();
       link.beforeNext(
-          Streams.API + "CONSUMER.CREATE.",
+          StreamClient.API + "CONSUMER.CREATE.",
           () -> {
             try {
               served.local().deleteBucket("B");
@@ -310,6 +313,6 @@ class WatchResumeTest {
   }
 
   private void awaitExpiry(String key) throws Exception {
-    Eventually.until(PATIENCE, "the expiry of " + key, () -> local.get(key).isEmpty());
+    Eventually.until(TIMEOUT, "the expiry of " + key, () -> local.get(key).isEmpty());
   }
 }

@@ -137,7 +137,7 @@ public final class RawClient implements AutoCloseable {
   }
 
   /** Waits no longer than this for anything from now on. */
-  public void patience(Duration longest) throws IOException {
+  public void readTimeout(Duration longest) throws IOException {
     socket.setSoTimeout((int) longest.toMillis());
   }
 

@@ -33,7 +33,7 @@ class ServerLimitsTest {
   @Tag("W4")
   @Tag("W5")
   void shouldGreetWithOneLineOfInfoAndThenWait() throws Exception {
-    try (var served = ServedStore.start()) {
+    try (var served = ServerFixture.start()) {
       RawClient client = served.raw();
 
       assertTrue(client.info().startsWith("INFO {"), client.info());
@@ -46,7 +46,7 @@ class ServerLimitsTest {
       assertEquals(Map.of("version", 1), info.get("holdfast"));
       assertTrue(String.valueOf(info.get("version")).startsWith("2.12."));
       assertTrue(info.get("client_id") instanceof Integer id && id > 0);
-      client.patience(Duration.ofMillis(200));
+      client.readTimeout(Duration.ofMillis(200));
       assertThrows(SocketTimeoutException.class, client::line);
     }
   }
@@ -57,20 +57,20 @@ class ServerLimitsTest {
     var refused =
         assertThrows(
             InvalidArgumentException.class,
-            () -> ServedStore.start(options -> options.host("0.0.0.0")));
+            () -> ServerFixture.start(options -> options.host("0.0.0.0")));
 
     assertTrue(String.valueOf(refused.getMessage()).contains("--insecure"), refused.getMessage());
-    ServedStore.start(options -> options.host("0.0.0.0").insecure(true)).close();
+    ServerFixture.start(options -> options.host("0.0.0.0").insecure(true)).close();
   }
 
   @Test
   void shouldSayWhichPortIsInUse() {
-    try (var served = ServedStore.start()) {
+    try (var served = ServerFixture.start()) {
       int port = served.port();
 
       var refused =
           assertThrows(
-              UnavailableException.class, () -> ServedStore.start(options -> options.port(port)));
+              UnavailableException.class, () -> ServerFixture.start(options -> options.port(port)));
 
       assertTrue(
           String.valueOf(refused.getMessage()).contains("127.0.0.1:" + port), refused.getMessage());
@@ -80,7 +80,7 @@ class ServerLimitsTest {
   @Test
   @Tag("G35")
   void shouldRefuseMoreConnectionsThanAllowed_G35() throws Exception {
-    try (var served = ServedStore.start(options -> options.maxConnections(2))) {
+    try (var served = ServerFixture.start(options -> options.maxConnections(2))) {
       RawClient first = served.raw();
       served.raw();
       RawClient third = served.raw();
@@ -94,7 +94,7 @@ class ServerLimitsTest {
   @Test
   @Tag("G36")
   void shouldRefuseMoreConnectionsOfOneAddressThanAllowed_G36() throws Exception {
-    try (var served = ServedStore.start(options -> options.maxPerAddress(2))) {
+    try (var served = ServerFixture.start(options -> options.maxPerAddress(2))) {
       served.raw();
       RawClient second = served.raw();
       assertEquals("-ERR 'maximum connections exceeded'", served.raw().line());
@@ -107,14 +107,14 @@ class ServerLimitsTest {
     }
   }
 
-  private static RawClient from(ServedStore served, int lastByte) throws IOException {
+  private static RawClient from(ServerFixture served, int lastByte) throws IOException {
     var address = InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) lastByte});
     return RawClient.greetedOn(
         new Socket(InetAddress.getLoopbackAddress(), served.port(), address, 0));
   }
 
   /** Each goes within two seconds; the rest is for a machine that has much else to do. */
-  private static void awaitConnections(ServedStore served, int most) throws Exception {
+  private static void awaitConnections(ServerFixture served, int most) throws Exception {
     Eventually.until(
         Duration.ofSeconds(20),
         "at most " + most + " connections",
@@ -124,7 +124,7 @@ class ServerLimitsTest {
   /** Whatever came in together with what ended the connection. */
   @Test
   void shouldCarryOutNothingAfterAnError_G37() throws Exception {
-    try (var served = ServedStore.start()) {
+    try (var served = ServerFixture.start()) {
       RawClient listener = served.raw().connect().send("SUB > 1\r\n");
       listener.untilPong();
 
@@ -138,7 +138,8 @@ class ServerLimitsTest {
   @Tag("W35")
   @Tag("G24")
   void shouldDisconnectAClientThatTakesNothingForTooLong_35() throws Exception {
-    try (var served = ServedStore.start(options -> options.writeDeadline(Duration.ofMillis(100)))) {
+    try (var served =
+        ServerFixture.start(options -> options.writeDeadline(Duration.ofMillis(100)))) {
       RawClient slow = served.raw().connect().send("SUB flood 1\r\n");
       slow.untilPong();
       RawClient writer = served.raw().connect();
@@ -157,7 +158,7 @@ class ServerLimitsTest {
   @Test
   @Tag("W34")
   void shouldWarnThenSendAwayOneAfterAnother_34() throws Exception {
-    try (var served = ServedStore.start()) {
+    try (var served = ServerFixture.start()) {
       RawClient first = served.raw().connect();
       RawClient second = served.raw().connect();
       first.untilPong();
@@ -178,14 +179,14 @@ class ServerLimitsTest {
   }
 
   /** Of two clients. */
-  private static long nanosFromFirstToLastClose(ServedStore served) throws Exception {
+  private static long nanosFromFirstToLastClose(ServerFixture served) throws Exception {
     awaitConnections(served, 1);
     long first = System.nanoTime();
     awaitConnections(served, 0);
     return System.nanoTime() - first;
   }
 
-  private static void drain(ServedStore served, Duration spread) {
+  private static void drain(ServerFixture served, Duration spread) {
     try {
       served.server().drain(Duration.ofMillis(300), spread);
     } catch (InterruptedException e) {
@@ -196,7 +197,7 @@ class ServerLimitsTest {
   @Test
   @Tag("W36")
   void shouldTellWhereElseTheSameIsServed_36() throws Exception {
-    try (var served = ServedStore.start()) {
+    try (var served = ServerFixture.start()) {
       RawClient early = served.raw().connect();
       early.untilPong();
       assertFalse(early.info().contains("connect_urls"), early.info());
@@ -214,7 +215,7 @@ class ServerLimitsTest {
   @Test
   @Tag("W32")
   void shouldAnswerAPingAmidALargeDelivery_32() throws Exception {
-    try (var served = ServedStore.start()) {
+    try (var served = ServerFixture.start()) {
       RawClient reader = served.raw().connect().send("SUB flood 1\r\n");
       reader.untilPong();
       RawClient writer = served.raw().connect();
@@ -242,7 +243,7 @@ class ServerLimitsTest {
   @Test
   @Tag("G35")
   void shouldRefuseMoreSubscriptionsThanAllowedAndGoOn_G35() throws Exception {
-    try (var served = ServedStore.start(options -> options.maxSubscriptions(1))) {
+    try (var served = ServerFixture.start(options -> options.maxSubscriptions(1))) {
       RawClient client = served.raw().connect();
       client.send("SUB a 1\r\nSUB b 2\r\n");
 
@@ -253,7 +254,7 @@ class ServerLimitsTest {
   @Test
   @Tag("W33")
   void shouldPingASilentClientAndCloseItWhenItStaysSilent() throws Exception {
-    try (var served = ServedStore.start(options -> options.pingInterval(Duration.ofMillis(50)))) {
+    try (var served = ServerFixture.start(options -> options.pingInterval(Duration.ofMillis(50)))) {
       RawClient client = served.raw().connect();
 
       assertEquals("PING", client.line());
@@ -268,7 +269,7 @@ class ServerLimitsTest {
   @Test
   @Tag("W34")
   void shouldSayGoodbyeBeforeItCloses() throws Exception {
-    var served = ServedStore.start();
+    var served = ServerFixture.start();
     RawClient client = served.raw().connect();
     client.untilPong();
     served.stop();
@@ -284,7 +285,7 @@ class ServerLimitsTest {
   @Tag("G24")
   void shouldDisconnectAClientThatDoesNotReadWithoutSlowingOthers() throws Exception {
     int limit = 4 * 1024 * 1024;
-    try (var served = ServedStore.start(options -> options.maxPendingBytes(limit))) {
+    try (var served = ServerFixture.start(options -> options.maxPendingBytes(limit))) {
       RawClient slow = served.raw().connect().send("SUB flood 1\r\n");
       slow.untilPong();
       RawClient reader = served.raw().connect().send("SUB flood 1\r\n");
@@ -306,7 +307,7 @@ class ServerLimitsTest {
 
   @Test
   void shouldKeepOtherConnectionsWhenOneIsMalformed_G37() throws Exception {
-    try (var served = ServedStore.start()) {
+    try (var served = ServerFixture.start()) {
       RawClient good = served.raw().connect();
       RawClient bad = served.raw().connect();
       bad.send("PUB a 2\r\nxxx\r\nPUB b 1\r\nx\r\n");
@@ -323,7 +324,7 @@ class ServerLimitsTest {
   @Test
   @Tag("W19")
   void shouldDeliverToOneMemberOfEachQueueGroup() throws Exception {
-    try (var served = ServedStore.start()) {
+    try (var served = ServerFixture.start()) {
       RawClient client = served.raw().connect();
       client.send("SUB a q 1\r\nSUB a q 2\r\nSUB a p 3\r\nSUB a 4\r\n");
       for (int i = 0; i < 20; i++) {
@@ -340,7 +341,7 @@ class ServerLimitsTest {
   @Test
   @Tag("W19")
   void shouldShareAmongTheMembersOfAGroupThatAreThere() throws Exception {
-    try (var served = ServedStore.start()) {
+    try (var served = ServerFixture.start()) {
       RawClient first = served.raw().connect().send("SUB a q 1\r\n");
       RawClient second = served.raw().connect().send("SUB a q 1\r\n");
       first.untilPong();

@@ -18,7 +18,7 @@ class ServerMetersTest {
 
   @Test
   void shouldShowZeroBeforeAnybodyConnects() {
-    try (var served = ServedStore.start(options -> options.meters(registry))) {
+    try (var served = ServerFixture.start(options -> options.meters(registry))) {
       assertTrue(served.port() > 0);
       assertEquals(0, gauge("holdfast.server.connections"));
       assertEquals(0, gauge("holdfast.server.subscriptions"));
@@ -33,14 +33,14 @@ class ServerMetersTest {
 
   @Test
   void shouldCountClientsAndTheirTraffic() throws IOException {
-    try (var served = ServedStore.start(options -> options.meters(registry))) {
+    try (var served = ServerFixture.start(options -> options.meters(registry))) {
       talkAndLeave(served);
       awaitNobody();
       assertEquals(0, gauge("holdfast.server.subscriptions"));
     }
   }
 
-  private void talkAndLeave(ServedStore served) throws IOException {
+  private void talkAndLeave(ServerFixture served) throws IOException {
     try (RawClient client = served.raw().connect()) {
       client.send("SUB news 1\r\nPUB news 5\r\nhello\r\n");
       assertEquals("hello", client.message().payload());
@@ -57,7 +57,7 @@ class ServerMetersTest {
 
   @Test
   void shouldCountErrorsByTheirKind() throws IOException {
-    try (var served = ServedStore.start(options -> options.meters(registry));
+    try (var served = ServerFixture.start(options -> options.meters(registry));
         RawClient client = served.raw().connect()) {
       client.send("SUB a..b 1\r\n");
       client.untilPong();
@@ -72,7 +72,7 @@ class ServerMetersTest {
 
   @Test
   void shouldCountAViolationThatTheClientIsToldNothingOf() throws IOException {
-    try (var served = ServedStore.start(options -> options.meters(registry));
+    try (var served = ServerFixture.start(options -> options.meters(registry));
         RawClient client = served.raw().connect()) {
       client.send("PUB a -1\r\n");
       client.drain();
@@ -86,7 +86,7 @@ class ServerMetersTest {
   void shouldCountAClientThatIsGivenUpForItsBacklog() throws IOException {
     int limit = 2 * 1024 * 1024;
     try (var served =
-            ServedStore.start(options -> options.meters(registry).maxPendingBytes(limit));
+            ServerFixture.start(options -> options.meters(registry).maxPendingBytes(limit));
         RawClient slow = served.raw().connect();
         RawClient writer = served.raw().connect()) {
       slow.send("SUB flood 1\r\n").untilPong();

@@ -1,0 +1,296 @@
+package io.holdfast.net.jetstream.internal.consumer;
+
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.WatchOptions.Start;
+import io.holdfast.kv.watch.BucketView;
+import io.holdfast.kv.watch.KeyFilter;
+import io.holdfast.net.connection.Router;
+import io.holdfast.net.jetstream.internal.wire.ApiError;
+import io.holdfast.net.jetstream.internal.wire.ApiRequest;
+import io.holdfast.net.jetstream.internal.wire.Pagination;
+import io.holdfast.net.jetstream.internal.wire.Revisions;
+import io.holdfast.net.jetstream.internal.wire.StoreReads;
+import io.holdfast.net.jetstream.internal.wire.StreamName;
+import io.holdfast.net.jetstream.internal.wire.Timestamps;
+import io.holdfast.net.json.JsonFields;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/** Handles the {@code CONSUMER} requests of the JetStream API. Thread-safe. */
+public final class ConsumerApi {
+  private static final int NAMES_PAGE = 1024;
+  private static final int LIST_PAGE = 256;
+  private static final int MAX_NAME = 255;
+
+  /** The most entries that a new consumer may scan on an event loop. */
+  private static final int MAX_LOOP_SCAN = 10_000;
+
+  private final StoreReads reads;
+  private final ConsumerRegistry consumers;
+  private final Router router;
+  private final Supplier<ScheduledExecutorService> executors;
+  private final ScheduledExecutorService listings;
+  private final IntSupplier maxReplicas;
+
+  public ConsumerApi(
+      StoreReads reads,
+      ConsumerRegistry consumers,
+      Router router,
+      Supplier<ScheduledExecutorService> executors,
+      ScheduledExecutorService listings,
+      IntSupplier maxReplicas) {
+    this.reads = reads;
+    this.consumers = consumers;
+    this.router = router;
+    this.executors = executors;
+    this.listings = listings;
+    this.maxReplicas = maxReplicas;
+  }
+
+  public CompletionStage<Map<String, Object>> create(ApiRequest request) {
+    StreamName stream = request.stream();
+    JsonFields body = request.body();
+    if (!body.textOrEmpty("stream_name").equals(stream.stream())) {
+      throw ApiError.nameMismatch();
+    }
+    JsonFields config = body.objectOrEmpty("config");
+    String further = request.furtherArguments();
+    int dot = further.indexOf('.');
+    String subjectName = dot < 0 ? further : further.substring(0, dot);
+    checkFilter(dot < 0 ? "" : further.substring(dot + 1), config);
+    String name = name(subjectName, config);
+    ConsumerConfig wanted = ConsumerConfig.read(stream, name, config);
+    checkReplicas(config.number("num_replicas", 0));
+    return reads
+        .bucket(stream, bucket -> bucket)
+        .thenCompose(
+            bucket -> {
+              String action = body.textOrEmpty("action");
+              // A long scan on an event loop would delay the lease renewals of other connections.
+              return scansMany(stream, bucket, wanted)
+                  ? request.reply().scan(() -> create(stream, bucket, wanted, action, listings))
+                  : create(stream, bucket, wanted, action, executors.get());
+            });
+  }
+
+  private static boolean scansMany(StreamName stream, BucketView bucket, ConsumerConfig config) {
+    long revisions =
+        switch (config.deliverPolicy()) {
+          case "new" -> 0;
+          case ConsumerConfig.BY_START_SEQUENCE -> bucket.lastRevision() - config.startSequence();
+          default -> bucket.lastRevision();
+        };
+    return revisions > MAX_LOOP_SCAN
+        && bucket.status().entries() > MAX_LOOP_SCAN
+        && !config.keyFilters(stream).stream().allMatch(KeyFilter::isLiteral);
+  }
+
+  private void checkReplicas(long replicas) {
+    int limit = maxReplicas.getAsInt();
+    if (replicas > limit) {
+      throw limit == 1
+          ? new ApiError(500, 10074, "replicas > 1 not supported in non-clustered mode")
+          : new ApiError(400, 10126, "consumer config replica count exceeds parent stream");
+    }
+  }
+
+  private static void checkFilter(String subjectFilter, JsonFields config) {
+    if (subjectFilter.isEmpty()) {
+      return;
+    }
+    if (!config.texts("filter_subjects").isEmpty()) {
+      throw new ApiError(
+          400, 10137, "consumer with multiple subject filters cannot use subject based API");
+    }
+    if (!config.textOrEmpty("filter_subject").equals(subjectFilter)) {
+      throw new ApiError(
+          400, 10131, "consumer create request did not match filtered subject from create subject");
+    }
+  }
+
+  private static String name(String subjectName, JsonFields config) {
+    String name =
+        config.textOrEmpty("name").isEmpty()
+            ? config.textOrEmpty("durable_name")
+            : config.textOrEmpty("name");
+    if (!subjectName.isEmpty() && !name.isEmpty() && !subjectName.equals(name)) {
+      throw new ApiError(
+          400, 10017, "consumer name in subject does not match durable name in request");
+    }
+    String chosen = subjectName.isEmpty() ? name : subjectName;
+    if (chosen.isEmpty()) {
+      return Long.toString(ThreadLocalRandom.current().nextLong(1L << 40, 1L << 41), 36);
+    }
+    boolean legal =
+        chosen.length() <= MAX_NAME
+            && chosen
+                .chars()
+                .noneMatch(
+                    c -> c <= ' ' || c == '.' || c == '*' || c == '>' || c == '/' || c == '\\');
+    if (!legal) {
+      throw ApiError.invalidConfig(
+          "consumer name '" + chosen + "' must not contain whitespace or any of . * > / \\");
+    }
+    return chosen;
+  }
+
+  private CompletionStage<Map<String, Object>> create(
+      StreamName stream,
+      BucketView bucket,
+      ConsumerConfig wanted,
+      String action,
+      ScheduledExecutorService executor) {
+    if (action.equals("update") && consumers.find(stream, wanted.name()) == null) {
+      throw new ApiError(400, 10149, "consumer does not exist");
+    }
+    AbstractConsumer consumer =
+        AbstractConsumer.of(stream, wanted, Instant.now(), router, executor, consumers);
+    AbstractConsumer existing = consumers.add(consumer);
+    if (existing != null) {
+      if (!existing.config().echo().equalTo(wanted.echo())) {
+        throw new ApiError(400, 10148, "consumer already exists");
+      }
+      return existing.info().thenApply(ConsumerState::json);
+    }
+    return CompletableFuture.supplyAsync(() -> open(consumer, bucket), consumer.executor())
+        .whenComplete(
+            (state, failure) -> {
+              if (failure != null) {
+                consumer.close();
+              }
+            })
+        .thenApply(ConsumerState::json);
+  }
+
+  /** Starts the consumer on its thread and returns its state before the first delivery. */
+  private static ConsumerState open(AbstractConsumer consumer, BucketView bucket) {
+    consumer.start(feed(consumer, bucket));
+    return consumer.state();
+  }
+
+  private static ConsumerFeed feed(AbstractConsumer consumer, BucketView bucket) {
+    ConsumerConfig config = consumer.config();
+    List<String> keys = config.keyFilters(consumer.stream());
+    if (keys.isEmpty()) {
+      return ConsumerFeed.empty(bucket.id().incarnation(), bucket.lastRevision());
+    }
+    Start start = start(config, bucket, keys);
+    return new CursorFeed(bucket, keys, start, before(start, bucket), consumer::wake);
+  }
+
+  private static Start start(ConsumerConfig config, BucketView bucket, List<String> keys) {
+    return switch (config.deliverPolicy()) {
+      case ConsumerConfig.LAST_PER_SUBJECT -> Start.LATEST;
+      case "new" -> Start.UPDATES;
+      case ConsumerConfig.BY_START_SEQUENCE -> Start.from(config.startSequence());
+      case ConsumerConfig.BY_START_TIME ->
+          Start.from(Revisions.firstAtOrAfter(bucket, Timestamps.parse(config.startTime())));
+      case "last" -> Start.from(newest(bucket, keys));
+      default -> Start.HISTORY;
+    };
+  }
+
+  private static long newest(BucketView bucket, List<String> keys) {
+    long newest = 0;
+    for (String filter : keys) {
+      Entry entry = Revisions.newestMatching(bucket, filter);
+      newest = entry == null ? newest : Math.max(newest, entry.revision());
+    }
+    return newest == 0 ? bucket.lastRevision() + 1 : newest;
+  }
+
+  private static long before(Start start, BucketView bucket) {
+    if (start instanceof Start.From from) {
+      return from.revision() - 1;
+    }
+    if (start instanceof Start.Updates) {
+      return bucket.lastRevision();
+    }
+    return 0;
+  }
+
+  public CompletionStage<Map<String, Object>> info(ApiRequest request) {
+    StreamName stream = request.stream();
+    return reads
+        .bucket(stream, bucket -> existing(stream, request.furtherArguments()))
+        .thenCompose(AbstractConsumer::info)
+        .thenApply(ConsumerState::json);
+  }
+
+  public CompletionStage<Map<String, Object>> delete(ApiRequest request) {
+    if (!request.body().isEmpty()) {
+      throw ApiError.emptyPayloadExpected();
+    }
+    StreamName stream = request.stream();
+    return reads.bucket(
+        stream,
+        bucket -> {
+          AbstractConsumer consumer = existing(stream, request.furtherArguments());
+          consumers.remove(consumer);
+          consumer.close();
+          return Map.of("success", true);
+        });
+  }
+
+  private AbstractConsumer existing(StreamName stream, String name) {
+    AbstractConsumer consumer = consumers.find(stream, name);
+    if (consumer == null) {
+      throw ApiError.consumerNotFound();
+    }
+    return consumer;
+  }
+
+  public CompletionStage<Map<String, Object>> names(ApiRequest request) {
+    StreamName stream = request.stream();
+    JsonFields body = request.body();
+    return reads.bucket(
+        stream,
+        bucket ->
+            Pagination.paged(
+                "consumers",
+                NAMES_PAGE,
+                body,
+                consumers.of(stream),
+                consumer -> consumer.config().name()));
+  }
+
+  public CompletionStage<Map<String, Object>> list(ApiRequest request) {
+    StreamName stream = request.stream();
+    JsonFields body = request.body();
+    return reads.bucket(stream, bucket -> consumers.of(stream)).thenCompose(all -> page(body, all));
+  }
+
+  /**
+   * Queries only the consumers on the requested page, because counting pending messages is
+   * expensive.
+   */
+  private CompletableFuture<Map<String, Object>> page(JsonFields body, List<AbstractConsumer> all) {
+    var states = new ArrayList<CompletableFuture<ConsumerState>>();
+    Map<String, Object> page =
+        Pagination.paged(
+            "consumers",
+            LIST_PAGE,
+            body,
+            all,
+            consumer -> {
+              states.add(consumer.info());
+              return consumer.config().name();
+            });
+    return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            done -> {
+              Map<String, Object> shown = new LinkedHashMap<>(page);
+              shown.put("consumers", states.stream().map(state -> state.join().json()).toList());
+              return shown;
+            });
+  }
+}

@@ -1,0 +1,41 @@
+package io.holdfast.net.jetstream.internal.consumer;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.holdfast.kv.Bytes;
+import io.holdfast.net.jetstream.internal.wire.RequestBody;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+
+/**
+ * A consumer's configuration as returned in responses. Stored as JSON, a third of the size of a
+ * map, because there may be thousands of consumers. Immutable.
+ */
+final class ConsumerConfigJson {
+  private final Bytes json;
+
+  private ConsumerConfigJson(Bytes json) {
+    this.json = json;
+  }
+
+  static ConsumerConfigJson of(Map<String, Object> fields) {
+    try {
+      return new ConsumerConfigJson(Bytes.wrap(JSON.std.asBytes(fields)));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write the configuration of a consumer", e);
+    }
+  }
+
+  Bytes json() {
+    return json;
+  }
+
+  Map<String, Object> fields() {
+    return RequestBody.parse(json).toMap();
+  }
+
+  /** Compares the configurations, ignoring field order. */
+  boolean equalTo(ConsumerConfigJson other) {
+    return json.equals(other.json) || fields().equals(other.fields());
+  }
+}

@@ -1,0 +1,164 @@
+package io.holdfast.net.jetstream.internal.consumer;
+
+import io.holdfast.net.connection.InterestListener;
+import io.holdfast.net.jetstream.internal.wire.StreamName;
+import io.holdfast.net.protocol.Subjects;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Indexes this node's consumers by name and deliver subject. A consumer is added before it starts
+ * and removed when it closes. Thread-safe.
+ *
+ * <p>An abandoned consumer costs one entry and one timer. A literal subscription change needs one
+ * lookup. A wildcard change, about one per connection, scans all deliver subjects.
+ */
+public final class ConsumerRegistry implements InterestListener, ConsumerListener {
+  private record Id(StreamName stream, String name) {}
+
+  private final Map<Id, AbstractConsumer> byName = new ConcurrentHashMap<>();
+  private final Map<String, Set<AbstractConsumer>> byDeliverSubject = new ConcurrentHashMap<>();
+
+  private final @Nullable ConsumerCheckpointer checkpointer;
+
+  /**
+   * Creates an empty registry.
+   *
+   * @param checkpointer persists the consumers, or null to keep them only in memory
+   */
+  public ConsumerRegistry(@Nullable ConsumerCheckpointer checkpointer) {
+    this.checkpointer = checkpointer;
+  }
+
+  @Override
+  public void onClosed(AbstractConsumer consumer) {
+    remove(consumer);
+  }
+
+  @Override
+  public boolean isRegistered(AbstractConsumer consumer) {
+    return byName.get(id(consumer)) == consumer;
+  }
+
+  @Override
+  public void onProgress(AbstractConsumer consumer) {
+    if (checkpointer != null) {
+      checkpointer.progressed(consumer);
+    }
+  }
+
+  /** Adds a consumer and returns null, or returns the existing consumer with that name. */
+  @Nullable AbstractConsumer add(AbstractConsumer consumer) {
+    // Index by name last, so that a concurrent removal finds the consumer in both maps.
+    if (!consumer.config().isPull()) {
+      indexBySubject(consumer);
+    }
+    AbstractConsumer existing = byName.putIfAbsent(id(consumer), consumer);
+    if (existing != null) {
+      unindexBySubject(consumer);
+    }
+    return existing;
+  }
+
+  private void indexBySubject(AbstractConsumer consumer) {
+    byDeliverSubject.compute(
+        consumer.config().deliverSubject(),
+        (subject, consumers) -> {
+          if (consumers == null) {
+            return Set.of(consumer);
+          }
+          var more = new HashSet<>(consumers);
+          more.add(consumer);
+          return Set.copyOf(more);
+        });
+  }
+
+  /** Removes a consumer if it is registered. */
+  void remove(AbstractConsumer consumer) {
+    if (byName.remove(id(consumer), consumer)) {
+      unindexBySubject(consumer);
+      if (checkpointer != null) {
+        checkpointer.ended(consumer);
+      }
+    }
+  }
+
+  private void unindexBySubject(AbstractConsumer consumer) {
+    byDeliverSubject.computeIfPresent(
+        consumer.config().deliverSubject(),
+        (subject, consumers) -> {
+          var fewer = new HashSet<>(consumers);
+          fewer.remove(consumer);
+          return fewer.isEmpty() ? null : Set.copyOf(fewer);
+        });
+  }
+
+  private static Id id(AbstractConsumer consumer) {
+    return new Id(consumer.stream(), consumer.config().name());
+  }
+
+  @Nullable AbstractConsumer find(StreamName stream, String name) {
+    return byName.get(new Id(stream, name));
+  }
+
+  Set<AbstractConsumer> deliveringTo(String subject) {
+    return byDeliverSubject.getOrDefault(subject, Set.of());
+  }
+
+  /** Returns a stream's consumers, sorted by name. */
+  List<AbstractConsumer> of(StreamName stream) {
+    var found = new ArrayList<AbstractConsumer>();
+    byName.forEach(
+        (id, consumer) -> {
+          if (id.stream().equals(stream)) {
+            found.add(consumer);
+          }
+        });
+    found.sort((a, b) -> a.config().name().compareTo(b.config().name()));
+    return found;
+  }
+
+  public List<AbstractConsumer> all() {
+    return List.copyOf(byName.values());
+  }
+
+  public int count(StreamName stream) {
+    int count = 0;
+    for (Id id : byName.keySet()) {
+      count += id.stream().equals(stream) ? 1 : 0;
+    }
+    return count;
+  }
+
+  public int count() {
+    return byName.size();
+  }
+
+  /** Closes the consumers of a deleted stream. */
+  public void closeAll(StreamName stream) {
+    of(stream).forEach(AbstractConsumer::close);
+  }
+
+  public void closeAll() {
+    all().forEach(AbstractConsumer::close);
+  }
+
+  @Override
+  public void interestChanged(String pattern) {
+    if (Subjects.isLiteral(pattern)) {
+      deliveringTo(pattern).forEach(AbstractConsumer::wake);
+      return;
+    }
+    byDeliverSubject.forEach(
+        (subject, consumers) -> {
+          if (Subjects.matches(pattern, subject)) {
+            consumers.forEach(AbstractConsumer::wake);
+          }
+        });
+  }
+}

@@ -1,0 +1,5 @@
+/** Direct gets and the single-message API. */
+@NullMarked
+package io.holdfast.net.jetstream.internal.get;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,74 @@
+package io.holdfast.net.jetstream.internal.publish;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.Headers;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.Republish;
+import io.holdfast.kv.subject.SubjectTransform;
+import io.holdfast.kv.watch.Republication;
+import io.holdfast.kv.watch.RepublishListener;
+import io.holdfast.net.connection.Interest;
+import io.holdfast.net.connection.Router;
+import io.holdfast.net.jetstream.internal.wire.EntryMessage;
+import io.holdfast.net.jetstream.internal.wire.StreamName;
+import io.holdfast.net.protocol.Message;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers republished entries to this node's subscribers. Confined to the apply thread. Costs one
+ * lookup per entry if there is no subscriber.
+ */
+public final class Republisher implements RepublishListener {
+  private final Router router;
+
+  /** The last rule seen, whose parsed form is cached in {@code transform}. */
+  private @Nullable Republish rule;
+
+  private @Nullable SubjectTransform transform;
+
+  public Republisher(Router router) {
+    this.router = router;
+  }
+
+  @Override
+  public void republished(Republication republication) {
+    Entry entry = republication.entry();
+    var stream = new StreamName(entry.bucket().name());
+    SubjectTransform mapping = mapping(republication.rule());
+    String subject = mapping == null ? null : mapping.apply(stream.prefix() + entry.key());
+    if (subject == null) {
+      return;
+    }
+    Interest interest = router.interest(subject);
+    if (interest.isEmpty()) {
+      return;
+    }
+    boolean headersOnly = republication.rule().headersOnly();
+    String lines = "\r\nNats-Last-Sequence: " + republication.previousRevision();
+    if (headersOnly) {
+      lines += "\r\nNats-Msg-Size: " + entry.value().length();
+    }
+    Headers headers =
+        EntryMessage.directHeaders(stream, entry, EntryMessage.headers(entry).block(), lines);
+    Bytes body = headersOnly ? Bytes.EMPTY : entry.value();
+    interest.deliver(new Message(subject, null, headers.block(), body));
+  }
+
+  private @Nullable SubjectTransform mapping(Republish requested) {
+    if (!requested.equals(rule)) {
+      rule = requested;
+      transform = transform(requested);
+    }
+    return transform;
+  }
+
+  /** Returns null for an unsupported mapping, which another release may have stored. */
+  private static @Nullable SubjectTransform transform(Republish rule) {
+    try {
+      return SubjectTransform.of(rule.source(), rule.destination());
+    } catch (InvalidArgumentException e) {
+      return null;
+    }
+  }
+}

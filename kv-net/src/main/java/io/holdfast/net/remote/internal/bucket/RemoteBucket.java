@@ -1,0 +1,200 @@
+package io.holdfast.net.remote.internal.bucket;
+
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketStatus;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Condition;
+import io.holdfast.kv.Consistency;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyRange;
+import io.holdfast.kv.Listing;
+import io.holdfast.kv.Names;
+import io.holdfast.kv.Operation;
+import io.holdfast.kv.RangeResult;
+import io.holdfast.kv.Transaction;
+import io.holdfast.kv.Watch;
+import io.holdfast.kv.WatchListener;
+import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.WriteOptions;
+import io.holdfast.kv.command.ApplicationHeaders;
+import io.holdfast.kv.command.CommandRules;
+import io.holdfast.net.remote.internal.request.ApiFutures;
+import io.holdfast.net.remote.internal.request.StreamClient;
+import io.holdfast.net.remote.internal.watch.WatchManager;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** A bucket of a remote store. Thread-safe. */
+public final class RemoteBucket implements Bucket {
+  private final String name;
+  private final Reads reads;
+  private final Writes writes;
+  private final StreamClient streams;
+  private final WatchManager watches;
+  private final @Nullable Direct direct;
+  private final Executor listenerExecutor;
+
+  /**
+   * Creates a bucket handle.
+   *
+   * @param direct the operations for non-blocking callers, or null to use the ordinary ones
+   * @param listenerExecutor runs watch listeners
+   */
+  public RemoteBucket(
+      String name,
+      Reads reads,
+      Writes writes,
+      StreamClient streams,
+      WatchManager watches,
+      @Nullable Direct direct,
+      Executor listenerExecutor) {
+    this.name = name;
+    this.reads = reads;
+    this.writes = writes;
+    this.streams = streams;
+    this.watches = watches;
+    this.direct = direct;
+    this.listenerExecutor = listenerExecutor;
+  }
+
+  /** Operations that complete on the thread that receives the reply. */
+  public record Direct(Reads reads, Writes writes) {}
+
+  @Override
+  public Bucket direct() {
+    return direct == null
+        ? this
+        : new RemoteBucket(
+            name, direct.reads, direct.writes, streams, watches, null, Runnable::run);
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public CompletionStage<Optional<Entry>> getAsync(String key, Consistency consistency) {
+    Names.checkKey(key);
+    return ApiFutures.of(
+        reads
+            .newest(name, key, consistency)
+            .thenApply(found -> found.filter(entry -> !entry.isMarker())));
+  }
+
+  @Override
+  public CompletionStage<Optional<Entry>> getRevisionAsync(String key, long revision) {
+    Names.checkKey(key);
+    CommandRules.checkRevision(key, revision);
+    return ApiFutures.of(reads.at(name, key, revision));
+  }
+
+  @Override
+  public CompletionStage<Listing<String>> keysAsync(String... filters) {
+    return ApiFutures.of(
+        reads
+            .list(name, checked(filters), false)
+            .thenApply(
+                found ->
+                    new Listing<>(
+                        found.items().stream().map(Entry::key).sorted().toList(),
+                        found.revision())));
+  }
+
+  @Override
+  public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
+    return ApiFutures.of(reads.list(name, checked(filters), true));
+  }
+
+  @Override
+  public CompletionStage<Listing<RangeResult>> rangesAsync(List<KeyRange> ranges) {
+    return ApiFutures.of(reads.ranges(name, KeyRange.checkAll(ranges)));
+  }
+
+  @Override
+  public CompletionStage<Listing<Entry>> historyAsync(String key) {
+    Names.checkKey(key);
+    return ApiFutures.of(reads.history(name, key));
+  }
+
+  @Override
+  public CompletionStage<Long> putAsync(String key, Bytes value, WriteOptions options) {
+    return write(options.put(key, value), null);
+  }
+
+  @Override
+  public CompletionStage<Long> createAsync(String key, Bytes value, WriteOptions options) {
+    return write(options.put(key, value), new Condition.KeyAbsent(key));
+  }
+
+  @Override
+  public CompletionStage<Long> updateAsync(
+      String key, Bytes value, long expectedRevision, WriteOptions options) {
+    return write(options.put(key, value), at(key, expectedRevision));
+  }
+
+  @Override
+  public CompletionStage<Long> deleteAsync(String key) {
+    return write(Operation.Delete.of(key), null);
+  }
+
+  @Override
+  public CompletionStage<Long> deleteAsync(String key, long expectedRevision) {
+    return write(Operation.Delete.of(key), at(key, expectedRevision));
+  }
+
+  @Override
+  public CompletionStage<Long> purgeAsync(String key) {
+    return write(Operation.Purge.of(key), null);
+  }
+
+  @Override
+  public CompletionStage<Long> purgeAsync(String key, long expectedRevision) {
+    return write(Operation.Purge.of(key), at(key, expectedRevision));
+  }
+
+  @Override
+  public CompletionStage<Transaction.Result> commitAsync(Transaction transaction) {
+    ApplicationHeaders.check(CommandRules.check(transaction));
+    return ApiFutures.of(
+        watches.positioned().thenCompose(done -> writes.commit(name, transaction)));
+  }
+
+  @Override
+  public CompletionStage<BucketStatus> statusAsync() {
+    return ApiFutures.of(streams.status(name));
+  }
+
+  @Override
+  public Watch watch(WatchOptions options, WatchListener listener) {
+    return watches.open(name, options, listener, listenerExecutor);
+  }
+
+  private Condition at(String key, long expectedRevision) {
+    CommandRules.checkRevision(key, expectedRevision);
+    return new Condition.KeyAt(key, expectedRevision);
+  }
+
+  /**
+   * Delays the write until earlier updates-only watches know their start revision, so that they see
+   * it.
+   */
+  private CompletionStage<Long> write(Operation operation, @Nullable Condition expectation) {
+    ApplicationHeaders.check(CommandRules.check(operation));
+    CompletionStage<Void> positioned = watches.positioned();
+    return ApiFutures.of(
+        positioned.thenCompose(done -> writes.write(name, operation, expectation)));
+  }
+
+  private static List<String> checked(String[] filters) {
+    if (filters.length == 0) {
+      return List.of(">");
+    }
+    List<String> all = List.of(filters);
+    all.forEach(Names::checkFilter);
+    return all;
+  }
+}

@@ -1,0 +1,31 @@
+package io.holdfast.net.remote.internal.connection;
+
+import io.github.resilience4j.core.IntervalFunction;
+import io.holdfast.net.remote.RemoteOptions;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The options of a connection, including those that {@link RemoteOptions} does not expose.
+ *
+ * @param redactedUrls the server URLs with credentials masked
+ * @param tlsFirst whether the TLS handshake precedes {@code INFO}
+ */
+public record ConnectionSettings(
+    RemoteOptions options,
+    List<ServerUrl> servers,
+    String redactedUrls,
+    Optional<ClientCredentials> login,
+    Optional<SSLContext> tls,
+    boolean tlsFirst) {
+  private static final double BACKOFF_GROWTH = 2;
+  private static final double JITTER = 0.5;
+
+  /** Returns the jittered exponential backoff for retries and reconnects, in milliseconds. */
+  public static IntervalFunction backoff(RemoteOptions options) {
+    long first = Math.max(10, options.firstBackoff().toMillis());
+    long longest = Math.max(first + 1, options.longestBackoff().toMillis());
+    return IntervalFunction.ofExponentialRandomBackoff(first, BACKOFF_GROWTH, JITTER, longest);
+  }
+}

@@ -1,0 +1,109 @@
+package io.holdfast.net.remote.internal.request;
+
+import io.holdfast.kv.Condition;
+import io.holdfast.kv.Operation;
+import io.holdfast.kv.command.VitalCommands;
+import io.holdfast.net.remote.internal.connection.Transport;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request and its retry policy.
+ *
+ * @param description describes the operation and its target in error messages
+ * @param lane whether the client may reject the call under load
+ * @param effect whether the call is safe to retry
+ * @param message builds the message for each attempt
+ * @param existence run once on "no responders" while the call is retried; if null, "no responders"
+ *     is the result
+ * @param writeBytes the size of a write to a bucket, or -1 for any other request
+ */
+public record Call(
+    Supplier<String> description,
+    Lane lane,
+    Effect effect,
+    Attempt message,
+    @Nullable ExistenceCheck existence,
+    int writeBytes) {
+  public Call(
+      Supplier<String> description,
+      Lane lane,
+      Effect effect,
+      Attempt message,
+      @Nullable ExistenceCheck existence) {
+    this(description, lane, effect, message, existence, -1);
+  }
+
+  public Call(Supplier<String> description, Lane lane, Effect effect, Attempt message) {
+    this(description, lane, effect, message, null);
+  }
+
+  public Call(String description, Lane lane, Effect effect, Attempt message) {
+    this(() -> description, lane, effect, message);
+  }
+
+  /** Returns this call marked as a write of {@code bytes}. */
+  public Call writing(int bytes) {
+    return new Call(description, lane, effect, message, existence, bytes);
+  }
+
+  /** Describes the operation and its target for error messages. */
+  String describe() {
+    return description.get();
+  }
+
+  /** Whether the circuit breaker and the limit on requests in flight apply. */
+  public enum Lane {
+    /** Subject to the circuit breaker and the in-flight limit. */
+    NORMAL,
+    /**
+     * Exempt from both, for lease renewals, lock releases and watch maintenance (guarantee G35).
+     */
+    RESERVED;
+
+    /**
+     * Selects the reserved lane for writes that renew or release a known revision. Unconditional
+     * deletes are excluded, because that lane is unbounded.
+     */
+    public static Lane of(List<Operation> operations, List<Condition> conditions) {
+      return conditions.stream().anyMatch(Condition.KeyAt.class::isInstance)
+              && VitalCommands.include(operations, conditions)
+          ? RESERVED
+          : NORMAL;
+    }
+  }
+
+  /** Whether a request is safe to retry. */
+  public enum Effect {
+    /** The request changes nothing. */
+    READ,
+    /** The request is idempotent or deduplicated by the server. */
+    IDEMPOTENT,
+    /**
+     * The request could be applied twice, so it is retried only if no earlier attempt can have
+     * taken effect.
+     */
+    ONCE
+  }
+
+  /** Builds the message for one attempt. */
+  @FunctionalInterface
+  public interface Attempt {
+    /** Returns the message, given the time until the call's deadline (at least 1 ms). */
+    Transport.Outgoing message(long millisLeft);
+  }
+
+  /** Checks whether the target of a request exists. */
+  @FunctionalInterface
+  public interface ExistenceCheck {
+    /** Fails with {@link io.holdfast.kv.NotFoundException} if the target does not exist. */
+    CompletionStage<?> check();
+  }
+
+  /** Creates a read that sends the same message on every attempt. */
+  public static Call read(String describe, Transport.Outgoing message) {
+    return new Call(describe, Lane.NORMAL, Effect.READ, left -> message);
+  }
+}

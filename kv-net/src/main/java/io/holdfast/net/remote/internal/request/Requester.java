@@ -1,0 +1,304 @@
+package io.holdfast.net.remote.internal.request;
+
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
+import io.github.resilience4j.core.IntervalFunction;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.StoreClosedException;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.internal.connection.ConnectionSettings;
+import io.holdfast.net.remote.internal.connection.Transport;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends calls with a timeout, safe retries, a circuit breaker and an in-flight limit. Futures
+ * complete on the scheduler, or on the receiving thread for {@link #direct} calls.
+ *
+ * <p>Thread-safe. No call is left pending: closing sets {@code closed} before aborting the
+ * registered calls, and each call checks {@code closed} and sets the timer after registering.
+ */
+public final class Requester implements CallSender, Transport.Listener {
+
+  /** The number of trial calls while the circuit breaker is half-open. */
+  private static final int PROBES = 3;
+
+  /**
+   * The bytes of ordinary writes on the connection, and so the most that a renewal waits behind.
+   */
+  private static final int WRITE_WINDOW_BYTES = 4 << 20;
+
+  /** The minimum charge for a write, which limits their number to 1,024. */
+  private static final int MIN_WRITE_BYTES = 4096;
+
+  /**
+   * The share of the connection that one kind of caller has.
+   *
+   * @param executor completes their calls
+   */
+  private record Share(Executor executor, AtomicInteger inFlight, FairLimiter writes) {
+    Share(Executor executor) {
+      this(executor, new AtomicInteger(), new FairLimiter(WRITE_WINDOW_BYTES));
+    }
+  }
+
+  private final Transport transport;
+  private final Scheduler scheduler;
+  private final CallbackExecutor callbacks;
+  private final Duration timeout;
+  private final Duration attemptTimeout;
+  private final int maxInFlight;
+  private final IntervalFunction backoff;
+  private final CircuitBreaker breaker;
+  private final RemoteListener events;
+  private final Set<PendingCall> pendingCalls = ConcurrentHashMap.newKeySet();
+  private final Share ordinary;
+
+  /** Separate, so that an application that saturates the connection can still use its locks. */
+  private final Share direct = new Share(Runnable::run);
+
+  private final DeadlineTimer deadlineTimer;
+  private volatile boolean closed;
+
+  public Requester(
+      Transport transport, Scheduler scheduler, RemoteOptions options, RemoteListener events) {
+    this.transport = transport;
+    this.scheduler = scheduler;
+    this.callbacks = new CallbackExecutor(scheduler);
+    this.ordinary = new Share(callbacks);
+    this.timeout = options.requestTimeout();
+    this.attemptTimeout = options.attemptTimeout();
+    this.maxInFlight = options.maxInFlight();
+    this.events = events;
+    this.backoff = ConnectionSettings.backoff(options);
+    this.breaker = breaker(options, scheduler);
+    this.deadlineTimer = new DeadlineTimer(scheduler, this::wakeOverdue);
+  }
+
+  private static CircuitBreaker breaker(RemoteOptions options, Scheduler scheduler) {
+    var wanted = options.breaker();
+    return CircuitBreaker.of(
+        options.connectionName(),
+        CircuitBreakerConfig.custom()
+            .slidingWindow(wanted.window(), wanted.window(), SlidingWindowType.COUNT_BASED)
+            .failureRateThreshold(wanted.failurePercent())
+            .waitDurationInOpenState(wanted.openFor())
+            .permittedNumberOfCallsInHalfOpenState(Math.min(PROBES, wanted.window()))
+            .recordException(Requester::isUnanswered)
+            .clock(new MonotonicClockAdapter(scheduler.clock()))
+            .currentTimestampFunction(clock -> scheduler.clock().nanos(), TimeUnit.NANOSECONDS)
+            .build());
+  }
+
+  /** Only unanswered calls count as failures; a rejection shows that the server is up. */
+  private static boolean isUnanswered(Throwable failure) {
+    return failure instanceof UnavailableException || failure instanceof IndeterminateException;
+  }
+
+  @Override
+  public CompletionStage<Reply> send(Call call) {
+    return send(call, ordinary);
+  }
+
+  /**
+   * Returns a sender whose futures complete on the receiving thread. Their callbacks must not
+   * block.
+   */
+  public CallSender direct() {
+    return call -> send(call, direct);
+  }
+
+  private CompletionStage<Reply> send(Call call, Share share) {
+    boolean reserved = call.lane() == Call.Lane.RESERVED;
+    HoldfastException refusal =
+        closed ? closedError(call) : reserved ? null : localRefusal(call, share);
+    if (refusal != null) {
+      events.ended(call, 0, 0, refusal);
+      return failedLater(refusal);
+    }
+    long started = scheduler.clock().nanos();
+    long deadline = started + timeout.toNanos();
+    var pending =
+        new PendingCall(
+            call,
+            transport,
+            scheduler.clock(),
+            deadlineTimer,
+            deadline,
+            attemptTimeout,
+            backoff,
+            share.executor);
+    share.inFlight.incrementAndGet();
+    CompletionStage<Reply> outcome = pending.outcome();
+    outcome.whenComplete(
+        (reply, failure) -> {
+          pendingCalls.remove(pending);
+          share.inFlight.decrementAndGet();
+          long took = scheduler.clock().nanos() - started;
+          if (!reserved) {
+            record(took, failure);
+          }
+          events.ended(call, took, pending.attempts(), failure);
+        });
+    if (reserved || call.writeBytes() < 0) {
+      start(pending);
+    } else {
+      var permit =
+          share.writes.submit(
+              this,
+              Math.max(MIN_WRITE_BYTES, call.writeBytes()),
+              turn -> startWrite(pending, started));
+      outcome.whenComplete((reply, failure) -> permit.release());
+    }
+    return outcome;
+  }
+
+  /** Refuses a write that has little time left, because sending it risks an unknown outcome. */
+  private void startWrite(PendingCall pending, long queuedNanos) {
+    if (closed) {
+      pending.abort("the store was closed");
+    } else if (scheduler.clock().nanos() - queuedNanos > timeout.toNanos() / 4 * 3
+        && transport.connected()) {
+      pending.fail(
+          new OverloadedException(
+              pending.describe()
+                  + ": not sent, because earlier writes to "
+                  + transport.url()
+                  + " are still unanswered; retry with fewer at a time"));
+    } else {
+      start(pending);
+    }
+  }
+
+  private void start(PendingCall pending) {
+    pending.start();
+    pendingCalls.add(pending);
+    if (pending.outcome().isDone()) {
+      pendingCalls.remove(pending);
+    } else {
+      deadlineTimer.fireBy(pending.dueNanos());
+    }
+    if (closed) {
+      pending.abort("the store was closed");
+    }
+  }
+
+  private @Nullable HoldfastException localRefusal(Call call, Share share) {
+    if (share.inFlight.get() >= maxInFlight) {
+      return new OverloadedException(
+          call.describe()
+              + ": "
+              + maxInFlight
+              + " requests to "
+              + transport.url()
+              + " are in flight already; try again later");
+    }
+    if (!breaker.tryAcquirePermission()) {
+      return new UnavailableException(
+          call.describe()
+              + ": the server at "
+              + transport.url()
+              + " did not respond to recent requests, so the circuit breaker is open; nothing was sent, retry later");
+    }
+    return null;
+  }
+
+  /** Wakes the overdue calls and sets the timer for the next deadline. */
+  private void wakeOverdue() {
+    long now = scheduler.clock().nanos();
+    long next = Long.MAX_VALUE;
+    for (PendingCall pending : pendingCalls) {
+      long left = pending.dueNanos() - now;
+      if (left <= 0) {
+        pending.wake();
+      } else {
+        next = Math.min(next, left);
+      }
+    }
+    if (next < Long.MAX_VALUE) {
+      deadlineTimer.fireBy(now + next);
+    }
+  }
+
+  private void record(long nanos, @Nullable Throwable failure) {
+    if (failure == null) {
+      breaker.onSuccess(nanos, TimeUnit.NANOSECONDS);
+    } else {
+      breaker.onError(nanos, TimeUnit.NANOSECONDS, failure);
+    }
+  }
+
+  private CompletionStage<Reply> failedLater(HoldfastException refusal) {
+    var failed = new CompletableFuture<Reply>();
+    callbacks.execute(() -> failed.completeExceptionally(refusal));
+    return failed;
+  }
+
+  @Override
+  public void reconnected() {
+    events.reconnected();
+    callbacks.execute(() -> pendingCalls.forEach(PendingCall::retryAfterReconnect));
+  }
+
+  @Override
+  public void serverError(String text) {
+    int from = text.indexOf('"');
+    int to = text.indexOf('"', from + 1);
+    if (from < 0 || to < 0 || !text.contains("Permissions Violation for Publish")) {
+      return;
+    }
+    String subject = text.substring(from + 1, to);
+    callbacks.execute(
+        () -> {
+          for (PendingCall pending : pendingCalls) {
+            if (pending.uses(subject)) {
+              pending.fail(
+                  new UnauthorisedException(
+                      pending.describe()
+                          + ": the server at "
+                          + transport.url()
+                          + " does not permit publishing to '"
+                          + subject
+                          + "': ask for that permission"));
+            }
+          }
+        });
+  }
+
+  public RemoteListener events() {
+    return events;
+  }
+
+  public int inFlight() {
+    return ordinary.inFlight.get() + direct.inFlight.get();
+  }
+
+  public boolean isBreakerOpen() {
+    return breaker.getState() == CircuitBreaker.State.OPEN;
+  }
+
+  /** Fails all pending and future calls. Idempotent. */
+  public void close() {
+    closed = true;
+    pendingCalls.forEach(pending -> pending.abort("the store was closed"));
+  }
+
+  private StoreClosedException closedError(Call call) {
+    return new StoreClosedException(
+        call.describe() + ": the store connected to " + transport.url() + " is closed");
+  }
+}

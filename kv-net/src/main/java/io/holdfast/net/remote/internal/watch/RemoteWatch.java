@@ -1,0 +1,426 @@
+package io.holdfast.net.remote.internal.watch;
+
+import io.github.resilience4j.core.IntervalFunction;
+import io.holdfast.kv.BucketId;
+import io.holdfast.kv.CompactedException;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.Watch;
+import io.holdfast.kv.WatchListener;
+import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.time.ListenerCall;
+import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.time.Scheduler.Cancellation;
+import io.holdfast.net.json.JsonFields;
+import io.holdfast.net.remote.internal.connection.ServerFeatures.Feature;
+import io.holdfast.net.remote.internal.connection.Transport.Incoming;
+import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
+import io.holdfast.net.remote.internal.request.Call;
+import io.holdfast.net.remote.internal.request.Call.Effect;
+import io.holdfast.net.remote.internal.request.Call.Lane;
+import io.holdfast.net.remote.internal.request.Failures;
+import io.holdfast.net.remote.internal.request.Reply;
+import io.holdfast.net.remote.internal.request.StreamClient;
+import io.holdfast.net.remote.internal.request.StreamClient.BucketState;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A watch built on successive server consumers, each resuming after the last delivered revision
+ * (guarantees G20 to G23). A missed delivery, a reconnect or 2.5 heartbeat intervals of silence
+ * replace the consumer. Lost history or a recreated bucket triggers a resync.
+ *
+ * <p>State and listener calls are confined to the mailbox. Only the future, the revision and {@code
+ * closed}, which is checked before each listener call, are shared.
+ */
+final class RemoteWatch implements Watch {
+  private static final Logger log = LoggerFactory.getLogger(RemoteWatch.class);
+
+  private final WatchManager manager;
+  private final String bucket;
+  private final WatchOptions options;
+  private final WatchListener listener;
+  private final ListenerCall calls;
+  private final KeyFilters filters;
+  private final WatchPosition position;
+  private final IntervalFunction backoff;
+  private final Mailbox mailbox;
+  private final CompletableFuture<Void> positioned = new CompletableFuture<>();
+  private volatile boolean closed;
+
+  private @Nullable ConsumerSubscription feed;
+  private BucketState bucketState = new BucketState(0, 0, 0, false);
+  private boolean relisted;
+  private int failures;
+  private int generation;
+
+  /** Whether a consumer info request is in flight. */
+  private boolean infoRequested;
+
+  private final IdleTimer idleTimer;
+  private Cancellation retryTimer = () -> {};
+
+  /** {@code listenerExecutor} runs the mailbox and therefore the listener. */
+  RemoteWatch(
+      WatchManager manager,
+      String bucket,
+      WatchOptions options,
+      WatchListener listener,
+      Executor listenerExecutor) {
+    this.manager = manager;
+    this.bucket = bucket;
+    this.options = options;
+    this.listener = listener;
+    this.calls = new ListenerCall("bucket '" + bucket + "'", manager.scheduler().clock());
+    this.filters = KeyFilters.of(options.filters());
+    this.position = new WatchPosition(options.start());
+    this.backoff = manager.backoff();
+    this.mailbox = new Mailbox(listenerExecutor);
+    var longest = Duration.ofNanos(manager.heartbeat().toNanos() * 5 / 2);
+    this.idleTimer =
+        new IdleTimer(manager.scheduler(), mailbox, longest, () -> onIdleTimeout(longest));
+  }
+
+  void start() {
+    mailbox.execute(this::restart);
+  }
+
+  /** Restarts the watch, because deliveries may have been lost with the old connection. */
+  void reconnected() {
+    mailbox.execute(this::restart);
+  }
+
+  /** Returns a future that completes when the start revision is known or its lookup has failed. */
+  CompletableFuture<Void> positioned() {
+    return positioned;
+  }
+
+  @Override
+  public long revision() {
+    return position.revision();
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    positioned.complete(null);
+    manager.ended(this);
+    mailbox.execute(this::release);
+  }
+
+  /** Terminates the watch and notifies the listener. */
+  void end(HoldfastException reason) {
+    mailbox.execute(() -> ended(reason));
+  }
+
+  private void restart() {
+    release();
+    if (closed) {
+      return;
+    }
+    if (generation > 0) {
+      manager.events().resumed();
+    }
+    int expectedGeneration = ++generation;
+    infoRequested = false;
+    manager
+        .streams()
+        .bucketState(bucket, Lane.RESERVED)
+        .whenComplete(
+            (found, failure) -> ifCurrent(expectedGeneration, () -> onBucketState(found, failure)));
+  }
+
+  private void onBucketState(@Nullable BucketState found, @Nullable Throwable failure) {
+    if (found == null) {
+      failed(failure);
+      return;
+    }
+    bucketState = found;
+    long seen = position.revision();
+    if (position.update(found)) {
+      relisted = true;
+      position.relist(found);
+      manager.events().resynced();
+      log.info(
+          "Resyncing the watch of bucket '{}': history after revision {} is unavailable (the bucket is at {})",
+          bucket,
+          seen,
+          found.lastRevision());
+      notifyListener(
+          "a resync event",
+          () -> listener.onResync(new CompactedException(bucket, Math.max(1, found.traceFloor()))));
+    }
+    positioned.complete(null);
+    open();
+  }
+
+  private void open() {
+    int expectedGeneration = generation;
+    var request =
+        new ConsumerRequest(
+            bucket,
+            manager.newName(),
+            manager.transport().inbox(),
+            filters.serverFilters(manager.server().has(Feature.SEVERAL_FILTERS)),
+            position.policy(relisted),
+            position.revision() + 1,
+            options.values(),
+            manager.heartbeat());
+    var opened =
+        new ConsumerSubscription(
+            manager.transport(),
+            request,
+            message -> ifCurrent(expectedGeneration, () -> received(message)));
+    feed = opened;
+    idleTimer.markActive();
+    var message = request.create();
+    manager
+        .requester()
+        .send(
+            new Call(
+                "watch bucket '" + bucket + "'", Lane.RESERVED, Effect.IDEMPOTENT, left -> message))
+        .whenComplete(
+            (reply, failure) -> ifCurrent(expectedGeneration, () -> created(reply, failure)));
+  }
+
+  private void created(@Nullable Reply reply, @Nullable Throwable failure) {
+    ConsumerSubscription current = feed;
+    if (reply == null || current == null) {
+      failed(failure);
+      return;
+    }
+    try {
+      JsonFields info = StreamClient.result(reply, bucket);
+      long waiting =
+          info.number("num_pending", 0) + info.object("delivered").number("consumer_seq", 0);
+      current.created(waiting);
+      idleTimer.markActive();
+      verifyBucket(waiting == 0);
+    } catch (RuntimeException e) {
+      failed(e);
+    }
+  }
+
+  /**
+   * Checks that the bucket was not recreated just before the consumer was created, which would skip
+   * the new bucket's first entries.
+   */
+  private void verifyBucket(boolean nothingPending) {
+    int expectedGeneration = generation;
+    manager
+        .streams()
+        .bucketState(bucket, Lane.RESERVED)
+        .whenComplete(
+            (found, failure) ->
+                ifCurrent(expectedGeneration, () -> confirmed(found, failure, nothingPending)));
+  }
+
+  private void confirmed(
+      @Nullable BucketState found, @Nullable Throwable failure, boolean nothingPending) {
+    ConsumerSubscription current = feed;
+    if (found == null || current == null) {
+      failed(failure);
+      return;
+    }
+    if (position.needsResync(found)) {
+      log.info(
+          "Restarting the watch of bucket '{}': the bucket was recreated or lost history", bucket);
+      restart();
+      return;
+    }
+    failures = 0;
+    idleTimer.start();
+    if (nothingPending) {
+      synced(bucketState.lastRevision());
+    }
+    for (Incoming message : current.confirm()) {
+      if (current.isOpen()) {
+        received(message);
+      }
+    }
+  }
+
+  private void received(Incoming message) {
+    idleTimer.markActive();
+    ConsumerSubscription current = feed;
+    if (current == null || current.bufferIfUnconfirmed(message)) {
+      return;
+    }
+    try {
+      if (ConsumerSubscription.isControl(message)) {
+        control(current, message);
+      } else {
+        delivered(current, message, AckSubject.parse(message.replyTo()));
+      }
+    } catch (RuntimeException e) {
+      log.warn("Restarting the watch of bucket '{}' after a malformed message", bucket, e);
+      scheduleRestart();
+    }
+  }
+
+  private void control(ConsumerSubscription current, Incoming message) {
+    if (!current.control(message)) {
+      log.info("Restarting the watch of bucket '{}' after a missed delivery", bucket);
+      restart();
+    } else if (ConsumerSubscription.isHeartbeat(message)) {
+      onHeartbeat(
+          ConsumerSubscription.scannedRevision(message), ConsumerSubscription.isStalled(message));
+    }
+  }
+
+  /**
+   * A consumer stalled by flow control has more to send, so its heartbeat does not complete the
+   * initial state.
+   */
+  private void onHeartbeat(long revision, boolean stalled) {
+    if (!stalled && revision >= bucketState.lastRevision()) {
+      synced(bucketState.lastRevision());
+    }
+    if (manager.server().holdfast()) {
+      position.advance(revision);
+    }
+  }
+
+  private void delivered(ConsumerSubscription current, Incoming message, AckSubject delivery) {
+    if (!current.isNext(delivery)) {
+      log.info("Restarting the watch of bucket '{}' after a missed delivery", bucket);
+      restart();
+      return;
+    }
+    if (delivery.revision() > position.revision()) {
+      Entry entry =
+          StoredMessage.delivered(
+              new BucketId(bucket, position.incarnation()), message, delivery, options.values());
+      if (filters.match(entry.key()) && (options.markers() || !entry.isMarker())) {
+        notifyListener(entry.key(), () -> listener.onEntry(entry));
+      }
+      position.advance(delivery.revision());
+    }
+    boolean exact = manager.server().holdfast() || position.synced();
+    if (exact ? delivery.pending() == 0 : current.completes(delivery)) {
+      synced(Math.max(bucketState.lastRevision(), delivery.revision()));
+      notifyListener("a sync event", () -> listener.onCaughtUp(position.revision()));
+    } else if (delivery.revision() >= bucketState.lastRevision()) {
+      requestConsumerInfo(current);
+    }
+  }
+
+  /**
+   * Requests consumer info when the initial revision has been passed but entries are still reported
+   * as pending. Under continuous writes, nats-server 2.9.10 keeps counting entries that were
+   * overwritten.
+   */
+  private void requestConsumerInfo(ConsumerSubscription current) {
+    if (position.synced() || infoRequested || manager.server().holdfast()) {
+      return;
+    }
+    infoRequested = true;
+    int expectedGeneration = generation;
+    Outgoing infoRequest = current.info();
+    manager
+        .requester()
+        .send(
+            new Call(
+                "watch bucket '" + bucket + "'", Lane.RESERVED, Effect.READ, left -> infoRequest))
+        .whenComplete(
+            (reply, failure) ->
+                ifCurrent(expectedGeneration, () -> onConsumerInfo(current, reply)));
+  }
+
+  /** If the request failed, the next delivery repeats it. */
+  private void onConsumerInfo(ConsumerSubscription current, @Nullable Reply reply) {
+    infoRequested = false;
+    if (reply != null && reply.error().isEmpty() && current.isCaughtUp(reply.result())) {
+      synced(Math.max(bucketState.lastRevision(), position.revision()));
+    }
+  }
+
+  private void synced(long revision) {
+    if (position.synced()) {
+      return;
+    }
+    position.sync();
+    position.advance(revision);
+    notifyListener("a sync event", () -> listener.onSynced(position.revision()));
+  }
+
+  /** Runs {@code task} in the mailbox unless the watch has since restarted or closed. */
+  private void ifCurrent(int expectedGeneration, Runnable task) {
+    mailbox.execute(
+        () -> {
+          if (expectedGeneration == generation && !closed) {
+            task.run();
+          }
+        });
+  }
+
+  private void onIdleTimeout(Duration longest) {
+    log.info(
+        "Restarting the watch of bucket '{}': no message or heartbeat for {}",
+        bucket,
+        DurationText.display(longest));
+    manager.transport().checkServer();
+    restart();
+  }
+
+  private void failed(@Nullable Throwable failure) {
+    positioned.complete(null);
+    HoldfastException reason =
+        Failures.translate(failure == null ? new IllegalStateException("no answer") : failure);
+    if (reason instanceof NotFoundException
+        || reason instanceof UnauthorisedException
+        || reason instanceof InvalidArgumentException) {
+      ended(reason);
+      return;
+    }
+    log.debug("Cannot start the watch of bucket '{}', will retry: {}", bucket, reason.getMessage());
+    scheduleRestart();
+  }
+
+  private void scheduleRestart() {
+    release();
+    failures++;
+    int expectedGeneration = ++generation;
+    retryTimer =
+        manager
+            .scheduler()
+            .schedule(
+                Duration.ofMillis(backoff.apply(Math.min(failures, 1000))),
+                () -> ifCurrent(expectedGeneration, this::restart));
+  }
+
+  private void ended(HoldfastException reason) {
+    positioned.complete(null);
+    release();
+    generation++;
+    if (!closed) {
+      notifyListener("the close event", () -> listener.onClosed(reason));
+      closed = true;
+      manager.ended(this);
+    }
+  }
+
+  private void release() {
+    retryTimer.cancel();
+    idleTimer.stop();
+    ConsumerSubscription current = feed;
+    feed = null;
+    if (current != null) {
+      current.close();
+    }
+  }
+
+  private void notifyListener(String event, Runnable call) {
+    if (!closed) {
+      calls.tell(event, call);
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package io.holdfast.net.remote.internal.watch;
+
+import io.github.resilience4j.core.IntervalFunction;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.StoreClosedException;
+import io.holdfast.kv.Watch;
+import io.holdfast.kv.WatchListener;
+import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.WatchOptions.Start;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.internal.connection.ConnectionSettings;
+import io.holdfast.net.remote.internal.connection.ServerFeatures;
+import io.holdfast.net.remote.internal.connection.Transport;
+import io.holdfast.net.remote.internal.request.CallbackExecutor;
+import io.holdfast.net.remote.internal.request.RemoteListener;
+import io.holdfast.net.remote.internal.request.Requester;
+import io.holdfast.net.remote.internal.request.StreamClient;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Owns the watches of one store and their shared dependencies. Thread-safe. No watch outlives the
+ * store: closing sets {@code closed} first, and each new watch checks it after registering.
+ */
+public final class WatchManager implements Transport.Listener {
+  private final Transport transport;
+  private final Requester requester;
+  private final StreamClient streams;
+  private final Scheduler scheduler;
+  private final RemoteOptions options;
+  private final ServerFeatures server;
+  private final Set<RemoteWatch> running = ConcurrentHashMap.newKeySet();
+  private final AtomicReference<CompletableFuture<Void>> positioned =
+      new AtomicReference<>(CompletableFuture.completedFuture(null));
+  private volatile boolean closed;
+
+  public WatchManager(
+      Transport transport,
+      Requester requester,
+      StreamClient streams,
+      Scheduler scheduler,
+      RemoteOptions options,
+      ServerFeatures server) {
+    this.transport = transport;
+    this.requester = requester;
+    this.streams = streams;
+    this.scheduler = scheduler;
+    this.options = options;
+    this.server = server;
+  }
+
+  /** Starts a watch whose listener runs on the scheduler. */
+  Watch open(String bucket, WatchOptions watchOptions, WatchListener listener) {
+    return open(bucket, watchOptions, listener, new CallbackExecutor(scheduler));
+  }
+
+  /** Starts a watch whose listener runs on {@code listenerExecutor}. */
+  public Watch open(
+      String bucket, WatchOptions watchOptions, WatchListener listener, Executor listenerExecutor) {
+    var watch = new RemoteWatch(this, bucket, watchOptions, listener, listenerExecutor);
+    if (watchOptions.start() instanceof Start.Updates) {
+      positioned.updateAndGet(before -> CompletableFuture.allOf(before, watch.positioned()));
+    }
+    running.add(watch);
+    watch.start();
+    if (closed) {
+      watch.end(storeClosed());
+    }
+    return watch;
+  }
+
+  /**
+   * Returns a stage that completes when all earlier updates-only watches have looked up their start
+   * revision or failed to.
+   */
+  public CompletionStage<Void> positioned() {
+    return Objects.requireNonNull(positioned.get());
+  }
+
+  /** Returns the number of open watches. */
+  public int open() {
+    return running.size();
+  }
+
+  RemoteListener events() {
+    return requester.events();
+  }
+
+  void ended(RemoteWatch watch) {
+    running.remove(watch);
+  }
+
+  @Override
+  public void reconnected() {
+    running.forEach(RemoteWatch::reconnected);
+  }
+
+  @Override
+  public void serverError(String text) {}
+
+  /** Terminates all watches. Idempotent. */
+  public void close() {
+    closed = true;
+    running.forEach(watch -> watch.end(storeClosed()));
+  }
+
+  private HoldfastException storeClosed() {
+    return new StoreClosedException("the store connected to " + transport.url() + " was closed");
+  }
+
+  Transport transport() {
+    return transport;
+  }
+
+  Requester requester() {
+    return requester;
+  }
+
+  StreamClient streams() {
+    return streams;
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
+  }
+
+  ServerFeatures server() {
+    return server;
+  }
+
+  Duration heartbeat() {
+    return options.watchHeartbeat();
+  }
+
+  IntervalFunction backoff() {
+    return ConnectionSettings.backoff(options);
+  }
+
+  String newName() {
+    return UUID.randomUUID().toString().replace("-", "");
+  }
+}

@@ -1,0 +1,74 @@
+package io.holdfast.net.remote;
+
+import io.holdfast.net.remote.internal.connection.Transport;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** A real link, for tests that change something on its way. */
+public abstract class ForwardingTransport implements Transport {
+  private final Transport real;
+
+  public ForwardingTransport(Transport real) {
+    this.real = real;
+  }
+
+  @Override
+  public CompletionStage<Incoming> request(Outgoing message) {
+    return real.request(message);
+  }
+
+  @Override
+  public void publish(String to) {
+    real.publish(to);
+  }
+
+  @Override
+  public Subscription subscribe(String to, Consumer<Incoming> receiver) {
+    return real.subscribe(to, receiver);
+  }
+
+  @Override
+  public String inbox() {
+    return real.inbox();
+  }
+
+  @Override
+  public void addListener(Listener listener) {
+    real.addListener(listener);
+  }
+
+  @Override
+  public void checkServer() {
+    real.checkServer();
+  }
+
+  @Override
+  public boolean connected() {
+    return real.connected();
+  }
+
+  @Override
+  public String disconnectReason() {
+    return real.disconnectReason();
+  }
+
+  @Override
+  public long maxPayload() {
+    return real.maxPayload();
+  }
+
+  @Override
+  public String serverVersion() {
+    return real.serverVersion();
+  }
+
+  @Override
+  public String url() {
+    return real.url();
+  }
+
+  @Override
+  public void close() {
+    real.close();
+  }
+}

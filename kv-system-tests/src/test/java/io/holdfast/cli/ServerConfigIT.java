@@ -261,7 +261,7 @@ class ServerConfigIT {
 
     Ended open = server(config("host: 0.0.0.0\nauthorization { token: t }\n"));
     assertEquals(ExitCode.USAGE, open.status(), open.errors());
-    assertTrue(open.errors().contains("nothing encrypts"), open.errors());
+    assertTrue(open.errors().contains("connections are not encrypted"), open.errors());
     assertFalse(Files.exists(folder.resolve("data")), "a directory of a server that never was");
   }
 
@@ -303,7 +303,7 @@ class ServerConfigIT {
 
       config("host: 0.0.0.0\n");
       server.signal("HUP");
-      awaitLog("nothing authenticates their connections");
+      awaitLog("connections are not authenticated;");
       assertEquals(
           ExitCode.UNAUTHORISED,
           holdfast(

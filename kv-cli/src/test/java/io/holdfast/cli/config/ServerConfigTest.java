@@ -196,7 +196,7 @@ class ServerConfigTest {
         "authorization { user: a, password: '$2a$zz' } | 1: 'authorization.password': a password starts with '$2'",
         "authorization { users [ { user: a, password: p, buckets { b: rule } } ] } | 1: 'authorization.users[1].buckets.b' is 'rule', expected read, write or manage",
         "authorization { users [ { user: a, password: p, buckets { 'b.c': read } } ] } | bucket name 'b.c'",
-        "authorization { users [ { user: a, password: p, permissions { publish: 'a..b' } } ] } | permission 'a..b' is no subject",
+        "authorization { users [ { user: a, password: p, permissions { publish: 'a..b' } } ] } | permission 'a..b' is not a valid subject",
         "authorization { users [ { user: a, password: p, allow: x } ] } | 'authorization.users[1].allow' is unknown",
         "tls { cert_file: c, key_file: k, ca_file: a, verify_and_map: true } | 'tls.verify_and_map' needs users",
         "include h.conf | includes are nested more than 16 deep",

@@ -48,7 +48,8 @@ public final class Secret {
     Matcher hash = BCRYPT.matcher(configured);
     if (!hash.matches()) {
       throw new InvalidArgumentException(
-          "a password starts with '$2' but is not a complete bcrypt hash ($2a$, $2b$ or $2y$, the cost, $ and 53 characters): copy the whole hash, in quotes");
+          "a password starts with '$2' but is not a complete bcrypt hash ($2a$, $2b$ or "
+              + "$2y$, the cost, $ and 53 characters): copy the whole hash, in quotes");
     }
     int cost = Integer.parseInt(hash.group(1));
     if (cost < 4 || cost > MAX_COST) {

@@ -36,7 +36,8 @@ public record SubjectRules(List<String> allow, List<String> deny) {
       throw new InvalidArgumentException(
           "permission '"
               + pattern
-              + "' is not a valid subject: expected tokens separated by dots, with '*' for one token or a final '>' for the rest");
+              + "' is not a valid subject: expected tokens separated by dots, with '*' for "
+              + "one token or a final '>' for the rest");
     }
   }
 

@@ -23,7 +23,8 @@ final class ViolationLog {
   void report(int connection, SocketAddress address, @Nullable String text) {
     if (tryAcquire()) {
       log.info(
-          "Closed connection {} from {} after a protocol violation: {} ({} similar messages suppressed)",
+          "Closed connection {} from {} after a protocol violation: {} ({} similar "
+              + "messages suppressed)",
           connection,
           address,
           text == null ? "a malformed frame" : text,

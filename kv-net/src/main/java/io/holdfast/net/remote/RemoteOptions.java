@@ -183,7 +183,8 @@ public final class RemoteOptions {
           window >= 1 && window <= WIDEST_WINDOW && failurePercent >= 1 && failurePercent <= 100;
       if (!counts || !positive(openFor) || openFor.compareTo(MAX_TIME) > 0) {
         throw new InvalidArgumentException(
-            "circuit breaker needs a window of 1 to 10000 calls, 1 to 100 percent and a positive time of at most an hour, got "
+            "circuit breaker needs a window of 1 to 10000 calls, 1 to 100 percent and a "
+                + "positive time of at most an hour, got "
                 + window
                 + ", "
                 + failurePercent
@@ -257,7 +258,8 @@ public final class RemoteOptions {
                 + DurationText.of(LONGEST_REQUEST_TIMEOUT)
                 + ", got "
                 + DurationText.of(limit)
-                + ": the server deduplicates requests for a limited time, so a later retry could be applied twice");
+                + ": the server deduplicates requests for a limited time, so a later retry "
+                + "could be applied twice");
       }
       requestTimeout = checked("request timeout", limit);
       return this;

@@ -224,7 +224,8 @@ public final class NatsServer implements AutoCloseable {
    */
   public void drain(Duration grace, Duration spread) throws InterruptedException {
     log.info(
-        "Draining {} clients: waiting {} for them to disconnect, then closing the remaining connections over {}",
+        "Draining {} clients: waiting {} for them to disconnect, then closing the "
+            + "remaining connections over {}",
         clients.count(),
         DurationText.display(grace),
         DurationText.display(spread));
@@ -293,7 +294,8 @@ public final class NatsServer implements AutoCloseable {
               + options.host()
               + "' can be reached from other machines, but connections are not "
               + missing
-              + "; configure users and TLS, listen on 127.0.0.1, or allow it with --insecure (or the builder's insecure option) if the network is trusted");
+              + "; configure users and TLS, listen on 127.0.0.1, or allow it with "
+              + "--insecure (or the builder's insecure option) if the network is trusted");
     }
   }
 

@@ -26,7 +26,8 @@ final class ReloadableTls {
     if ((before == null) != (options == null)
         || (before != null && options != null && !sameMode(before.options(), options))) {
       throw new InvalidArgumentException(
-          "cannot turn TLS or client verification on or off, or change the handshake mode, while the server is running: restart it");
+          "cannot turn TLS or client verification on or off, or change the handshake "
+              + "mode, while the server is running: restart it");
     }
     if (options != null) {
       current = ServerTls.load(options);

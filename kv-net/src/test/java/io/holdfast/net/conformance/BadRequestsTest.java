@@ -130,7 +130,7 @@ class BadRequestsTest {
       assertEquals("400/10025", refused.errorCodes(), verb);
       String name = field.substring(1, field.indexOf("':"));
       boolean nested = name.equals("metadata") && field.endsWith("1}");
-      assertTrue(refused.error().contains(nested ? "'a'" : name), refused.json());
+      assertTrue(refused.error().contains(nested ? "'metadata.a'" : name), refused.json());
     }
   }
 

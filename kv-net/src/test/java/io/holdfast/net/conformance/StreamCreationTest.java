@@ -231,19 +231,26 @@ class StreamCreationTest {
         "'max_age':-1; max age needs to be >= 100ms",
         "'duplicate_window':5; duplicates window needs to be >= 100ms",
         "'duplicate_window':-5; duplicates window can not be negative",
-        "'subject_delete_marker_ttl':999999999; subject delete marker TTL must be at least 1 second",
+        "'subject_delete_marker_ttl':999999999; subject delete marker TTL must be at "
+            + "least 1 second",
         "'deny_purge':true; roll-ups require the purge permission",
         "'mirror_direct':true; stream has no mirror but does have mirror direct",
-        "'max_msgs_per_subject':65; max_msgs_per_subject of a key/value bucket must be 1 to 64, got 65",
-        "'retention':'workqueue'; retention 'workqueue' is not supported; use 'limits'",
+        "'max_msgs_per_subject':65; max_msgs_per_subject of a key/value bucket must be 1 "
+            + "to 64, got 65",
+        "'retention':'workqueue'; retention 'workqueue' is not supported: use 'limits'",
         "'mirror':{'name':'KV_A'}; 'mirror' is not supported: remove it from the configuration",
-        "'subject_transform':{'src':'a','dest':'b'}; 'subject_transform' is not supported: remove it from the configuration",
-        "'consumer_limits':{'max_ack_pending':5}; 'consumer_limits' is not supported: remove it from the configuration",
+        "'subject_transform':{'src':'a','dest':'b'}; 'subject_transform' is not "
+            + "supported: remove it from the configuration",
+        "'consumer_limits':{'max_ack_pending':5}; 'consumer_limits' is not supported: "
+            + "remove it from the configuration",
         "'sealed':true; 'sealed' is not supported: remove it from the configuration",
         "'no_ack':true; 'no_ack' is not supported: remove it from the configuration",
-        "'discard_new_per_subject':true; 'discard_new_per_subject' is not supported: remove it from the configuration",
-        "'allow_msg_counter':true; 'allow_msg_counter' is not supported: remove it from the configuration",
-        "'allow_msg_schedules':true; 'allow_msg_schedules' is not supported: remove it from the configuration",
+        "'discard_new_per_subject':true; 'discard_new_per_subject' is not supported: "
+            + "remove it from the configuration",
+        "'allow_msg_counter':true; 'allow_msg_counter' is not supported: remove it from "
+            + "the configuration",
+        "'allow_msg_schedules':true; 'allow_msg_schedules' is not supported: remove it "
+            + "from the configuration",
         "'allow_batched':true; 'allow_batched' is not supported: remove it from the configuration",
         "'persist_mode':'async'; 'persist_mode' is not supported: remove it from the configuration",
         "'max_msgs':5; 'max_msgs' is not supported: remove it from the configuration",

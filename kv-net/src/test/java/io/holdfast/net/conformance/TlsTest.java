@@ -294,7 +294,7 @@ class TlsTest {
       UnaryOperator<ServerOptions.Builder> options, String missing) {
     var refused = assertThrows(InvalidArgumentException.class, () -> ServerFixture.start(options));
     assertTrue(
-        String.valueOf(refused.getMessage()).contains("nothing " + missing + " their"),
+        String.valueOf(refused.getMessage()).contains("connections are not " + missing + ";"),
         refused.getMessage());
   }
 }

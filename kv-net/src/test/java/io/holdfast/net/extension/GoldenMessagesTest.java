@@ -187,7 +187,7 @@ class GoldenMessagesTest {
     var failure = assertThrows(MalformedJsonException.class, () -> TxnRequest.read(wrong));
 
     assertEquals(
-        "operations[0].ttl_ms must be a whole number of 64 bits, found 'x'", failure.getMessage());
+        "field 'operations[0].ttl_ms' must be a 64-bit integer, got 'x'", failure.getMessage());
   }
 
   @Test

@@ -113,7 +113,8 @@ record ConsumerConfig(
   private static void refuseUnsupported(JsonFields config) {
     if (!config.textOrEmpty("durable_name").isEmpty()) {
       throw ApiError.consumerRefused(
-          "durable consumers are not supported because consumers are not replicated; use 'name' instead of 'durable_name'");
+          "durable consumers are not supported because consumers are not replicated; use "
+              + "'name' instead of 'durable_name'");
     }
     if (!config.textOrEmpty("deliver_group").isEmpty()) {
       throw ApiError.consumerRefused("deliver groups are not supported; remove deliver_group");

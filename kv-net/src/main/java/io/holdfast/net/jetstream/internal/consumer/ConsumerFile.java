@@ -59,7 +59,8 @@ public final class ConsumerFile {
     }
     if (unreadable > 0) {
       log.warn(
-          "Skipped {} truncated or corrupt lines in {}; affected consumers resume earlier or must be recreated by their clients",
+          "Skipped {} truncated or corrupt lines in {}; affected consumers resume earlier"
+              + " or must be recreated by their clients",
           unreadable,
           path);
     }

@@ -49,7 +49,8 @@ final class RepublishConfig {
       throw ApiError.invalidConfig(
           "republish destination '"
               + destination
-              + "' overlaps the subjects of buckets: republished messages reach subscribers only, so choose a subject outside $KV");
+              + "' overlaps the subjects of buckets: republished messages reach subscribers"
+              + " only, so choose a subject outside $KV");
     }
     return new Republish(source, destination, body.flag("headers_only"));
   }

@@ -99,7 +99,8 @@ public final class StreamApi {
       throw ApiError.invalidConfig(
           "stream '"
               + stream
-              + "' is not supported: only key/value buckets can be created; name the stream KV_<bucket>, using letters, digits, '_' and '-'");
+              + "' is not supported: only key/value buckets can be created; name the stream"
+              + " KV_<bucket>, using letters, digits, '_' and '-'");
     }
     // A bucket stays editable after the cluster has shrunk below its replica count.
     BucketView existing = store.view().bucket(name.bucket());

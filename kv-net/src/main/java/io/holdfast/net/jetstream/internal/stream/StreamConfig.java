@@ -84,7 +84,7 @@ final class StreamConfig {
   private void checkRetention() {
     String retention = RequestBody.oneOf(body, "retention", "limits", "interest", "workqueue");
     if (!retention.equals("limits")) {
-      throw ApiError.invalidConfig("retention '" + retention + "' is not supported; use 'limits'");
+      throw ApiError.invalidConfig("retention '" + retention + "' is not supported: use 'limits'");
     }
   }
 
@@ -169,7 +169,8 @@ final class StreamConfig {
         throw new ApiError(
             400,
             10157,
-            "pedantic mode: subject delete markers need allow_msg_ttl and allow_rollup_hdrs, and no deny_purge");
+            "pedantic mode: subject delete markers need allow_msg_ttl and "
+                + "allow_rollup_hdrs, and no deny_purge");
       }
       denyPurge = false;
       rollup = true;

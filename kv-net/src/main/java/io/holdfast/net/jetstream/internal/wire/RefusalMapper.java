@@ -58,7 +58,8 @@ public final class RefusalMapper {
           new ApiError(
               409,
               20006,
-              "request number was used for a different request, or its result is no longer retained");
+              "request number was used for a different request, or its result is no "
+                  + "longer retained");
       default -> ofBucket(refusal);
     };
   }

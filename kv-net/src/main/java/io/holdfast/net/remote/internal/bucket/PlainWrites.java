@@ -68,7 +68,8 @@ public final class PlainWrites implements Writes {
           new InvalidArgumentException(
               "put "
                   + Target.key(bucket, put.key())
-                  + ": a plain NATS server does not support keys owned by a lease; use a Holdfast server"));
+                  + ": a plain NATS server does not support keys owned by a lease; use a "
+                  + "Holdfast server"));
     }
     if (operation.ttl().nanos() != 0) {
       try {
@@ -183,7 +184,9 @@ public final class PlainWrites implements Writes {
                           new IndeterminateException(
                               "write "
                                   + target
-                                  + ": a reply was lost and the key has since changed, so the write may have been applied; read the key before retrying"))
+                                  + ": a reply was lost and the key has since changed, so "
+                                  + "the write may have been applied; read the key before "
+                                  + "retrying"))
                   .revision();
             });
   }

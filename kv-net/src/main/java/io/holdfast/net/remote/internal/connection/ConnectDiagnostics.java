@@ -81,7 +81,8 @@ record ConnectDiagnostics(
     String greeting = tls != null && tlsFirst ? "" : line(probe);
     if (tls == null) {
       return greeting.contains("\"tls_required\":true")
-          ? "the server requires TLS: use a tls:// URL, and specify the CA file if the CA is private"
+          ? "the server requires TLS: use a tls:// URL, and specify the CA file if the CA "
+              + "is private"
           : "the port is open, but no NATS handshake completed within "
               + DurationText.display(limit);
     }

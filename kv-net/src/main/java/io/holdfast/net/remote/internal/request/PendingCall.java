@@ -290,7 +290,8 @@ final class PendingCall {
           detail
               + " after "
               + attempts
-              + " attempt(s); the write may have been applied, so read the current state before retrying");
+              + " attempt(s); the write may have been applied, so read the current state "
+              + "before retrying");
     }
     WireError error = lastError;
     if (error != null) {

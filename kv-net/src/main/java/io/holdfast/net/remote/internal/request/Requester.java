@@ -212,7 +212,8 @@ public final class Requester implements CallSender, Transport.Listener {
           call.describe()
               + ": the server at "
               + transport.url()
-              + " did not respond to recent requests, so the circuit breaker is open; nothing was sent, retry later");
+              + " did not respond to recent requests, so the circuit breaker is open; "
+              + "nothing was sent, retry later");
     }
     return null;
   }

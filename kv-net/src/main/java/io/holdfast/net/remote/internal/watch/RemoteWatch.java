@@ -150,7 +150,8 @@ final class RemoteWatch implements Watch {
       position.relist(found);
       manager.events().resynced();
       log.info(
-          "Resyncing the watch of bucket '{}': history after revision {} is unavailable (the bucket is at {})",
+          "Resyncing the watch of bucket '{}': history after revision {} is unavailable "
+              + "(the bucket is at {})",
           bucket,
           seen,
           found.lastRevision());

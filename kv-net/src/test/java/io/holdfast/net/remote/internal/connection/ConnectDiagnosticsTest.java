@@ -42,7 +42,7 @@ class ConnectDiagnosticsTest {
       String said = said("nats://127.0.0.1:" + mute.getLocalPort());
 
       assertTrue(said.contains("the port is open, but no NATS handshake completed"), said);
-      assertTrue(said.contains("within 200ms"), said);
+      assertTrue(said.contains("within 200 ms"), said);
     }
   }
 

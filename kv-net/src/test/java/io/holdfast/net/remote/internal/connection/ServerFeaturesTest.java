@@ -50,7 +50,9 @@ class ServerFeaturesTest {
   @Test
   void shouldNameBothVersionsAndTheThing() {
     assertEquals(
-        "create bucket 'B': the NATS server 2.9.10 at nats://fake:4222 does not support bucket metadata, which requires version 2.10: upgrade the server or avoid this feature",
+        "create bucket 'B': the NATS server 2.9.10 at nats://fake:4222 does not support "
+            + "bucket metadata, which requires version 2.10: upgrade the server or avoid this "
+            + "feature",
         refused("2.9.10", bucket -> bucket.metadata(Map.of("a", "b"))));
   }
 

@@ -47,6 +47,7 @@ public final class HoldfastNode implements AutoCloseable {
   private final @Nullable NatsServer server;
   private final @Nullable MonitoringServer http;
   private final Runnable cutOff;
+  private final Runnable removeMeters;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   HoldfastNode(
@@ -54,7 +55,9 @@ public final class HoldfastNode implements AutoCloseable {
       ThreadScheduler scheduler,
       DurableNode node,
       @Nullable NatsServer server,
-      @Nullable MonitoringServer http) {
+      @Nullable MonitoringServer http,
+      Runnable removeMeters) {
+    this.removeMeters = removeMeters;
     this.place = place;
     this.scheduler = scheduler;
     this.store = node.store();
@@ -122,6 +125,9 @@ public final class HoldfastNode implements AutoCloseable {
     if (server != null) {
       server.reload(access, encryption);
     }
+    if (http != null) {
+      http.reload(access);
+    }
   }
 
   /** Stops serving, then closes the store. Idempotent; bounded in time. */
@@ -143,6 +149,7 @@ public final class HoldfastNode implements AutoCloseable {
       http.close();
     }
     scheduler.close();
+    removeMeters.run();
     log.info(
         "Stopped after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
   }
@@ -171,6 +178,7 @@ public final class HoldfastNode implements AutoCloseable {
     private boolean memory;
     private boolean serving;
     private boolean insecure;
+    private boolean exposeMetrics;
     private AccessRules access = AccessRules.OPEN;
     private @Nullable TlsOptions tls;
     private Consumer<ServerOptions.Builder> limits = options -> {};
@@ -294,7 +302,8 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
-     * Enables the HTTP endpoints. A non-loopback address requires {@link #insecure}.
+     * Enables the HTTP endpoints. A non-loopback address requires {@link #exposeMetrics} or {@link
+     * #insecure}.
      *
      * @param httpHost the host to bind
      * @param httpPort the port, or 0 for a free one
@@ -302,6 +311,17 @@ public final class HoldfastNode implements AutoCloseable {
      */
     public Builder http(String httpHost, int httpPort) {
       http = new HttpSettings(httpHost, httpPort);
+      return this;
+    }
+
+    /**
+     * Allows a non-loopback HTTP address for {@code /healthz}, {@code /readyz} and {@code
+     * /metrics}. Other pages are served only to local clients.
+     *
+     * @return this builder
+     */
+    public Builder exposeMetrics() {
+      exposeMetrics = true;
       return this;
     }
 
@@ -497,6 +517,7 @@ public final class HoldfastNode implements AutoCloseable {
                   tls,
                   limits,
                   http,
+                  exposeMetrics,
                   meters,
                   scrub,
                   diskLimits,

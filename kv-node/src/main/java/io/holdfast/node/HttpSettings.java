@@ -15,8 +15,8 @@ record HttpSettings(String host, int port) {
     }
   }
 
-  /** Resolves the host, which must be loopback unless {@code insecure} (guarantees G41, G44). */
-  InetAddress address(boolean insecure) {
+  /** Resolves the host, which must be loopback unless {@code exposed} (guarantees G41, G44). */
+  InetAddress address(boolean exposed) {
     InetAddress address;
     try {
       address = InetAddress.getByName(host);
@@ -24,13 +24,13 @@ record HttpSettings(String host, int port) {
       throw new InvalidArgumentException(
           "HTTP host '" + host + "' is unknown; use a name or address of this machine", e);
     }
-    if (!address.isLoopbackAddress() && !insecure) {
+    if (!address.isLoopbackAddress() && !exposed) {
       throw new InvalidArgumentException(
           "HTTP host '"
               + host
               + "' can be reached from other machines, and the endpoints have no "
-              + "authentication; listen on 127.0.0.1, or pass --insecure (Builder.insecure() in"
-              + " code) on a trusted network");
+              + "encryption; listen on 127.0.0.1, pass --expose-metrics to publish only probes and"
+              + " metrics, or pass --insecure on a trusted network");
     }
     return address;
   }

@@ -1,10 +1,20 @@
 package io.holdfast.node;
 
+import io.holdfast.net.http.internal.RequestPage;
+import io.holdfast.net.access.AccessRules;
+import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.HttpEndpoint;
+import io.holdfast.net.http.Page;
+import io.holdfast.node.internal.HttpAccess;
+import io.holdfast.node.internal.HttpExtension;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,10 +27,15 @@ final class MonitoringServer {
 
   private final HttpEndpoint endpoint;
   private final MonitoringEndpoints pages;
+  private final HttpAccess access;
   private final List<AutoCloseable> owned;
 
   private MonitoringServer(
-      HttpEndpoint endpoint, MonitoringEndpoints pages, List<AutoCloseable> owned) {
+      HttpEndpoint endpoint,
+      MonitoringEndpoints pages,
+      HttpAccess access,
+      List<AutoCloseable> owned) {
+    this.access = access;
     this.endpoint = endpoint;
     this.pages = pages;
     this.owned = owned;
@@ -28,9 +43,38 @@ final class MonitoringServer {
 
   /** Starts the server, which closes {@code owned} when it stops. */
   static MonitoringServer start(
-      InetAddress host, int port, MonitoringEndpoints pages, List<AutoCloseable> owned) {
+      InetAddress host,
+      int port,
+      MonitoringEndpoints pages,
+      boolean insecure,
+      HttpExtension.Node node,
+      List<AutoCloseable> owned) {
+    var byPath = new HashMap<>(pages.byPath());
+    if (!insecure) {
+      byPath.computeIfPresent("/status", (path, page) -> localOnly(page));
+    }
+    var resources = new ArrayList<AutoCloseable>(List.of(node.access()));
+    for (HttpExtension extension : ServiceLoader.load(HttpExtension.class)) {
+      byPath.putAll(extension.start(node));
+      resources.add(extension);
+    }
+    resources.addAll(owned);
     return new MonitoringServer(
-        HttpEndpoint.start(host, port, LIFETIME, pages.byPath()), pages, owned);
+        HttpEndpoint.start(host, port, LIFETIME, byPath), pages, node.access(), resources);
+  }
+
+  /** Restricts a page that shows bucket names and paths without authentication. */
+  static RequestPage localOnly(Page page) {
+    return request ->
+        request.from().isLoopbackAddress()
+            ? page.answer()
+            : CompletableFuture.completedStage(
+                Answer.text(
+                    403, "only /healthz, /readyz and /metrics are served to other machines"));
+  }
+
+  void reload(AccessRules rules) {
+    access.reload(rules);
   }
 
   InetSocketAddress address() {

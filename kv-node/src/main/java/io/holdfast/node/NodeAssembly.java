@@ -10,6 +10,11 @@ import io.holdfast.net.extension.ExtensionService;
 import io.holdfast.net.http.HttpEndpoint;
 import io.holdfast.net.server.NatsServer;
 import io.holdfast.net.server.ServerOptions;
+import io.holdfast.net.tls.TlsOptions;
+import io.holdfast.node.internal.ClusterMeters;
+import io.holdfast.node.internal.ClusterStatusPoller;
+import io.holdfast.node.internal.HttpAccess;
+import io.holdfast.node.internal.HttpExtension;
 import io.holdfast.raft.DurableNode;
 import io.holdfast.raft.DurableStore;
 import io.holdfast.raft.DurableStoreOptions;
@@ -21,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -106,12 +112,23 @@ final class NodeAssembly {
     if (quota != null) {
       quota.apply(store);
     }
-    NatsServer server = settings.serving() ? serve(node, scheduler, registry) : null;
+    Optional<ClusterStatusPoller> poller =
+        node.cluster().map(cluster -> new ClusterStatusPoller(cluster, scheduler));
+    NatsServer server = settings.serving() ? serve(node, scheduler, poller, registry) : null;
     if (server != null) {
       opened.push(server);
     }
-    MonitoringServer pages = shown == null ? null : pages(store, server, shown);
-    return new HoldfastNode(place(), scheduler, node, server, pages);
+    Runnable removeMeters = registry == null ? () -> {} : clusterMeters(registry, poller);
+    opened.push(removeMeters::run);
+    MonitoringServer pages = shown == null ? null : pages(node, server, shown);
+    return new HoldfastNode(place(), scheduler, node, server, pages, removeMeters);
+  }
+
+  private Runnable clusterMeters(MeterRegistry registry, Optional<ClusterStatusPoller> poller) {
+    ClusterSetting cluster = settings.cluster();
+    var meters = new ClusterMeters(registry, cluster == null ? null : cluster.options().self());
+    poller.ifPresent(status -> status.subscribe(meters::update));
+    return meters::close;
   }
 
   private DurableNode store(ThreadScheduler scheduler, @Nullable MeterRegistry registry) {
@@ -134,29 +151,28 @@ final class NodeAssembly {
   }
 
   private NatsServer serve(
-      DurableNode node, ThreadScheduler scheduler, @Nullable MeterRegistry registry) {
+      DurableNode node,
+      ThreadScheduler scheduler,
+      Optional<ClusterStatusPoller> poller,
+      @Nullable MeterRegistry registry) {
     ServerOptions options = settings.server(registry);
     var services = new ArrayList<RequestService>();
     node.cluster().map(ClusterService::new).ifPresent(services::add);
-    Optional<PeerAdvertiser> others =
-        node.cluster().map(cluster -> new PeerAdvertiser(cluster, scheduler));
+    var advertiser = new PeerAdvertiser();
     services.add(
-        new ExtensionService(
-            node.store(),
-            scheduler,
-            options.maxPayload(),
-            () -> others.map(PeerAdvertiser::leader).orElse("")));
+        new ExtensionService(node.store(), scheduler, options.maxPayload(), advertiser::leader));
     NatsServer server =
         NatsServer.start(
             options, node.store(), node.clusterSize(), services.toArray(RequestService[]::new));
     String own = settings.advertised(server.address());
     node.announce().accept(own);
-    others.ifPresent(nodes -> nodes.start(server, own));
+    poller.ifPresent(
+        cluster -> cluster.subscribe(status -> advertiser.advertise(status, server, own)));
     return server;
   }
 
   private @Nullable MonitoringServer pages(
-      LocalStore store, @Nullable NatsServer server, NodeMeters shown) {
+      DurableNode node, @Nullable NatsServer server, NodeMeters shown) {
     HttpSettings http = settings.http();
     InetAddress httpHost = settings.httpHost();
     return http == null || httpHost == null
@@ -164,8 +180,32 @@ final class NodeAssembly {
         : MonitoringServer.start(
             httpHost,
             http.port(),
-            new MonitoringEndpoints(store, storage.view(), server, shown.page()),
+            new MonitoringEndpoints(node.store(), storage.view(), server, shown.page()),
+            settings.insecure(),
+            extensionNode(node, server, http, shown.registry()),
             shown.ours());
+  }
+
+  private HttpExtension.Node extensionNode(
+      DurableNode node, @Nullable NatsServer server, HttpSettings http, MeterRegistry registry) {
+    ClusterSetting cluster = settings.cluster();
+    TlsOptions tls = settings.tls();
+    var names = new ArrayList<>(List.of(http.host(), settings.host()));
+    if (server != null) {
+      names.add(settings.advertised(server.address()).replaceFirst(":[0-9]+$", ""));
+    }
+    var exposure =
+        new HttpAccess.Exposure(
+            settings.insecure(),
+            server != null && !server.address().getAddress().isLoopbackAddress(),
+            tls != null && tls.authorities() != null,
+            List.copyOf(names));
+    return new HttpExtension.Node(
+        cluster == null ? "standalone" : cluster.options().self(),
+        node.store(),
+        node.cluster(),
+        registry,
+        new HttpAccess(settings.access(), exposure));
   }
 
   private static void closeAfter(RuntimeException failure, AutoCloseable part) {

@@ -35,6 +35,7 @@ record NodeSettings(
     @Nullable TlsOptions tls,
     Consumer<ServerOptions.Builder> limits,
     @Nullable HttpSettings http,
+    boolean exposeMetrics,
     @Nullable MeterRegistry meters,
     ScrubOptions scrub,
     DiskLimits diskLimits,
@@ -44,7 +45,7 @@ record NodeSettings(
 
   /** Returns the resolved HTTP host, or null if HTTP is disabled. */
   @Nullable InetAddress httpHost() {
-    return http == null ? null : http.address(insecure);
+    return http == null ? null : http.address(insecure || exposeMetrics);
   }
 
   /** Returns the client address to advertise for a server bound to {@code at}. */

@@ -23,11 +23,13 @@ final class PermissionKeys {
   /** Returns the user's permissions, or {@code fallback} if none are configured. */
   static Permissions of(SectionReader user, Permissions fallback) {
     Map<String, BucketRight> rights = buckets(user);
-    if (rights.isEmpty()) {
+    boolean monitor = user.flag("monitor");
+    if (rights.isEmpty() && !monitor) {
       return bySubject(user, "permissions", fallback, SubjectRules.ALL);
     }
     // With a bucket allow-list, an omitted publish or subscribe rule grants nothing extra.
-    return bySubject(user, "permissions", NOTHING, SubjectRules.NONE).and(rights);
+    Permissions granted = bySubject(user, "permissions", NOTHING, SubjectRules.NONE).and(rights);
+    return monitor ? granted.andMonitoring() : granted;
   }
 
   /**

@@ -41,6 +41,7 @@ public record ServerConfig(
    * @param data the data directory
    * @param logLevel debug, info, warn or error
    * @param insecure whether non-loopback addresses are allowed without authentication and TLS
+   * @param exposeMetrics whether probes and metrics may use a non-loopback address
    * @param quota the maximum size of the state, in bytes
    * @param scrubEvery the pause between integrity checks of the data files
    * @param hungDiskAfter the timeout for one disk operation
@@ -55,6 +56,7 @@ public record ServerConfig(
       @Nullable Path data,
       @Nullable String logLevel,
       boolean insecure,
+      boolean exposeMetrics,
       @Nullable Long quota,
       @Nullable Duration scrubEvery,
       @Nullable Duration hungDiskAfter,
@@ -68,6 +70,7 @@ public record ServerConfig(
             null,
             null,
             null,
+            false,
             false,
             null,
             null,
@@ -114,6 +117,7 @@ public record ServerConfig(
         directory(fields),
         logLevel(fields),
         fields.flag("insecure"),
+        fields.flag("expose_metrics"),
         fields.size(4096, Long.MAX_VALUE, "quota"),
         fields.duration(Duration.ofMillis(1), "scrub_every"),
         fields.duration(Duration.ofMillis(10), "hung_disk_after"),

@@ -90,7 +90,7 @@ public final class ServerCommand implements Callable<Integer> {
       names = "--http",
       paramLabel = "PORT",
       description =
-          "Serve /metrics, /healthz, /readyz and /status over HTTP on this port; 0 picks a free one"
+          "Serve /ui, /metrics, /healthz, /readyz and /status on this port; 0 picks a free one"
               + " (default: off).")
   private @Nullable Integer httpPort;
 
@@ -99,6 +99,11 @@ public final class ServerCommand implements Callable<Integer> {
       paramLabel = "HOST",
       description = "Address for the HTTP endpoints (default: 127.0.0.1).")
   private @Nullable String httpHost;
+
+  @Option(
+      names = "--expose-metrics",
+      description = "Allow a non-loopback --http-host for /healthz, /readyz and /metrics only.")
+  private boolean exposeMetrics;
 
   @Mixin private TlsFlags tls = new TlsFlags();
 
@@ -174,6 +179,15 @@ public final class ServerCommand implements Callable<Integer> {
         .addShutdownHook(new Thread(() -> close(node, closed), "holdfast-shutdown"));
     spec.commandLine().getOut().println("listening on " + node.url().orElseThrow());
     node.httpUrl().ifPresent(url -> spec.commandLine().getOut().println("pages on " + url));
+    node.httpUrl()
+        .ifPresent(
+            url ->
+                spec.commandLine()
+                    .getOut()
+                    .println(
+                        "console on "
+                            + url.replaceFirst("//(0[.]0[.]0[.]0|\\[[0:]+])", "//localhost")
+                            + "/ui"));
     closed.await();
     return ExitCode.DONE;
   }
@@ -193,6 +207,9 @@ public final class ServerCommand implements Callable<Integer> {
     }
     if (insecure || settings.insecure()) {
       builder.insecure();
+    }
+    if (exposeMetrics || settings.exposeMetrics()) {
+      builder.exposeMetrics();
     }
     TlsOptions encryption = setup.tls(config);
     if (encryption != null) {

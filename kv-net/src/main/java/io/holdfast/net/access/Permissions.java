@@ -3,6 +3,7 @@ package io.holdfast.net.access;
 import io.holdfast.net.protocol.DomainSubject;
 import io.holdfast.net.protocol.Subjects;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -40,6 +41,14 @@ public record Permissions(SubjectRules publish, SubjectRules subscribe, boolean 
     var subjects = new ArrayList<String>();
     rights.forEach((bucket, right) -> subjects.addAll(right.subjects(bucket)));
     return new Permissions(publish.and(subjects), subscribe, ownInboxes || !rights.isEmpty());
+  }
+
+  /** {@return a copy that may also read the cluster status, without access to further buckets} */
+  public Permissions andMonitoring() {
+    return new Permissions(
+        publish.and(List.of("$HOLDFAST.API.INFO", "$HOLDFAST.API.CLUSTER.STATUS", "$JS.API.INFO")),
+        subscribe,
+        true);
   }
 
   /** {@return whether there are no restrictions} */

@@ -43,6 +43,7 @@ final class Connection {
 
   private volatile ConnectOptions options = ConnectOptions.DEFAULT;
   private @Nullable Identity identity;
+  private String client = "an unauthenticated client";
   private volatile boolean closed;
   private boolean flushScheduled;
 
@@ -86,6 +87,15 @@ final class Connection {
 
   void identity(Identity proved) {
     identity = proved;
+    client =
+        (proved.name().isEmpty() ? "anonymous client" : proved.toString())
+            + " at "
+            + channel.remoteAddress();
+  }
+
+  /** Describes the user and its address for the audit log. Event loop only. */
+  String client() {
+    return client;
   }
 
   /** Runs {@code task} inline on the event loop, or queues it in order from another thread. */

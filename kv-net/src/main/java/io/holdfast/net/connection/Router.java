@@ -79,7 +79,8 @@ public final class Router {
               message.subject(),
               Headers.ofBlock(message.headers()),
               message.payload(),
-              permissions);
+              permissions,
+              from.client());
       service.handle(request, new RoutedReply(this, from, message, !interest.isEmpty()));
     } else if (interest.isEmpty()) {
       noResponders(from, message);

@@ -3,6 +3,7 @@ package io.holdfast.net.connection;
 import io.holdfast.net.access.Identity;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.RequestScope;
+import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.protocol.ClientFrame;
 import io.holdfast.net.protocol.Message;
 import io.holdfast.net.protocol.ServerFrame;
@@ -79,7 +80,7 @@ final class Session {
     }
     Permissions permissions = permissions();
     if (!permissions.maySubscribe(subscribe.pattern())) {
-      connection.write(new ServerFrame.Failure(violation(subscribe)));
+      deny(violation(subscribe));
       return;
     }
     if (subscriptions.size() >= maxSubscriptions) {
@@ -148,7 +149,7 @@ final class Session {
               ? RequestScope.violation(permissions, message)
               : "Permissions Violation for Publish to \"" + message.subject() + "\"";
       if (violation != null) {
-        connection.write(new ServerFrame.Failure(violation));
+        deny(violation);
         return;
       }
     }
@@ -160,5 +161,10 @@ final class Session {
     if (connection.options().verbose()) {
       connection.write(new ServerFrame.Ok());
     }
+  }
+
+  private void deny(String violation) {
+    AuditLog.denied(connection.client(), violation);
+    connection.write(new ServerFrame.Failure(violation));
   }
 }

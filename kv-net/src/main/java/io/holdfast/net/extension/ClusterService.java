@@ -1,11 +1,10 @@
 package io.holdfast.net.extension;
 
 import io.holdfast.kv.Bytes;
-import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
-import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.access.internal.ExtensionAuthorizer;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
@@ -14,8 +13,6 @@ import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.json.MalformedJsonException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles cluster status and membership requests. Must be registered before {@link
@@ -25,7 +22,6 @@ import org.slf4j.LoggerFactory;
  * change the cluster (guarantee G40). Changes are logged.
  */
 public final class ClusterService implements RequestService {
-  private static final Logger log = LoggerFactory.getLogger(ClusterService.class);
 
   private final ClusterControl cluster;
 
@@ -49,7 +45,7 @@ public final class ClusterService implements RequestService {
     answer(verb.get(), request)
         .whenComplete(
             (body, failure) ->
-                reply.send(failure == null ? body : refusal(request.subject(), failure)));
+                reply.send(failure == null ? body : ExtensionService.refusal(request, failure)));
   }
 
   private CompletionStage<Bytes> answer(ClusterVerb verb, Request request) {
@@ -63,7 +59,8 @@ public final class ClusterService implements RequestService {
         return cluster.status().thenApply(ClusterReply::of);
       }
       String node = fields.text("node");
-      log.info("A client requested cluster operation {} for node {}", verb, node);
+      AuditLog.action(
+          request.client(), "requested cluster operation " + verb + " for node " + node);
       return switch (verb) {
         case ADD -> cluster.add(node, fields.text("address")).thenApply(ClusterReply::token);
         case HEAL -> cluster.heal(node).thenApply(ClusterReply::token);
@@ -86,13 +83,5 @@ public final class ClusterService implements RequestService {
     } else {
       authorizer.checkClusterChange();
     }
-  }
-
-  private static Bytes refusal(String subject, Throwable failure) {
-    Throwable cause = Waiting.causeOf(failure);
-    if (!(cause instanceof HoldfastException || cause instanceof MalformedJsonException)) {
-      log.error("Request to {} failed with an internal error", subject, cause);
-    }
-    return ErrorMapper.of(cause).toReply();
   }
 }

@@ -7,6 +7,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.access.internal.ExtensionAuthorizer;
 import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
@@ -94,7 +95,7 @@ public final class ExtensionService implements RequestService {
           if (authorizer != null) {
             authorizer.checkTransaction(txn.transaction());
           }
-          yield reply.trackWrite(writes.transact(bucket, txn));
+          yield reply.trackWrite(writes.transact(bucket, txn, request.client()));
         }
         case STATUS -> {
           if (authorizer != null) {
@@ -135,8 +136,12 @@ public final class ExtensionService implements RequestService {
         .toReply();
   }
 
-  private static Bytes refusal(Request request, Throwable failure) {
+  /** Returns the error reply, and logs denials and internal errors. */
+  static Bytes refusal(Request request, Throwable failure) {
     Throwable cause = Waiting.causeOf(failure);
+    if (cause instanceof UnauthorisedException) {
+      AuditLog.denied(request.client(), String.valueOf(cause.getMessage()));
+    }
     if (!(cause instanceof HoldfastException || cause instanceof MalformedJsonException)) {
       log.error("Request to {} failed with an internal error", request.subject(), cause);
     }

@@ -1,12 +1,15 @@
 package io.holdfast.net.extension;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Operation;
 import io.holdfast.kv.command.ApplicationHeaders;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.net.access.internal.AuditLog;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Submits extension transactions to the store. Thread-safe. */
@@ -20,7 +23,7 @@ final class TransactionHandler {
   }
 
   /** Submits a transaction, rejecting reserved headers. */
-  CompletionStage<Bytes> transact(String bucket, TxnRequest request) {
+  CompletionStage<Bytes> transact(String bucket, TxnRequest request, String client) {
     var write =
         new Command.Write(
             bucket,
@@ -28,7 +31,27 @@ final class TransactionHandler {
             ApplicationHeaders.check(request.transaction()).operations(),
             request.id(),
             notAfter(request.timeoutMillis()));
-    return store.submit(write).thenApply(outcome -> reply(bucket, outcome));
+    return store
+        .submit(write)
+        .thenApply(
+            outcome -> {
+              if (outcome instanceof Outcome.Written written && !written.duplicate()) {
+                auditEviction(write, client);
+              }
+              return reply(bucket, outcome);
+            });
+  }
+
+  /** An eviction is a notice to the holder followed by a release; see the lock protocol. */
+  private static void auditEviction(Command.Write write, String client) {
+    List<Operation> operations = write.operations();
+    if (operations.size() == 2
+        && operations.get(0) instanceof Operation.Delete notice
+        && notice.key().startsWith("evicted.")) {
+      AuditLog.action(
+          client,
+          "evicted the holder of " + operations.get(1).key() + " in bucket " + write.bucket());
+    }
   }
 
   private LeaseTime notAfter(long timeoutMillis) {

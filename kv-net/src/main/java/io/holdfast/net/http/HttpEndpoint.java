@@ -75,7 +75,9 @@ public final class HttpEndpoint implements AutoCloseable {
     String text = at.getAddress().getHostAddress();
     log.info(
         "Serving {} on http://{}:{}",
-        String.join(", ", new TreeMap<>(pages).keySet()),
+        String.join(
+            ", ",
+            pages.keySet().stream().filter(path -> path.lastIndexOf('/') == 0).sorted().toList()),
         text.indexOf(':') >= 0 ? "[" + text + "]" : text,
         at.getPort());
     return endpoint;

@@ -1,5 +1,7 @@
 package io.holdfast.net.http;
 
+import io.holdfast.net.http.internal.RequestPage;
+import io.holdfast.net.http.internal.PageRequest;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -12,6 +14,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +35,9 @@ import org.slf4j.LoggerFactory;
 final class PageHandler extends SimpleChannelInboundHandler<Object> {
   private static final Logger log = LoggerFactory.getLogger(PageHandler.class);
   private static final Set<String> METHODS = Set.of("GET", "HEAD");
+  private static final String CONTENT_SECURITY_POLICY =
+      "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+          + " require-trusted-types-for 'script'";
   private static final long LINGER_MILLIS = 500;
   private static final int MAX_METHOD_LENGTH = 16;
   private static final Set<HttpVersion> VERSIONS =
@@ -69,7 +76,7 @@ final class PageHandler extends SimpleChannelInboundHandler<Object> {
       send(ctx, rejection);
     } else if (message instanceof HttpRequest request) {
       String path = new QueryStringDecoder(request.uri()).rawPath();
-      answer(request, path)
+      answer(ctx, request, path)
           .whenComplete((answer, failure) -> send(ctx, responseOrError(path, answer, failure)));
     }
   }
@@ -86,7 +93,8 @@ final class PageHandler extends SimpleChannelInboundHandler<Object> {
         && request.uri().startsWith("/");
   }
 
-  private CompletionStage<Answer> answer(HttpRequest request, String path) {
+  private CompletionStage<Answer> answer(
+      ChannelHandlerContext ctx, HttpRequest request, String path) {
     if (hasBody(request)) {
       return CompletableFuture.completedFuture(
           Answer.text(413, "request bodies are not supported"));
@@ -104,10 +112,27 @@ final class PageHandler extends SimpleChannelInboundHandler<Object> {
           Answer.text(404, "not found; available paths: " + String.join(", ", pages.keySet())));
     }
     try {
-      return page.answer();
+      return page instanceof RequestPage detailed ? answer(ctx, request, detailed) : page.answer();
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  private static CompletionStage<Answer> answer(
+      ChannelHandlerContext ctx, HttpRequest request, RequestPage page) {
+    Map<String, List<String>> query;
+    try {
+      query = new QueryStringDecoder(request.uri()).parameters();
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.completedFuture(
+          Answer.text(400, "malformed query: check its percent-encoding"));
+    }
+    return page.answer(
+        new PageRequest(
+            ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress(),
+            request.headers().get(HttpHeaderNames.HOST, ""),
+            request.headers().get(HttpHeaderNames.AUTHORIZATION, ""),
+            query));
   }
 
   private static Answer responseOrError(
@@ -132,6 +157,7 @@ final class PageHandler extends SimpleChannelInboundHandler<Object> {
         .setInt("Content-Length", answer.body().length())
         .set("Cache-Control", "no-store")
         .set("X-Content-Type-Options", "nosniff")
+        .set("Content-Security-Policy", CONTENT_SECURITY_POLICY)
         .set("Connection", "close");
     if (answer.status() == 405) {
       response.headers().set("Allow", "GET, HEAD");

@@ -24,7 +24,12 @@ public record DomainService(List<RequestService> services) implements RequestSer
     for (RequestService service : services) {
       if (service.handles(subject)) {
         service.handle(
-            new Request(subject, request.headers(), request.payload(), request.permissions()),
+            new Request(
+                subject,
+                request.headers(),
+                request.payload(),
+                request.permissions(),
+                request.client()),
             reply);
         return;
       }

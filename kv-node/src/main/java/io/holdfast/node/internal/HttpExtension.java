@@ -1,0 +1,33 @@
+package io.holdfast.node.internal;
+
+import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.store.LocalStore;
+import io.holdfast.net.http.Page;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Adds pages to a node's HTTP server. Found through {@link java.util.ServiceLoader}, so that the
+ * node does not depend on the console or the recipes. Each node gets its own instance.
+ */
+public interface HttpExtension extends AutoCloseable {
+  /**
+   * The parts of a node that pages may use.
+   *
+   * @param name the node's name
+   * @param cluster empty for a standalone node
+   */
+  record Node(
+      String name,
+      LocalStore store,
+      Optional<ClusterControl> cluster,
+      MeterRegistry meters,
+      HttpAccess access) {}
+
+  /** Returns the pages by path. Called once. */
+  Map<String, Page> start(Node node);
+
+  @Override
+  void close();
+}

@@ -29,6 +29,11 @@
       <groupId>io.holdfast</groupId>
       <artifactId>kv-net</artifactId>
     </dependency>
+    <!-- Repeated from kv-net, because the Spring Boot starter excludes Netty there. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

@@ -1,6 +1,7 @@
 package io.holdfast.kv;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -77,6 +78,47 @@ public interface KeyValueStore extends AutoCloseable {
    */
   default Bucket bucket(String name) throws InterruptedException {
     return Waiting.on(bucketAsync(name));
+  }
+
+  /**
+   * Opens a bucket asynchronously, creating it if necessary; see {@link #openOrCreateBucket}.
+   *
+   * @param config the name, and the configuration for a new bucket
+   * @return the bucket
+   */
+  default CompletionStage<Bucket> openOrCreateBucketAsync(BucketConfig config) {
+    var result = new CompletableFuture<Bucket>();
+    bucketAsync(config.name())
+        .exceptionallyCompose(
+            failure ->
+                Waiting.causeOf(failure) instanceof NotFoundException
+                    ? createBucketAsync(config)
+                    : CompletableFuture.failedStage(failure))
+        .exceptionallyCompose(
+            failure ->
+                Waiting.causeOf(failure) instanceof AlreadyExistsException
+                    ? bucketAsync(config.name())
+                    : CompletableFuture.failedStage(failure))
+        .whenComplete(
+            (bucket, failure) -> {
+              if (failure == null) {
+                result.complete(bucket);
+              } else {
+                result.completeExceptionally(Waiting.causeOf(failure));
+              }
+            });
+    return result;
+  }
+
+  /**
+   * Opens a bucket, creating it if necessary. An existing bucket keeps its configuration.
+   *
+   * @param config the name, and the configuration for a new bucket
+   * @return the bucket
+   * @throws InterruptedException if interrupted while waiting
+   */
+  default Bucket openOrCreateBucket(BucketConfig config) throws InterruptedException {
+    return Waiting.on(openOrCreateBucketAsync(config));
   }
 
   /**

@@ -3,6 +3,7 @@ package io.holdfast.node;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.internal.LibraryVersions;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.ThreadScheduler;
@@ -533,7 +534,12 @@ public final class HoldfastNode implements AutoCloseable {
           assembly.place(),
           ProcessHandle.current().pid(),
           Runtime.version().feature());
-      HoldfastNode node = assembly.open();
+      HoldfastNode node;
+      try {
+        node = assembly.open();
+      } catch (LinkageError e) {
+        throw LibraryVersions.explain(e);
+      }
       log.info(
           "Ready after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
       return node;

@@ -1,10 +1,10 @@
 package io.holdfast.node;
 
-import io.holdfast.net.http.internal.RequestPage;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.HttpEndpoint;
 import io.holdfast.net.http.Page;
+import io.holdfast.net.http.internal.RequestPage;
 import io.holdfast.node.internal.HttpAccess;
 import io.holdfast.node.internal.HttpExtension;
 import java.net.InetAddress;

@@ -23,7 +23,7 @@ public final class ConnectSample {
     try (var store = RemoteStore.connect(RemoteOptions.to(url).build());
         var locks = Locks.on(store);
         var elections = Elections.on(store);
-        var config = ConfigView.on(store.createBucket(BucketConfig.of("app-settings")))) {
+        var config = ConfigView.on(store.openOrCreateBucket(BucketConfig.of("app-settings")))) {
       return serve(locks, elections, config) + " on " + store.capabilities().description();
     }
   }

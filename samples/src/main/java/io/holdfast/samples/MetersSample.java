@@ -39,7 +39,7 @@ public final class MetersSample {
                 store, LocksOptions.on(threads).bucket(Elections.BUCKET).meters(registry));
         var config =
             ConfigView.on(
-                store.createBucket(BucketConfig.of("app-settings")),
+                store.openOrCreateBucket(BucketConfig.of("app-settings")),
                 ConfigOptions.on(threads).meters(registry))) {
       return work(locks, elections.election("porter"), config, registry);
     }

@@ -7,8 +7,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -55,9 +54,7 @@ public final class HttpEndpoint implements AutoCloseable {
   public static HttpEndpoint start(
       InetAddress host, int port, Duration lifetime, Map<String, Page> pages) {
     ListenAddress address = listenAddress(host, port);
-    var loop =
-        new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("holdfast-http", true), NioIoHandler.newFactory());
+    var loop = eventLoops(1, new DefaultThreadFactory("holdfast-http", true));
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loop)
@@ -130,5 +127,10 @@ public final class HttpEndpoint implements AutoCloseable {
                   RequestHeadGuard.MAX_BYTES))
           .addLast(new PageHandler(pages, lifetimeMillis, tooMany));
     }
+  }
+
+  @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 manages, has no replacement.
+  private static EventLoopGroup eventLoops(int count, DefaultThreadFactory threads) {
+    return new NioEventLoopGroup(count, threads);
   }
 }

@@ -1,7 +1,7 @@
 package io.holdfast.net.http;
 
-import io.holdfast.net.http.internal.RequestPage;
 import io.holdfast.net.http.internal.PageRequest;
+import io.holdfast.net.http.internal.RequestPage;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

@@ -40,8 +40,8 @@ public final class RemoteOptions {
   /**
    * Creates a builder for the given servers.
    *
-   * @param urls one or more nodes of the same cluster, such as {@code nats://127.0.0.1:4222}; they
-   *     are tried in random order
+   * @param urls one or more nodes of the same cluster, such as {@code nats://127.0.0.1:4222}, as
+   *     separate arguments or separated by commas; they are tried in random order
    * @return a builder with default settings
    * @throws InvalidArgumentException if there is no URL or one is malformed
    */
@@ -50,7 +50,8 @@ public final class RemoteOptions {
       throw new InvalidArgumentException(
           "no server specified: give at least one URL such as nats://127.0.0.1:4222");
     }
-    return new Builder(Arrays.stream(urls).map(ServerUrl::of).toList());
+    return new Builder(
+        Arrays.stream(urls).flatMap(list -> ServerUrl.listOf(list).stream()).toList());
   }
 
   /** {@return the server URLs as given, including any credentials} */
@@ -120,6 +121,11 @@ public final class RemoteOptions {
    */
   public boolean prefersLeader() {
     return values.preferLeader;
+  }
+
+  /** {@return whether a failed first connection is retried in the background} */
+  public boolean connectsInBackground() {
+    return values.connectInBackground;
   }
 
   /** Creates the metrics listener for one connection. */
@@ -215,6 +221,7 @@ public final class RemoteOptions {
     private @Nullable SSLContext tls;
     private boolean tlsFirst;
     private boolean preferLeader;
+    private boolean connectInBackground;
     private @Nullable MeterRegistry meters;
 
     private Builder(List<ServerUrl> servers) {
@@ -443,6 +450,22 @@ public final class RemoteOptions {
      */
     public Builder preferLeader() {
       preferLeader = true;
+      return this;
+    }
+
+    /**
+     * Lets a service start while no server is reachable. If its first attempt finds none, {@link
+     * RemoteStore#connect} returns a store that keeps trying. Until it succeeds, calls fail at once
+     * with {@link io.holdfast.kv.UnavailableException}, which locks, elections, views and jobs
+     * retry.
+     *
+     * <p>Meanwhile the store reports the capabilities of a Holdfast server. If it then finds a
+     * standard NATS server, lock calls that were already waiting fail; later ones work.
+     *
+     * @return this builder
+     */
+    public Builder connectInBackground() {
+      connectInBackground = true;
       return this;
     }
 

@@ -8,8 +8,10 @@ import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Names;
+import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.command.CommandRules;
+import io.holdfast.kv.internal.LibraryVersions;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.extension.ExtensionSubject;
@@ -22,6 +24,7 @@ import io.holdfast.net.remote.internal.bucket.Reads;
 import io.holdfast.net.remote.internal.bucket.RemoteBucket;
 import io.holdfast.net.remote.internal.bucket.RequestNumbers;
 import io.holdfast.net.remote.internal.bucket.Writes;
+import io.holdfast.net.remote.internal.connection.DeferredStore;
 import io.holdfast.net.remote.internal.connection.InfoRequest;
 import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
 import io.holdfast.net.remote.internal.connection.ServerFeatures;
@@ -112,15 +115,35 @@ public final class RemoteStore implements KeyValueStore {
    *
    * @param options the servers and connection settings
    * @return the store, which the caller must close
-   * @throws io.holdfast.kv.UnavailableException if no server is reachable
+   * @throws io.holdfast.kv.UnavailableException if no server is reachable, unless {@link
+   *     RemoteOptions.Builder#connectInBackground} is set
    * @throws io.holdfast.kv.UnauthorisedException if the credentials are rejected
    * @throws InterruptedException if interrupted; no connection is left open
    */
   public static KeyValueStore connect(RemoteOptions options) throws InterruptedException {
+    try {
+      return connectOnce(options);
+    } catch (UnavailableException e) {
+      if (!options.connectsInBackground()) {
+        throw e;
+      }
+      return DeferredStore.start(options.connectionSettings(), () -> connectOnce(options), e);
+    }
+  }
+
+  private static KeyValueStore connectOnce(RemoteOptions options) throws InterruptedException {
+    try {
+      return open(options);
+    } catch (LinkageError e) {
+      throw LibraryVersions.explain(e);
+    }
+  }
+
+  private static KeyValueStore open(RemoteOptions options) throws InterruptedException {
     Transport transport = ReconnectingTransport.connect(options.connectionSettings());
     try {
       return over(transport, options);
-    } catch (RuntimeException | InterruptedException e) {
+    } catch (RuntimeException | InterruptedException | LinkageError e) {
       transport.close();
       throw e;
     }

@@ -17,11 +17,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
@@ -118,10 +117,7 @@ public final class NatsServer implements AutoCloseable {
     var tls = new ReloadableTls(options.tls());
     boolean epoll = Epoll.isAvailable();
     var loops =
-        new MultiThreadIoEventLoopGroup(
-            options.ioThreads(),
-            new DefaultThreadFactory("holdfast-net", true),
-            epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        eventLoops(options.ioThreads(), new DefaultThreadFactory("holdfast-net", true), epoll);
     var router = new Router();
     for (RequestService extension : extensions) {
       router.register(extension);
@@ -311,5 +307,10 @@ public final class NatsServer implements AutoCloseable {
     var random = new byte[28];
     new SecureRandom().nextBytes(random);
     return HexFormat.of().withUpperCase().formatHex(random);
+  }
+
+  @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 manages, has no replacement.
+  private static EventLoopGroup eventLoops(int count, DefaultThreadFactory threads, boolean epoll) {
+    return epoll ? new EpollEventLoopGroup(count, threads) : new NioEventLoopGroup(count, threads);
   }
 }

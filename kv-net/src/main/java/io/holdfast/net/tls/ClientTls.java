@@ -3,9 +3,6 @@ package io.holdfast.net.tls;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.tls.KeyFiles;
 import io.holdfast.kv.tls.PemFiles;
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -17,6 +14,8 @@ import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -92,18 +91,28 @@ public record ClientTls(
     PemFiles.require("certificate", certificate);
     PemFiles.require("key", key);
     try {
-      var builder =
-          SslContextBuilder.forClient()
-              .sslProvider(SslProvider.JDK)
-              .trustManager(new HostnameVerifyingTrustManager(trusted()));
-      if (certificate != null && key != null) {
-        CertifiedKey shown = CertifiedKey.read(certificate, key);
-        builder.keyManager(shown.key(), shown.chain());
-      }
-      return ((JdkSslContext) builder.build()).context();
+      // JDK classes only, so that a client runs without Netty.
+      SSLContext context = SSLContext.getInstance("TLS");
+      TrustManager[] trust = {new HostnameVerifyingTrustManager(trusted())};
+      context.init(keyManagers(), trust, null);
+      return context;
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
       throw PemFiles.unusable(e, certificate, key, authorities);
     }
+  }
+
+  private KeyManager[] keyManagers() throws GeneralSecurityException, IOException {
+    if (certificate == null || key == null) {
+      return new KeyManager[0];
+    }
+    CertifiedKey shown = CertifiedKey.read(certificate, key);
+    char[] noPassword = {};
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    store.setKeyEntry("client", shown.key(), noPassword, shown.chain().toArray(Certificate[]::new));
+    var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    factory.init(store, noPassword);
+    return factory.getKeyManagers();
   }
 
   private X509ExtendedTrustManager trusted() throws GeneralSecurityException, IOException {

@@ -11,15 +11,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -67,11 +66,7 @@ public final class NettyLink implements PeerLink {
     boolean epoll = Epoll.isAvailable();
     String name = "holdfast-peers-" + options.self().getIp();
     this.options = options;
-    this.loops =
-        new MultiThreadIoEventLoopGroup(
-            LOOPS,
-            new DefaultThreadFactory(name, true),
-            epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    this.loops = eventLoops(LOOPS, new DefaultThreadFactory(name, true), epoll);
     this.threads = Executors.newCachedThreadPool(new DefaultThreadFactory(name + "-work", true));
     this.inbound = new DefaultChannelGroup(loops.next());
     this.outbound =
@@ -190,5 +185,10 @@ public final class NettyLink implements PeerLink {
     loops
         .shutdownGracefully(0, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .addListener(ended -> threads.shutdown());
+  }
+
+  @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 manages, has no replacement.
+  private static EventLoopGroup eventLoops(int count, DefaultThreadFactory threads, boolean epoll) {
+    return epoll ? new EpollEventLoopGroup(count, threads) : new NioEventLoopGroup(count, threads);
   }
 }

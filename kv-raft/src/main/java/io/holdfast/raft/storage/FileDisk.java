@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.kv.internal.DesktopFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -42,7 +43,12 @@ final class FileDisk implements Disk {
   @Override
   public List<String> list(Path folder) throws IOException {
     try (var entries = Files.list(folder)) {
-      return entries.map(Path::getFileName).map(Path::toString).sorted().toList();
+      return entries
+          .map(Path::getFileName)
+          .map(Path::toString)
+          .filter(name -> !DesktopFiles.matches(name))
+          .sorted()
+          .toList();
     }
   }
 
@@ -73,6 +79,9 @@ final class FileDisk implements Disk {
 
   @Override
   public void syncFolder(Path folder) throws IOException {
+    if (!isPosix(folder)) {
+      return; // Java cannot open a directory on Windows.
+    }
     ChannelFile.withoutInterrupt(
         () -> {
           try (var channel = FileChannel.open(folder, StandardOpenOption.READ)) {
@@ -97,10 +106,14 @@ final class FileDisk implements Disk {
   }
 
   private static FileAttribute<?>[] ownerOnly(Path path, String permissions) {
-    return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+    return isPosix(path)
         ? new FileAttribute<?>[] {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
         }
         : new FileAttribute<?>[0];
+  }
+
+  private static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 }

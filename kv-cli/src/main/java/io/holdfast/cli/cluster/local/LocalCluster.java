@@ -3,6 +3,7 @@ package io.holdfast.cli.cluster.local;
 import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.DesktopFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -100,7 +101,9 @@ final class LocalCluster implements AutoCloseable {
           directory + " is not a directory: use a new or empty directory");
     }
     try (Stream<Path> found = Files.list(directory)) {
-      if (found.anyMatch(each -> !each.endsWith(LOCK))) {
+      if (found.anyMatch(
+          each ->
+              !each.endsWith(LOCK) && !DesktopFiles.matches(String.valueOf(each.getFileName())))) {
         throw new InvalidArgumentException(
             directory + " has other files in it: create the cluster in a new or empty directory");
       }

@@ -11,12 +11,9 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.NotFoundException;
-import io.holdfast.kv.Waiting;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Encodes an {@link InstanceReport} and opens the bucket that stores the reports. */
@@ -38,18 +35,11 @@ public final class InstanceReports {
 
   /** Opens the bucket of instance reports, creating it if necessary. */
   public static CompletionStage<Bucket> openBucket(KeyValueStore store, String bucket) {
-    String name = bucketName(bucket);
-    return store
-        .bucketAsync(name)
-        .exceptionallyCompose(
-            missing ->
-                Waiting.causeOf(missing) instanceof NotFoundException
-                    ? store.createBucketAsync(
-                        BucketConfig.builder(name)
-                            .description("what the instances say that follow " + bucket)
-                            .ttl(TTL)
-                            .build())
-                    : CompletableFuture.failedFuture(missing));
+    return store.openOrCreateBucketAsync(
+        BucketConfig.builder(bucketName(bucket))
+            .description("what the instances say that follow " + bucket)
+            .ttl(TTL)
+            .build());
   }
 
   /** Builds the report for a view and its bound values. */

@@ -64,7 +64,7 @@ public final class Session {
   public final RequestWindows windows = new RequestWindows();
 
   private final KeyValueStore store;
-  private final Capabilities capabilities;
+
   private final Mailbox mailbox;
   private @Nullable CompletionStage<Bucket> bucket;
   private @Nullable Lease lease;
@@ -81,7 +81,7 @@ public final class Session {
 
   public Session(KeyValueStore store, LocksOptions options) {
     this.store = store;
-    this.capabilities = store.capabilities();
+
     this.options = options;
     this.scheduler = options.scheduler();
     this.clock = scheduler.clock();
@@ -102,12 +102,14 @@ public final class Session {
    * then its own lease.
    */
   public boolean isPlain() {
+    // Not cached: a store that connects in the background learns its capabilities later.
+    Capabilities capabilities = store.capabilities();
     return !capabilities.ownedKeys() || !capabilities.transactions();
   }
 
   /** Rejects a feature, named in the plural, if the store is {@link #isPlain}. */
   public void requireTransactions(String description) {
-    capabilities.requireOwnedKeysAndTransactions(description);
+    store.capabilities().requireOwnedKeysAndTransactions(description);
   }
 
   /** Runs a task in the mailbox, on another thread. */

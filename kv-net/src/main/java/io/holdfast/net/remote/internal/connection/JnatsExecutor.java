@@ -32,6 +32,7 @@ final class JnatsExecutor extends ThreadPoolExecutor {
   /** Creates a single-thread executor that needs no shutdown. */
   static JnatsExecutor single(String name) {
     var single = new JnatsExecutor(1, 1, new LinkedBlockingQueue<>(), DaemonThreads.numbered(name));
+    single.setKeepAliveTime(100, TimeUnit.MILLISECONDS);
     single.allowCoreThreadTimeOut(true);
     return single;
   }

@@ -3,9 +3,12 @@ package io.holdfast.net.remote.internal.connection;
 import io.holdfast.kv.InvalidArgumentException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -20,6 +23,7 @@ public record ServerUrl(String text, String host, int port) {
   private static final Pattern HOST = Pattern.compile("[\\p{L}\\p{N}._%-]+");
   private static final Pattern ADDRESS_OF_IPV6 = Pattern.compile("[\\p{XDigit}:.]+(%[^\\]]+)?");
   private static final Pattern PORT = Pattern.compile("\\d{1,5}");
+  private static final Pattern LOGIN = Pattern.compile("\\s*(\\w+://)?[^/@]*@");
   private static final String DEFAULT_PORT = "4222";
 
   /**
@@ -42,6 +46,21 @@ public record ServerUrl(String text, String host, int port) {
     }
     String address = authority.substring(authority.lastIndexOf('@') + 1);
     return address.startsWith("[") ? bracketed(text, address) : plain(text, address);
+  }
+
+  /** Parses comma-separated URLs. A comma in the credentials of a URL is not a separator. */
+  public static List<ServerUrl> listOf(String text) {
+    var urls = new ArrayList<ServerUrl>();
+    String rest = text;
+    while (true) {
+      Matcher login = LOGIN.matcher(rest);
+      int comma = rest.indexOf(',', login.lookingAt() ? login.end() : 0);
+      urls.add(of((comma < 0 ? rest : rest.substring(0, comma)).strip()));
+      if (comma < 0) {
+        return urls;
+      }
+      rest = rest.substring(comma + 1);
+    }
   }
 
   private static String authority(String text) {

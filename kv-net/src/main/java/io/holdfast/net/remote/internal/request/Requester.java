@@ -91,17 +91,21 @@ public final class Requester implements CallSender, Transport.Listener {
 
   private static CircuitBreaker breaker(RemoteOptions options, Scheduler scheduler) {
     var wanted = options.breaker();
-    return CircuitBreaker.of(
-        options.connectionName(),
+    var config =
         CircuitBreakerConfig.custom()
             .slidingWindow(wanted.window(), wanted.window(), SlidingWindowType.COUNT_BASED)
             .failureRateThreshold(wanted.failurePercent())
             .waitDurationInOpenState(wanted.openFor())
             .permittedNumberOfCallsInHalfOpenState(Math.min(PROBES, wanted.window()))
             .recordException(Requester::isUnanswered)
-            .clock(new MonotonicClockAdapter(scheduler.clock()))
-            .currentTimestampFunction(clock -> scheduler.clock().nanos(), TimeUnit.NANOSECONDS)
-            .build());
+            .currentTimestampFunction(clock -> scheduler.clock().nanos(), TimeUnit.NANOSECONDS);
+    try {
+      config.clock(new MonotonicClockAdapter(scheduler.clock()));
+    } catch (NoSuchMethodError ignored) {
+      // Resilience4j 2.2, which Spring Cloud 2025.0 manages, times an open breaker by the wall
+      // clock.
+    }
+    return CircuitBreaker.of(options.connectionName(), config.build());
   }
 
   /** Only unanswered calls count as failures; a rejection shows that the server is up. */

@@ -5,7 +5,9 @@ import io.holdfast.raft.PeerTls;
 import io.holdfast.raft.cluster.PeerAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,14 +19,19 @@ import org.jspecify.annotations.Nullable;
  * @param advertise the client address that other nodes advertise for this node
  * @param tls the TLS settings for traffic between nodes
  * @param electionTimeout how long followers wait for a silent leader
+ * @param name the cluster name reported to NATS clients
  */
 public record ClusterKeys(
     @Nullable String node,
     Map<String, InetSocketAddress> nodes,
     @Nullable String advertise,
     @Nullable PeerTls tls,
-    @Nullable Duration electionTimeout) {
-  static final ClusterKeys NONE = new ClusterKeys(null, Map.of(), null, null, null);
+    @Nullable Duration electionTimeout,
+    @Nullable String name) {
+  private static final String NEEDS_NODES =
+      "does not name the members: list all of them, as in cluster { nodes { n1: \"HOST:PORT\", n2: … } }";
+
+  static final ClusterKeys NONE = new ClusterKeys(null, Map.of(), null, null, null, null);
 
   public ClusterKeys {
     nodes = Map.copyOf(nodes);
@@ -38,13 +45,14 @@ public record ClusterKeys(
     String advertise = fields.text("client_advertise");
     SectionReader cluster = fields.section("cluster");
     if (cluster == null) {
-      return new ClusterKeys(null, Map.of(), advertise, null, null);
+      return new ClusterKeys(null, Map.of(), advertise, null, null, null);
     }
     String node = cluster.text("node");
     SectionReader named = cluster.section("nodes");
-    PeerTls tls = tls(cluster);
+    PeerTls tls = cluster.optional(section -> tls(cluster, section), "tls");
     Duration electionTimeout = cluster.duration(Duration.ofMillis(100), "election_timeout");
-    cluster.rejectUnknownKeys();
+    String clusterName = cluster.text("name");
+    String serverName = fields.text("server_name");
     var nodes = new LinkedHashMap<String, InetSocketAddress>();
     if (named != null) {
       named
@@ -56,14 +64,58 @@ public record ClusterKeys(
                       named.at(
                           at, name, () -> PeerAddress.parse("the node", named.text(at, name)))));
     }
-    return new ClusterKeys(node, nodes, advertise, tls, electionTimeout);
+    Node routes = cluster.node("routes");
+    if (named == null && routes != null) {
+      nodes.putAll(
+          cluster.attempt(
+              () -> routes(cluster, routes, node == null ? serverName : node), Map.of()));
+    } else {
+      cluster.ignore("routes", " (cluster.nodes applies)");
+    }
+    for (String key : List.of("listen", "host", "net", "port")) {
+      Node address = cluster.node(key);
+      if (address != null && named == null && routes == null) {
+        cluster.report(address, key, NEEDS_NODES);
+      }
+      cluster.ignore(key, " (a node listens on its address in the member list)");
+    }
+    cluster.rejectUnknownKeys();
+    return new ClusterKeys(
+        node == null && !nodes.isEmpty() ? serverName : node,
+        nodes,
+        advertise,
+        tls,
+        electionTimeout,
+        clusterName);
   }
 
-  private static @Nullable PeerTls tls(SectionReader cluster) {
-    Node node = cluster.node("tls");
-    if (node == null) {
-      return null;
+  /**
+   * Derives the members from routes whose host names begin with the server names, as in a
+   * StatefulSet. Other routes may list only some members, which is not enough to agree on a quorum.
+   */
+  private static Map<String, InetSocketAddress> routes(
+      SectionReader cluster, Node routes, @Nullable String self) {
+    var nodes = new HashMap<String, InetSocketAddress>();
+    List<String> urls = cluster.texts(routes, "routes");
+    for (String url : urls) {
+      if (url.contains("@")) {
+        throw cluster.error(
+            routes, "routes", "contains credentials: authenticate the nodes with cluster.tls");
+      }
+      InetSocketAddress address =
+          cluster.at(
+              routes,
+              "routes",
+              () -> PeerAddress.parse("the route", url.replaceFirst("^[a-z-]+://", "")));
+      nodes.put(address.getHostString().replaceFirst("[.].*", ""), address);
     }
+    if (nodes.size() < Math.max(2, urls.size()) || !nodes.containsKey(self)) {
+      throw cluster.error(routes, "routes", NEEDS_NODES);
+    }
+    return nodes;
+  }
+
+  private static PeerTls tls(SectionReader cluster, Node node) {
     SectionReader keys = cluster.section(node, "tls");
     var tls =
         new PeerTls(

@@ -22,7 +22,7 @@ final class ConfigFiles {
           file + " is larger than 4 MiB, the limit for a configuration file: check the path");
     }
     try {
-      String text = Files.readString(file);
+      String text = Files.readString(file).replaceAll("\r\n?", "\n");
       return text.startsWith("\uFEFF") ? text.substring(1) : text;
     } catch (CharacterCodingException e) {
       throw new InvalidArgumentException(

@@ -3,7 +3,10 @@ package io.holdfast.cli.config;
 import io.holdfast.kv.InvalidArgumentException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -13,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Parses the NATS server configuration syntax, a superset of JSON: {@code key: value}, {@code key =
  * value} or {@code key value}; sections in braces; lists in brackets; {@code #} and {@code //}
- * comments; {@code include FILE}; and {@code $NAME} environment variables. Single-use and not
- * thread-safe.
+ * comments; {@code include FILE}; and {@code $NAME} variables of the file or the environment.
+ * Single-use and not thread-safe.
  */
 final class ConfigParser {
   private static final int MAX_DEPTH = 16;
@@ -24,12 +27,21 @@ final class ConfigParser {
   private final String text;
   private final UnaryOperator<@Nullable String> environment;
   private final int depth;
+
+  /** The open sections, innermost first, including those of the including files. */
+  private final Deque<Node.Section> scopes;
+
   private int at;
   private int line = 1;
   private int nesting;
 
   private ConfigParser(
-      Path file, String text, UnaryOperator<@Nullable String> environment, int depth) {
+      Path file,
+      String text,
+      UnaryOperator<@Nullable String> environment,
+      int depth,
+      Deque<Node.Section> scopes) {
+    this.scopes = scopes;
     this.file = file;
     this.text = text;
     this.environment = environment;
@@ -45,12 +57,13 @@ final class ConfigParser {
    */
   static Node.Section read(Path file, UnaryOperator<@Nullable String> environment)
       throws IOException {
-    return read(file, environment, 0);
+    return read(file, environment, 0, new ArrayDeque<>());
   }
 
   private static Node.Section read(
-      Path file, UnaryOperator<@Nullable String> environment, int depth) throws IOException {
-    return new ConfigParser(file, ConfigFiles.read(file), environment, depth).all();
+      Path file, UnaryOperator<@Nullable String> environment, int depth, Deque<Node.Section> scopes)
+      throws IOException {
+    return new ConfigParser(file, ConfigFiles.read(file), environment, depth, scopes).all();
   }
 
   private Node.Section all() throws IOException {
@@ -84,23 +97,24 @@ final class ConfigParser {
   }
 
   private Node.Section entries(SourceLocation begin, boolean braced) throws IOException {
-    var entries = new LinkedHashMap<String, Node>();
+    var section = new Node.Section(begin, new LinkedHashMap<>(), new HashSet<>());
+    scopes.push(section);
     while (true) {
       skipBlank();
       if (atEnd()) {
         if (braced) {
           throw begin.error("unclosed '{': add a matching '}'");
         }
-        return new Node.Section(begin, entries);
+        return scopes.pop();
       }
       if (peek() == '}') {
         if (!braced) {
           throw here().error("unmatched '}': remove it");
         }
         at++;
-        return new Node.Section(begin, entries);
+        return scopes.pop();
       }
-      entry(entries);
+      entry(section.entries());
     }
   }
 
@@ -127,7 +141,8 @@ final class ConfigParser {
           "includes are nested more than " + MAX_DEPTH + " deep: check for a circular include");
     }
     Node.Section included =
-        read(ConfigFiles.resolveSibling(file, name.text()), environment, depth + 1);
+        read(ConfigFiles.resolveSibling(file, name.text()), environment, depth + 1, scopes);
+    scopes.element().variables().addAll(included.variables());
     included.entries().forEach((key, node) -> put(entries, key, node));
   }
 
@@ -194,7 +209,7 @@ final class ConfigParser {
       case '{' -> section();
       case '[' -> list(key);
       case '"', '\'' -> new Node.Text(where, quoted("the value of '" + key + "'"));
-      default -> new Node.Text(where, bare(key));
+      default -> text.startsWith("(\n", at) ? block() : bare(key);
     };
   }
 
@@ -225,8 +240,24 @@ final class ConfigParser {
     }
   }
 
-  private String bare(String key) {
+  /** Reads the lines up to one that holds only a closing parenthesis. */
+  private Node block() {
     SourceLocation where = here();
+    int end = (text + "\n").indexOf("\n)\n", at);
+    if (end < 0) {
+      throw where.error("unclosed '(': add a line with only ')'");
+    }
+    String value = text.substring(at + 1, end + 1);
+    line += (int) value.chars().filter(c -> c == '\n').count();
+    at = end + 2;
+    return new Node.Text(where, value);
+  }
+
+  private Node bare(String key) {
+    SourceLocation where = here();
+    if (text.startsWith("${", at)) {
+      throw where.error("the value of '" + key + "' has braces: write a variable as $NAME");
+    }
     int begin = at;
     while (!atEnd() && ",;]}\"'{[".indexOf(peek()) < 0 && !Character.isWhitespace(peek())) {
       at++;
@@ -235,21 +266,31 @@ final class ConfigParser {
     if (word.isEmpty()) {
       throw where.error("the value of '" + key + "' is invalid: put it in quotes");
     }
+    if (word.equals("null")) {
+      throw where.error("the value of '" + key + "' is null: remove the key, or quote the word");
+    }
     // A word that starts with $2 is a bcrypt hash, not a variable.
     return word.startsWith("$") && !word.startsWith("$2")
         ? variable(where, word.substring(1))
-        : word;
+        : new Node.Text(where, word);
   }
 
-  private String variable(SourceLocation where, String name) {
+  private Node variable(SourceLocation where, String name) {
+    for (Node.Section scope : scopes) {
+      Node defined = scope.entries().get(name);
+      if (defined != null) {
+        scope.variables().add(name);
+        return defined;
+      }
+    }
     String value = environment.apply(name);
     if (value == null) {
       throw where.error(
           "environment variable '"
               + name
-              + "' is not set: set it, or quote a literal value that starts with '$'");
+              + "' is not set: set it, define it earlier in the file, or quote a literal value that starts with '$'");
     }
-    return value;
+    return new Node.Text(where, value);
   }
 
   private String quoted(String what) {
@@ -274,20 +315,21 @@ final class ConfigParser {
       case 'n' -> '\n';
       case 'r' -> '\r';
       case 't' -> '\t';
-      case 'u' -> unicode(where, what);
+      case 'u' -> hexadecimal(4, where, what);
+      case 'x' -> hexadecimal(2, where, what);
       default ->
           throw where.error(
               what
-                  + " has an invalid escape (valid after '\\': \" \\ / n r t u): use \\\\"
+                  + " has an invalid escape (valid after '\\': \" \\ / n r t u x): use \\\\"
                   + " for a backslash, or use single quotes");
     };
   }
 
-  private char unicode(SourceLocation where, String what) {
-    int end = Math.min(text.length(), at + 4);
+  private char hexadecimal(int count, SourceLocation where, String what) {
+    int end = Math.min(text.length(), at + count);
     String digits = text.substring(at, end);
-    if (!digits.matches("\\p{XDigit}{4}")) {
-      throw where.error(what + " has a \\u without four hexadecimal digits after it");
+    if (!digits.matches("\\p{XDigit}{" + count + "}")) {
+      throw where.error(what + " has an escape that needs " + count + " hexadecimal digits");
     }
     at = end;
     return (char) Integer.parseInt(digits.toLowerCase(Locale.ROOT), 16);

@@ -21,6 +21,8 @@ record LimitKeys(
   private static final Duration MIN_DURATION = Duration.ofMillis(10);
 
   static LimitKeys of(SectionReader fields) {
+    // As in NATS, 0 means no limit.
+    Integer subscriptions = fields.numberOr(0, 0, Integer.MAX_VALUE, "max_subscriptions");
     var found =
         new LimitKeys(
             fields.text("server_name"),
@@ -28,7 +30,9 @@ record LimitKeys(
             fields.size(512, 1 << 20, "max_control_line"),
             fields.number(1, Integer.MAX_VALUE, "max_connections"),
             fields.number(1, Integer.MAX_VALUE, "max_connections_per_address"),
-            fields.number(1, Integer.MAX_VALUE, "max_subscriptions"),
+            subscriptions == null || subscriptions > 0
+                ? subscriptions
+                : Integer.valueOf(Integer.MAX_VALUE),
             fields.size(2048, 1L << 40, "max_pending"),
             fields.duration(MIN_DURATION, "write_deadline"),
             fields.duration(MIN_DURATION, "ping_interval"),

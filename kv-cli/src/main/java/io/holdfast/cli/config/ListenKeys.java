@@ -10,11 +10,10 @@ record ListenKeys(@Nullable String host, @Nullable Integer port) {
   static ListenKeys forClients(SectionReader fields) {
     ListenKeys whole = whole(fields, "listen");
     String host = fields.text("host", "net");
-    Integer port = fields.number(0, MAX_PORT, "port");
+    Integer port = fields.numberOr(0, 0, MAX_PORT, "port");
     Node listen = fields.node("listen");
     if (listen != null && (host != null || port != null)) {
-      throw fields.error(
-          listen, "listen", "conflicts with host and port: use one form or the other");
+      fields.report(listen, "listen", "conflicts with host and port: use one form or the other");
     }
     return listen == null ? new ListenKeys(host, port) : whole;
   }
@@ -25,18 +24,19 @@ record ListenKeys(@Nullable String host, @Nullable Integer port) {
    */
   static ListenKeys forHttp(SectionReader fields) {
     Node http = fields.node("http");
-    Integer port = fields.number(0, MAX_PORT, "http_port", "monitor_port");
+    Integer port = fields.numberOr(0, 0, MAX_PORT, "http_port", "monitor_port");
     if (http != null && port != null) {
-      throw fields.error(http, "http", "conflicts with http_port: remove one of them");
+      fields.report(http, "http", "conflicts with http_port: remove one of them");
     }
     return http == null ? new ListenKeys(null, port) : whole(fields, "http");
   }
 
   private static ListenKeys whole(SectionReader fields, String key) {
-    Node node = fields.node(key);
-    if (node == null) {
-      return new ListenKeys(null, null);
-    }
+    ListenKeys found = fields.optional(node -> parse(fields, node, key), key);
+    return found == null ? new ListenKeys(null, null) : found;
+  }
+
+  private static ListenKeys parse(SectionReader fields, Node node, String key) {
     String text = fields.text(node, key);
     int colon = text.lastIndexOf(':');
     int port = fields.number(node, text.substring(colon + 1), 0, MAX_PORT, key);

@@ -2,6 +2,7 @@ package io.holdfast.cli.config;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A parsed value in a configuration file. Immutable. {@code toString} hides values, which may be
@@ -27,8 +28,12 @@ sealed interface Node {
     }
   }
 
-  /** A section in braces, or the whole file. Entries keep their file order. */
-  record Section(SourceLocation place, Map<String, Node> entries) implements Node {}
+  /**
+   * A section in braces, or the whole file. Entries keep their file order. {@code variables} are
+   * the keys that other values refer to.
+   */
+  record Section(SourceLocation place, Map<String, Node> entries, Set<String> variables)
+      implements Node {}
 
   /** Describes the kind of value, for error messages. */
   default String kind() {

@@ -1,9 +1,10 @@
 package io.holdfast.cli.config;
 
 import io.holdfast.cli.DurationConverter;
-import io.holdfast.cli.SizeConverter;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.net.protocol.internal.GoDuration;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +12,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
@@ -24,24 +30,17 @@ final class SectionReader {
   private static final Set<String> TRUE = Set.of("true", "yes", "on");
   private static final Set<String> FALSE = Set.of("false", "no", "off");
 
-  /** NATS server settings that Holdfast does not support. */
-  private static final Set<String> UNSUPPORTED_NATS_KEYS =
-      Set.of(
-          "accounts",
-          "gateway",
-          "leafnodes",
-          "mqtt",
-          "operator",
-          "resolver",
-          "system_account",
-          "websocket");
+  private static final Pattern AMOUNT = Pattern.compile("(\\d{1,19})(?:([kmgtpe])(i?b?))?");
+
+  private final Findings findings;
 
   private final Node.Section section;
   private final String path;
   private final Set<String> known = new LinkedHashSet<>();
 
   /** Creates a reader; {@code path} prefixes keys in messages, such as {@code "tls."}. */
-  SectionReader(Node.Section section, String path) {
+  SectionReader(Node.Section section, String path, Findings findings) {
+    this.findings = findings;
     this.section = section;
     this.path = path;
   }
@@ -50,18 +49,15 @@ final class SectionReader {
     return section.place();
   }
 
-  /** Looks up a key by any of its aliases. Fails if more than one alias is present. */
+  /** Looks up a key by any of its aliases. It is an error if more than one is present. */
   @Nullable Node node(String... keys) {
     Node found = null;
     for (String key : keys) {
       known.add(key);
       for (Map.Entry<String, Node> entry : section.entries().entrySet()) {
-        if (entry.getKey().toLowerCase(Locale.ROOT).equals(key)) {
-          if (found != null) {
-            throw entry
-                .getValue()
-                .place()
-                .error("'" + path + entry.getKey() + "' duplicates an equivalent key: remove one");
+        if (NatsKeys.spells(key, entry.getKey().toLowerCase(Locale.ROOT))) {
+          if (found != null && !found.equals(entry.getValue())) {
+            report(entry.getValue(), entry.getKey(), "duplicates an equivalent key: remove one");
           }
           found = entry.getValue();
         }
@@ -71,8 +67,7 @@ final class SectionReader {
   }
 
   @Nullable String text(String... keys) {
-    Node node = node(keys);
-    return node == null ? null : text(node, keys[0]);
+    return optional(node -> text(node, keys[0]), keys);
   }
 
   /** Returns the non-blank text of {@code node}; {@code key} is used in errors. */
@@ -111,27 +106,45 @@ final class SectionReader {
   }
 
   @Nullable Integer number(int min, int max, String... keys) {
-    Node node = node(keys);
-    return node == null ? null : number(node, text(node, keys[0]), min, max, keys[0]);
+    return optional(node -> number(node, text(node, keys[0]), min, max, keys[0]), keys);
+  }
+
+  /** Reads a number for which -1 stands for {@code special}, such as no limit or any port. */
+  @Nullable Integer numberOr(int special, int min, int max, String... keys) {
+    return node(keys) instanceof Node.Text value && value.text().equals("-1")
+        ? Integer.valueOf(special)
+        : number(min, max, keys);
   }
 
   int number(Node node, String text, int min, int max, String key) {
-    try {
-      int number = Integer.parseInt(text);
-      if (number >= min && number <= max) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      // Reported below.
+    long number = amount(text.replaceFirst("^[+]", ""), 1000);
+    if (number >= min && number <= max) {
+      return (int) number;
     }
     throw error(node, key, "is '" + text + "', expected a number from " + min + " to " + max);
   }
 
-  boolean flag(String key) {
-    Node node = node(key);
-    if (node == null) {
-      return false;
+  /**
+   * Parses digits with a unit such as {@code kb}, or returns -1. A bare {@code k} is {@code kilo}.
+   */
+  private static long amount(String text, int kilo) {
+    Matcher parts = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
+    if (!parts.matches()) {
+      return -1;
     }
+    var amount = new BigInteger(parts.group(1));
+    if (parts.group(2) != null) {
+      var base = BigInteger.valueOf(parts.group(3).isEmpty() ? kilo : 1024);
+      amount = amount.multiply(base.pow("kmgtpe".indexOf(parts.group(2)) + 1));
+    }
+    return amount.bitLength() < Long.SIZE ? amount.longValue() : -1;
+  }
+
+  boolean flag(String key) {
+    return Boolean.TRUE.equals(optional(node -> flag(node, key), key));
+  }
+
+  private boolean flag(Node node, String key) {
     String word = text(node, key).toLowerCase(Locale.ROOT);
     if (!TRUE.contains(word) && !FALSE.contains(word)) {
       throw error(node, key, "is '" + word + "', expected true or false");
@@ -141,16 +154,17 @@ final class SectionReader {
 
   /** Reads a size in bytes: {@code 500}, {@code 64k} or {@code 64kb}, {@code 256m}, {@code 1g}. */
   @Nullable Long size(long min, long max, String key) {
-    Node node = node(key);
-    if (node == null) {
-      return null;
-    }
-    String text = text(node, key).toLowerCase(Locale.ROOT);
-    long bytes;
-    try {
-      bytes = new SizeConverter().convert(text.replaceFirst("(?<=[kmg])i?b$", ""));
-    } catch (TypeConversionException e) {
-      throw error(node, key, "is invalid: " + e.getMessage());
+    return optional(node -> size(node, min, max, key), key);
+  }
+
+  private long size(Node node, long min, long max, String key) {
+    String text = text(node, key);
+    long bytes = amount(text, 1024);
+    if (bytes < 0) {
+      throw error(
+          node,
+          key,
+          "is invalid: '" + text + "' is not a size: use a value such as 500, 64k, 256m or 1g");
     }
     if (bytes < min || bytes > max) {
       throw error(node, key, "is " + bytes + " bytes, expected " + min + " to " + max);
@@ -160,8 +174,7 @@ final class SectionReader {
 
   /** Reads a duration such as {@code 250ms}. A plain number means seconds, as in NATS. */
   @Nullable Duration duration(Duration min, String key) {
-    Node node = node(key);
-    return node == null ? null : duration(node, min, key);
+    return optional(node -> duration(node, min, key), key);
   }
 
   Duration duration(Node node, Duration min, String key) {
@@ -171,7 +184,7 @@ final class SectionReader {
       found =
           text.matches("\\d{1,6}(\\.\\d{1,3})?")
               ? Duration.ofMillis(Math.round(Double.parseDouble(text) * 1000))
-              : new DurationConverter().convert(text);
+              : GoDuration.parse(text).orElseGet(() -> new DurationConverter().convert(text));
     } catch (TypeConversionException e) {
       throw error(node, key, "is invalid: " + e.getMessage());
     }
@@ -192,7 +205,7 @@ final class SectionReader {
   /** Reads {@code node} as a section; {@code key} is used in errors. */
   SectionReader section(Node node, String key) {
     if (node instanceof Node.Section inner) {
-      return new SectionReader(inner, path + key + ".");
+      return new SectionReader(inner, path + key + ".", findings);
     }
     throw error(node, key, "is " + node.kind() + ", expected a section: " + key + " { … }");
   }
@@ -224,7 +237,7 @@ final class SectionReader {
   }
 
   /** Calls the supplier and adds the location of {@code node} to any validation error. */
-  <T> T at(Node node, String key, java.util.function.Supplier<T> made) {
+  <T> T at(Node node, String key, Supplier<T> made) {
     try {
       return made.get();
     } catch (InvalidArgumentException e) {
@@ -233,21 +246,54 @@ final class SectionReader {
     }
   }
 
-  /** Rejects any key that was not requested. */
+  /** Reads a key if it is present. An invalid value is reported and counts as absent. */
+  <T> @Nullable T optional(Function<Node, T> read, String... keys) {
+    Node node = node(keys);
+    return node == null
+        ? null
+        : attempt(() -> Optional.of(read.apply(node)), Optional.<T>empty()).orElse(null);
+  }
+
+  /** Returns what {@code read} returns, or reports its error and returns {@code fallback}. */
+  <T> T attempt(Supplier<T> read, T fallback) {
+    try {
+      return read.get();
+    } catch (InvalidArgumentException e) {
+      findings.error(e);
+      return fallback;
+    }
+  }
+
+  /** Reports an error and lets reading continue. */
+  void report(Node node, String key, String what) {
+    findings.error(error(node, key, what));
+  }
+
+  /** Accepts a key that has no effect, with a warning if it is present. */
+  void ignore(String key, String hint) {
+    if (node(key) != null) {
+      findings.ignored(path + key + hint);
+    }
+  }
+
+  /** Reports every key that was neither requested nor used as a variable. */
   void rejectUnknownKeys() {
-    section
-        .entries()
-        .forEach(
-            (key, node) -> {
-              String lower = key.toLowerCase(Locale.ROOT);
-              if (!known.contains(lower)) {
-                throw error(
-                    node,
-                    key,
-                    path.isEmpty() && UNSUPPORTED_NATS_KEYS.contains(lower)
-                        ? "is a NATS server setting that Holdfast does not support: remove it"
-                        : "is unknown; valid keys: " + String.join(", ", known));
-              }
-            });
+    section.entries().forEach(this::checkKnown);
+  }
+
+  private void checkKnown(String key, Node node) {
+    String lower = key.toLowerCase(Locale.ROOT);
+    if (known.stream().anyMatch(each -> NatsKeys.spells(each, lower))) {
+      return;
+    }
+    String hint = NatsKeys.hint(path + lower);
+    String remedy = NatsKeys.remedy(path + lower);
+    if (hint != null) {
+      findings.ignored(path + lower + hint);
+    } else if (remedy != null) {
+      report(node, key, "is a NATS server setting that Holdfast does not support: " + remedy);
+    } else if (!section.variables().contains(key)) {
+      report(node, key, "is unknown; valid keys: " + String.join(", ", known));
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.holdfast.net.tls.TlsOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -81,6 +82,9 @@ public record ServerConfig(
     /** Applies the client limits to {@code options}. */
     public void limit(ServerOptions.Builder options) {
       limits.applyTo(options);
+      if (cluster.name() != null) {
+        options.clusterName(cluster.name());
+      }
     }
   }
 
@@ -97,13 +101,19 @@ public record ServerConfig(
   /** Parses a configuration file, resolving variables with {@code environment}. */
   static ServerConfig read(Path file, UnaryOperator<@Nullable String> environment)
       throws IOException {
-    var fields = new SectionReader(ConfigParser.read(file, environment), "");
+    var findings = new Findings();
+    var fields = new SectionReader(ConfigParser.read(file, environment), "", findings);
     Settings settings = settings(fields);
-    TlsKeys tls = TlsKeys.of(fields);
+    TlsKeys tls = fields.attempt(() -> TlsKeys.of(fields), new TlsKeys(null, false));
     var clear = new LinkedHashSet<Path>();
-    AccessRules access = UserKeys.of(fields, tls.mapped(), clear);
+    AccessRules access =
+        fields.attempt(() -> UserKeys.of(fields, tls.mapped(), clear), AccessRules.OPEN);
+    NatsKeys.skipSystemAccount(fields);
     fields.rejectUnknownKeys();
-    return new ServerConfig(settings, access, tls.options(), warnings(clear));
+    findings.throwErrors();
+    var warnings = new ArrayList<>(warnings(clear));
+    findings.warning().ifPresent(warnings::add);
+    return new ServerConfig(settings, access, tls.options(), warnings);
   }
 
   private static Settings settings(SectionReader fields) {
@@ -121,25 +131,47 @@ public record ServerConfig(
         fields.size(4096, Long.MAX_VALUE, "quota"),
         fields.duration(Duration.ofMillis(1), "scrub_every"),
         fields.duration(Duration.ofMillis(10), "hung_disk_after"),
-        ClusterKeys.of(fields),
-        LimitKeys.of(fields));
+        fields.attempt(() -> ClusterKeys.of(fields), ClusterKeys.NONE),
+        fields.attempt(() -> LimitKeys.of(fields), Settings.NONE.limits()));
   }
 
   private static @Nullable Path directory(SectionReader fields) {
-    SectionReader jetStream = fields.section("jetstream");
-    if (jetStream == null) {
-      return null;
+    Path outer = storeDirectory(fields);
+    if (!(fields.node("jetstream") instanceof Node.Section section)) {
+      requireEnabled(fields, "jetstream");
+      return outer;
     }
-    Path directory = jetStream.path("store_dir");
+    SectionReader jetStream = fields.section(section, "jetstream");
+    Path inner = storeDirectory(jetStream);
+    if (inner != null && outer != null && !inner.equals(outer)) {
+      jetStream.report(section, "store_dir", "conflicts with the top-level store_dir: remove one");
+    }
+    requireEnabled(jetStream, "enabled", "enable");
     jetStream.rejectUnknownKeys();
-    return directory;
+    return inner == null ? outer : inner;
+  }
+
+  private static @Nullable Path storeDirectory(SectionReader fields) {
+    return fields.optional(node -> fields.requiredPath(node, "store_dir"), "store_dir");
+  }
+
+  private static void requireEnabled(SectionReader fields, String... keys) {
+    Node node = fields.node(keys);
+    String word = fields.text(keys);
+    if (node != null && word != null && !word.matches("(?i)enabled?|true|yes|on")) {
+      fields.report(
+          node,
+          keys[0],
+          "is '" + word + "', but every Holdfast server stores data: enable it, or remove the key");
+    }
   }
 
   private static @Nullable String logLevel(SectionReader fields) {
-    Node node = fields.node("log_level");
-    if (node == null) {
-      return null;
-    }
+    String level = fields.optional(node -> logLevel(fields, node), "log_level");
+    return fields.flag("debug") && level == null ? "debug" : level;
+  }
+
+  private static String logLevel(SectionReader fields, Node node) {
     String level = fields.text(node, "log_level");
     if (!Set.of("debug", "info", "warn", "error").contains(level)) {
       throw fields.error(

@@ -70,7 +70,12 @@ final class UserKeys {
       if (listed == null) {
         users.add(user(fields, fallback));
       } else {
-        listed.forEach(each -> users.add(closed(each, fallback)));
+        listed.forEach(
+            each -> users.addAll(each.attempt(() -> List.of(closed(each, fallback)), List.of())));
+        if (users.size() < listed.size()) {
+          fields.rejectUnknownKeys();
+          return AccessRules.OPEN; // Never used: the reported errors reject the file.
+        }
       }
       rules = top.at(node, "authorization", () -> AccessRules.ofUsers(users));
     }

@@ -19,9 +19,11 @@ class PermissionKeysTest {
 
   private Permissions of(String user) throws IOException {
     Path file = Files.writeString(folder.resolve("u.conf"), user);
-    var fields = new SectionReader(ConfigParser.read(file, name -> null), "");
+    var findings = new Findings();
+    var fields = new SectionReader(ConfigParser.read(file, name -> null), "", findings);
     Permissions found = PermissionKeys.of(fields, Permissions.ALL);
     fields.rejectUnknownKeys();
+    findings.throwErrors();
     return found;
   }
 

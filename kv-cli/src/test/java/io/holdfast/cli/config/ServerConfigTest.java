@@ -19,7 +19,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -157,7 +159,13 @@ class ServerConfigTest {
         "~port: x | 2: 'port' is 'x', expected a number",
         "prot: 1 | 1: 'prot' is unknown; valid keys: listen, host, net, port,",
         "gateway { port: 1 } | 1: 'gateway' is a NATS server setting that Holdfast does not support",
-        "cluster { port: 1 } | 1: 'cluster.port' is unknown; valid keys: node, nodes, tls, election_timeout",
+        "cluster { port: 1 } | 1: 'cluster.port' does not name the members",
+        "cluster { nmae: a } | 1: 'cluster.nmae' is unknown; valid keys: node, nodes, tls, election_timeout",
+        "server_name: a~cluster { routes: [nats://b:1, nats://c:1] } | 2: 'cluster.routes' does not name the members",
+        "jetstream: disabled | 1: 'jetstream' is 'disabled'",
+        "jetstream { store_dir: null } | 1: the value of 'store_dir' is null",
+        "server_name: ${HOME} | write a variable as $NAME",
+        "UNUSED = 1 | 1: 'UNUSED' is unknown",
         "cluster { tls { cert_file: a, key_file: b } } | 1: 'cluster.tls.ca_file' is missing",
         "cluster { nodes { n1: here } } | 1: 'cluster.nodes.n1': the node has the invalid address 'here', expected HOST:PORT",
         "port: 1~port: 2 | 2: key 'port' is defined twice, first at h.conf:1",
@@ -218,6 +226,8 @@ class ServerConfigTest {
         "authorization { user: a, password: '$2a$hunter2' }",
         "authorization { user: a, token: hunter2, password: hunter2 }",
         "authorization { users [ { nkey: hunter2 } ] }",
+        "cluster { routes: [nats://a:hunter2@b:1] }",
+        "jetstream { key: hunter2 }",
       })
   @Tag("G43")
   void shouldNotRepeatASecret(String text) {
@@ -238,5 +248,74 @@ class ServerConfigTest {
   @Test
   void shouldTakeAHashWithoutQuotes() throws IOException {
     assertTrue(read("authorization { user: a, password: " + HASH + " }").access().requireLogin());
+  }
+
+  @Test
+  void shouldReadAStatefulSetConfigurationWithOneWarning() throws IOException {
+    ServerConfig config =
+        read(
+"""
+server_name: kv-1
+pid_file: /run/kv.pid
+lame_duck_duration: 30s
+debug: true
+accounts { $SYS { users: [{user: sys, password: x}] } }
+jetstream { store_dir: /data, max_file_store: 10Gi }
+cluster { name: east, port: 6222, routes: [nats://kv-0.kv:6222, nats://kv-1.kv:6222, nats://kv-2.kv:6222] }
+""");
+    ClusterKeys cluster = config.settings().cluster();
+    assertEquals("kv-1", cluster.node());
+    assertEquals("east", cluster.name());
+    assertEquals(Set.of("kv-0", "kv-1", "kv-2"), cluster.nodes().keySet());
+    assertEquals("debug", config.settings().logLevel());
+    assertNull(config.settings().quota());
+    assertEquals(1, config.warnings().size());
+    for (String key : List.of("pid_file", "accounts", "jetstream.max_file_store (use quota)")) {
+      assertTrue(config.warnings().get(0).contains(key), key);
+    }
+  }
+
+  @Test
+  void shouldResolveVariablesAndUnits() throws IOException {
+    Files.writeString(folder.resolve("vars.conf"), "READER = { sub: \">\" }\nmax_conn: $LIMIT");
+    ServerConfig config =
+        read(
+"""
+LIMIT = 64K\rinclude vars.conf
+jetstream: enabled
+server_name: "\\x41"
+max_payload: 2Mi
+ping_interval: "1m30s"
+authorization { users = [{user: a, password: b, permissions: $READER}] }
+""");
+    LimitKeys limits = config.settings().limits();
+    assertEquals(64_000, limits.maxConnections());
+    assertEquals("A", limits.serverName());
+    assertEquals(2L << 20, limits.maxPayload());
+    assertEquals(Duration.ofSeconds(90), limits.pingInterval());
+    assertTrue(config.access().requireLogin());
+  }
+
+  @Test
+  void shouldReportEveryProblemInOneRun() {
+    String text =
+"""
+port: x
+max_payload: much
+accounts { A {}, B {} }
+jetstream { cipher: aes }
+tls { key_file: k }
+authorization { users [ { user: a }
+  { user: b, password: c, permissions { allow_responses: true } } ] }
+prot: 1
+""";
+    var refused = assertThrows(InvalidArgumentException.class, () -> read(text));
+    assertEquals(
+        List.of("1", "2", "3", "4", "5", "6", "7", "8"),
+        String.valueOf(refused.getMessage())
+            .lines()
+            .map(line -> line.replaceFirst(".*h.conf:(\\d+):.*", "$1"))
+            .sorted()
+            .toList());
   }
 }

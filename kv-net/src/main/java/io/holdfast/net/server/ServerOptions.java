@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param ioThreads the number of event loops
  * @param consumers the file that persists consumers across restarts, or null for none
  * @param meters the registry for connection and traffic metrics, or null for none
+ * @param clusterName the cluster name that a cluster node reports to clients
  */
 public record ServerOptions(
     String host,
@@ -52,7 +53,50 @@ public record ServerOptions(
     int maxReplicas,
     int ioThreads,
     @Nullable Path consumers,
-    @Nullable MeterRegistry meters) {
+    @Nullable MeterRegistry meters,
+    String clusterName) {
+
+  /** Creates settings with the default cluster name. */
+  public ServerOptions(
+      String host,
+      int port,
+      String serverName,
+      boolean insecure,
+      AccessRules access,
+      @Nullable TlsOptions tls,
+      int maxPayload,
+      int maxControlLine,
+      int maxConnections,
+      int maxPerAddress,
+      int maxSubscriptions,
+      long maxPendingBytes,
+      Duration writeDeadline,
+      Duration pingInterval,
+      int maxReplicas,
+      int ioThreads,
+      @Nullable Path consumers,
+      @Nullable MeterRegistry meters) {
+    this(
+        host,
+        port,
+        serverName,
+        insecure,
+        access,
+        tls,
+        maxPayload,
+        maxControlLine,
+        maxConnections,
+        maxPerAddress,
+        maxSubscriptions,
+        maxPendingBytes,
+        writeDeadline,
+        pingInterval,
+        maxReplicas,
+        ioThreads,
+        consumers,
+        meters,
+        "holdfast");
+  }
 
   /**
    * Validates the settings.
@@ -110,13 +154,14 @@ public record ServerOptions(
     private String host = "127.0.0.1";
     private int port = 4222;
     private String serverName = "holdfast";
+    private String clusterName = "holdfast";
     private boolean insecure;
     private AccessRules access = AccessRules.OPEN;
     private @Nullable TlsOptions tls;
     private int maxPayload = 1024 * 1024;
     private int maxControlLine = 4096;
     private int maxConnections = 4096;
-    private int maxPerAddress = 256;
+    private int maxPerAddress = Integer.MAX_VALUE;
     private int maxSubscriptions = 65_536;
     private long maxPendingBytes = 64L * 1024 * 1024;
     private Duration writeDeadline = Duration.ofSeconds(10);
@@ -159,6 +204,17 @@ public record ServerOptions(
      */
     public Builder serverName(String name) {
       serverName = name;
+      return this;
+    }
+
+    /**
+     * Sets the cluster name that a cluster node reports to clients.
+     *
+     * @param name the name; the default is {@code holdfast}
+     * @return this builder
+     */
+    public Builder clusterName(String name) {
+      clusterName = name;
       return this;
     }
 
@@ -231,7 +287,7 @@ public record ServerOptions(
     /**
      * Limits the number of clients from one IP address.
      *
-     * @param clients the positive limit; the default is 256
+     * @param clients the positive limit; by default only {@link #maxConnections} applies
      * @return this builder
      */
     public Builder maxPerAddress(int clients) {
@@ -354,7 +410,8 @@ public record ServerOptions(
           maxReplicas,
           ioThreads,
           consumers,
-          meters);
+          meters,
+          clusterName);
     }
   }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -77,10 +78,17 @@ final class LoginOptions {
       description = "Start with the TLS handshake, for servers configured with handshake_first.")
   private boolean first;
 
+  @Option(
+      names = "--js-domain",
+      paramLabel = "NAME",
+      description = "JetStream domain of the buckets on a NATS server (HOLDFAST_JS_DOMAIN).")
+  private @Nullable String domain;
+
   /** Applies these options. A login flag overrides every login method set in the environment. */
   void applyTo(RemoteOptions.Builder options) {
     login(options);
     encrypt(options);
+    Optional.ofNullable(or(domain, "HOLDFAST_JS_DOMAIN")).ifPresent(options::jetStreamDomain);
   }
 
   private void login(RemoteOptions.Builder options) {

@@ -11,13 +11,27 @@ import java.util.ArrayList;
  * @param transactions whether several conditions and operations can be applied atomically
  * @param perKeyTtl the precision of per-key TTLs, if supported
  * @param durability the durability of an acknowledged write
+ * @param recommendedReplicas the replica count that a bucket should request: 3 on a NATS cluster
+ *     that checks write conditions in replicated buckets, otherwise 1
  */
 public record Capabilities(
     String description,
     boolean ownedKeys,
     boolean transactions,
     TtlPrecision perKeyTtl,
-    Durability durability) {
+    Durability durability,
+    int recommendedReplicas) {
+
+  /** Describes a store whose buckets need not request replicas. */
+  public Capabilities(
+      String description,
+      boolean ownedKeys,
+      boolean transactions,
+      TtlPrecision perKeyTtl,
+      Durability durability) {
+    this(description, ownedKeys, transactions, perKeyTtl, durability, 1);
+  }
+
   /**
    * Checks that the store supports lease-owned keys and transactions.
    *

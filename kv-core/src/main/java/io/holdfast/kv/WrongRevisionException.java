@@ -15,7 +15,7 @@ public final class WrongRevisionException extends HoldfastException {
    * @param bucket the bucket name
    * @param key the key
    * @param expected the expected revision
-   * @param actual the revision found, or 0 if none
+   * @param actual the revision found, 0 if none, or -1 if the server did not report it
    */
   public WrongRevisionException(String bucket, String key, long expected, long actual) {
     super(
@@ -23,15 +23,14 @@ public final class WrongRevisionException extends HoldfastException {
             + key
             + "' in bucket '"
             + bucket
-            + "' is at revision "
-            + actual
+            + (actual < 0 ? "' is at an unknown revision" : "' is at revision " + actual)
             + ", expected "
             + expected
             + ": read it again before writing");
     this.bucket = bucket;
     this.key = key;
     this.expected = expected;
-    this.actual = actual;
+    this.actual = Math.max(0, actual);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.holdfast.election;
 
+import java.nio.file.Files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,6 +47,24 @@ class NatsServerElectionTest {
       assertTrue(next.epoch().isAfter(first.epoch()));
       assertEquals(Bytes.utf8("bob"), seen.poll(30, TimeUnit.SECONDS));
       observing.close();
+    }
+  }
+
+  @Test
+  void shouldElectInAnAccountThatRequiresASizeLimit(@TempDir Path directory) throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("nats.conf"),
+"""
+jetstream { store_dir: "%s" }
+accounts { A { jetstream { max_bytes_required: true }, users: [{user: a, password: p}] } }
+"""
+                .formatted(directory.resolve("data")));
+    try (var server = NatsServerProcess.startByFileOrSkip(file);
+        var store = RemoteStore.connect(RemoteOptions.to(server.url()).user("a", "p").build());
+        var elections = Elections.on(store)) {
+      assertTrue(elections.election("post").campaign(Bytes.utf8("alice")).isLeader());
+      assertEquals(64L << 20, store.bucket("elections").status().config().maxBytes());
     }
   }
 }

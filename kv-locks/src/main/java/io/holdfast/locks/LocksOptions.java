@@ -12,6 +12,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public final class LocksOptions {
   private final RandomGenerator random;
   private final @Nullable MeterRegistry meters;
   private final CallerContext context;
+  private final int replicas;
 
   private LocksOptions(
       Scheduler scheduler,
@@ -45,7 +47,9 @@ public final class LocksOptions {
       Duration closeTimeout,
       RandomGenerator random,
       @Nullable MeterRegistry meters,
-      CallerContext context) {
+      CallerContext context,
+      int replicas) {
+    this.replicas = replicas;
     this.scheduler = scheduler;
     this.bucket = bucket;
     this.owner = owner;
@@ -73,7 +77,8 @@ public final class LocksOptions {
         Duration.ofSeconds(5),
         new SecureRandom(),
         null,
-        CallerContext.NONE);
+        CallerContext.NONE,
+        0);
   }
 
   /**
@@ -93,7 +98,8 @@ public final class LocksOptions {
         closeTimeout,
         random,
         meters,
-        context);
+        context,
+        replicas);
   }
 
   /**
@@ -118,7 +124,16 @@ public final class LocksOptions {
           "owner label must have 1 to 200 characters, got " + label.length());
     }
     return new LocksOptions(
-        scheduler, bucket, label, leaseTtl, safetyMargin, closeTimeout, random, meters, context);
+        scheduler,
+        bucket,
+        label,
+        leaseTtl,
+        safetyMargin,
+        closeTimeout,
+        random,
+        meters,
+        context,
+        replicas);
   }
 
   /**
@@ -135,7 +150,16 @@ public final class LocksOptions {
           "lease ttl must be 100 ms to one day, got " + DurationText.of(ttl));
     }
     return new LocksOptions(
-        scheduler, bucket, owner, ttl, safetyMargin, closeTimeout, random, meters, context);
+        scheduler,
+        bucket,
+        owner,
+        ttl,
+        safetyMargin,
+        closeTimeout,
+        random,
+        meters,
+        context,
+        replicas);
   }
 
   /**
@@ -151,7 +175,16 @@ public final class LocksOptions {
           "safety margin must be 0.02 to 0.5 of the lease ttl, got " + fraction);
     }
     return new LocksOptions(
-        scheduler, bucket, owner, leaseTtl, fraction, closeTimeout, random, meters, context);
+        scheduler,
+        bucket,
+        owner,
+        leaseTtl,
+        fraction,
+        closeTimeout,
+        random,
+        meters,
+        context,
+        replicas);
   }
 
   /**
@@ -175,7 +208,8 @@ public final class LocksOptions {
         Session.clamp(longest),
         random,
         meters,
-        context);
+        context,
+        replicas);
   }
 
   /**
@@ -196,7 +230,8 @@ public final class LocksOptions {
         closeTimeout,
         new SynchronizedRandom(source),
         meters,
-        context);
+        context,
+        replicas);
   }
 
   /**
@@ -215,7 +250,8 @@ public final class LocksOptions {
         closeTimeout,
         random,
         Objects.requireNonNull(registry),
-        context);
+        context,
+        replicas);
   }
 
   /**
@@ -237,7 +273,38 @@ public final class LocksOptions {
         closeTimeout,
         random,
         meters,
-        new CallerContext(Objects.requireNonNull(wrapper)));
+        new CallerContext(Objects.requireNonNull(wrapper)),
+        replicas);
+  }
+
+  /**
+   * Sets the number of replicas with which a missing bucket is created on a NATS server. The
+   * default is three on a cluster of NATS 2.10 or later, otherwise one. A Holdfast cluster stores
+   * every bucket on every node.
+   *
+   * @param count 1 to 5
+   * @return the updated options
+   */
+  public LocksOptions replicas(int count) {
+    if (count < 1 || count > 5) {
+      throw new InvalidArgumentException("replicas must be 1 to 5, got " + count);
+    }
+    return new LocksOptions(
+        scheduler,
+        bucket,
+        owner,
+        leaseTtl,
+        safetyMargin,
+        closeTimeout,
+        random,
+        meters,
+        context,
+        count);
+  }
+
+  /** {@return the number of replicas on a NATS server, or empty for the default} */
+  public OptionalInt replicas() {
+    return replicas == 0 ? OptionalInt.empty() : OptionalInt.of(replicas);
   }
 
   /** {@return the source of time and threads} */

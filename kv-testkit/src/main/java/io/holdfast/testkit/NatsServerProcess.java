@@ -2,6 +2,7 @@ package io.holdfast.testkit;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,15 +20,15 @@ import org.junit.jupiter.api.Assumptions;
  * -Dholdfast.nats-server} or the PATH. Not thread-safe.
  */
 public final class NatsServerProcess implements AutoCloseable {
-  private static final Pattern LISTENING = Pattern.compile("client connections on \\S*:(\\d+)");
+  private static final Pattern LISTENING = Pattern.compile("client connections on (\\S*:\\d+)");
   private static final long SECONDS_TO_END = 20;
 
   private final Process process;
-  private final int port;
+  private final String address;
 
-  private NatsServerProcess(Process process, int port) {
+  private NatsServerProcess(Process process, String address) {
     this.process = process;
-    this.port = port;
+    this.address = address;
   }
 
   /**
@@ -44,6 +45,21 @@ public final class NatsServerProcess implements AutoCloseable {
    */
   public static NatsServerProcess startByFileOrSkip(Path file) throws IOException {
     return startOrSkip("-c", file.toString());
+  }
+
+  /**
+   * Starts a server with a configuration file on a given address, which it can use again after a
+   * restart. Skips the test if no binary is installed.
+   */
+  public static NatsServerProcess startByFileOrSkip(Path file, InetSocketAddress address)
+      throws IOException {
+    return startOrSkip(
+        "-c",
+        file.toString(),
+        "-a",
+        address.getHostString(),
+        "-p",
+        Integer.toString(address.getPort()));
   }
 
   private static NatsServerProcess startOrSkip(String... how) throws IOException {
@@ -75,17 +91,17 @@ public final class NatsServerProcess implements AutoCloseable {
     command.addAll(List.of(how));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     var log = new StringBuilder();
-    int port = 0;
+    String address = "";
     BufferedReader lines = process.inputReader(StandardCharsets.UTF_8);
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       log.append(line).append('\n');
       Matcher found = LISTENING.matcher(line);
       if (found.find()) {
-        port = Integer.parseInt(found.group(1));
+        address = found.group(1);
       }
       if (line.contains("Server is ready")) {
         drain(lines);
-        return new NatsServerProcess(process, port);
+        return new NatsServerProcess(process, address);
       }
     }
     throw new IOException(command + " exited before it was ready:\n" + log);
@@ -109,7 +125,7 @@ public final class NatsServerProcess implements AutoCloseable {
 
   /** Returns the client URL. */
   public String url() {
-    return "nats://127.0.0.1:" + port;
+    return "nats://" + address;
   }
 
   /** Signals the server to reload its configuration, without waiting for it. */

@@ -2,12 +2,14 @@ package io.holdfast.net.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -35,6 +37,15 @@ public final class JsonBody {
       throw new UncheckedIOException("writing JSON to memory failed", e);
     }
     return Bytes.wrap(sink.toByteArray());
+  }
+
+  /** Encodes a map of strings, numbers, booleans, lists and maps. */
+  public static Bytes ofMap(Map<String, ?> fields) {
+    try {
+      return Bytes.wrap(JSON.std.asBytes(fields));
+    } catch (IOException e) {
+      throw new UncheckedIOException("writing JSON to memory failed", e);
+    }
   }
 
   /** Writes a string field. */

@@ -31,4 +31,12 @@ public final class DomainSubject {
     String rest = subject.substring(dot + 1 + API.length());
     return rest.startsWith("$KV.") ? rest : ROOT + API + rest;
   }
+
+  /** Addresses an API request or a write to {@code domain}. Other subjects stay as they are. */
+  public static String withDomain(String domain, String subject) {
+    if (subject.startsWith(ROOT + API)) {
+      return ROOT + domain + '.' + subject.substring(ROOT.length());
+    }
+    return subject.startsWith("$KV.") ? ROOT + domain + '.' + API + subject : subject;
+  }
 }

@@ -3,6 +3,7 @@ package io.holdfast.net.remote;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.net.protocol.Subjects;
 import io.holdfast.net.remote.internal.connection.ClientCredentials;
 import io.holdfast.net.remote.internal.connection.ConnectionSettings;
 import io.holdfast.net.remote.internal.connection.ServerUrl;
@@ -123,6 +124,11 @@ public final class RemoteOptions {
     return values.preferLeader;
   }
 
+  /** {@return the JetStream domain, or empty for that of the connected server} */
+  public Optional<String> jetStreamDomain() {
+    return Optional.ofNullable(values.domain);
+  }
+
   /** {@return whether a failed first connection is retried in the background} */
   public boolean connectsInBackground() {
     return values.connectInBackground;
@@ -221,6 +227,7 @@ public final class RemoteOptions {
     private @Nullable SSLContext tls;
     private boolean tlsFirst;
     private boolean preferLeader;
+    private @Nullable String domain;
     private boolean connectInBackground;
     private @Nullable MeterRegistry meters;
 
@@ -450,6 +457,23 @@ public final class RemoteOptions {
      */
     public Builder preferLeader() {
       preferLeader = true;
+      return this;
+    }
+
+    /**
+     * Uses the buckets of a JetStream domain, such as the hub behind a NATS leaf node. Has no
+     * effect on a Holdfast server.
+     *
+     * @param name the domain
+     * @return this builder
+     * @throws InvalidArgumentException if the name is not one subject token
+     */
+    public Builder jetStreamDomain(String name) {
+      if (!Subjects.isLiteral(name) || name.contains(".")) {
+        throw new InvalidArgumentException(
+            "JetStream domain '" + name + "' must be a name without spaces, dots or wildcards");
+      }
+      domain = name;
       return this;
     }
 

@@ -104,7 +104,9 @@ public final class RemoteStore implements KeyValueStore {
             : null;
     this.callbacks = new CallbackExecutor(scheduler);
     this.capabilities =
-        server.map(info -> holdfast(transport, info)).orElseGet(() -> plain(transport, features));
+        server
+            .map(info -> holdfast(transport, info))
+            .orElseGet(() -> plain(transport, features, options));
     transport.addListener(watches);
     requester.events().opened(transport, requester, watches::open);
   }
@@ -170,7 +172,14 @@ public final class RemoteStore implements KeyValueStore {
     var requester = new Requester(transport, scheduler, options, options.listener());
     transport.addListener(requester);
     return new RemoteStore(
-        transport, requester, scheduler, options, Waiting.on(probe(requester)), closeScheduler);
+        transport,
+        requester,
+        scheduler,
+        options,
+        transport.serverKind() == Transport.ServerKind.HOLDFAST
+            ? Waiting.on(probe(requester))
+            : Optional.empty(),
+        closeScheduler);
   }
 
   /** Requests the server's extension info. The result is empty for a standard NATS server. */
@@ -196,7 +205,12 @@ public final class RemoteStore implements KeyValueStore {
         info.durability());
   }
 
-  private static Capabilities plain(Transport transport, ServerFeatures features) {
+  private static Capabilities plain(
+      Transport transport, ServerFeatures features, RemoteOptions options) {
+    // The greeting of a leaf node says nothing about the servers of another domain.
+    boolean cluster =
+        transport.serverKind() == Transport.ServerKind.NATS_CLUSTER
+            || options.jetStreamDomain().isPresent();
     return new Capabilities(
         "NATS server "
             + features.version()
@@ -206,7 +220,8 @@ public final class RemoteStore implements KeyValueStore {
         false,
         false,
         features.ttlPrecision(),
-        Durability.UNKNOWN);
+        Durability.UNKNOWN,
+        cluster && features.has(ServerFeatures.Feature.REPLICATED_CONDITIONS) ? 3 : 1);
   }
 
   @Override
@@ -224,8 +239,10 @@ public final class RemoteStore implements KeyValueStore {
 
   @Override
   public CompletionStage<Bucket> updateBucketAsync(BucketConfig config) {
-    return ApiFutures.of(
-        streams.update(CommandRules.check(config)).thenApply(done -> bucketOf(config.name())));
+    // A NATS server accepts sources and mappings that these rules do not.
+    CommandRules.check(
+        direct == null ? config.toBuilder().sources(List.of()).republish(null).build() : config);
+    return ApiFutures.of(streams.update(config).thenApply(done -> bucketOf(config.name())));
   }
 
   @Override

@@ -99,4 +99,9 @@ public final class FakeTransport implements Transport {
 
   @Override
   public void close() {}
+
+  @Override
+  public ServerKind serverKind() {
+    return ServerKind.HOLDFAST;
+  }
 }

@@ -71,4 +71,9 @@ public abstract class ForwardingTransport implements Transport {
   public void close() {
     real.close();
   }
+
+  @Override
+  public ServerKind serverKind() {
+    return real.serverKind();
+  }
 }

@@ -1,5 +1,8 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.net.json.JsonFields;
+import java.util.List;
+import io.holdfast.kv.Bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -87,5 +90,44 @@ class NatsServerPermissionsTest {
         }
         """
             .formatted(folder.resolve("data"), subjects));
+  }
+
+  @Test
+  void shouldEditAMirrorInADomainWithOnlyJetStreamPermissions() throws Exception {
+    Path file =
+        Files.writeString(
+            folder.resolve("nats.conf"),
+"""
+jetstream { store_dir: "%s", domain: hub }
+authorization { users = [{user: app, password: p, permissions: {publish: ["$JS.>", "$KV.>"]}}] }
+"""
+                .formatted(folder.resolve("data")));
+    try (var server = NatsServerProcess.startByFileOrSkip(file)) {
+      var options =
+          RemoteFixture.optionsFor(server.url()).user("app", "p").jetStreamDomain("hub").build();
+      Transport link = ReconnectingTransport.connect(options.connectionSettings());
+      link.subscribe("$HOLDFAST.>", unanswered -> {});
+      try (var store = RemoteStore.over(link, options)) {
+        store.createBucket(BucketConfig.of("B")).put("k", "v");
+        assertEquals(List.of("k"), store.bucket("B").keys().items());
+        request(
+            link,
+            "CREATE.KV_M",
+            "{\"name\":\"KV_M\",\"mirror\":{\"name\":\"KV_B\"},\"max_msgs\":77}");
+
+        store.updateBucket(store.bucket("M").status().config().toBuilder().history(3).build());
+
+        JsonFields config = request(link, "INFO.KV_M", "").object("config");
+        assertEquals("KV_B", config.object("mirror").text("name"));
+        assertEquals(77, config.number("max_msgs"));
+        assertEquals(3, config.number("max_msgs_per_subject"));
+        assertEquals(2, store.buckets().size());
+      }
+    }
+  }
+
+  private static JsonFields request(Transport link, String verb, String body) {
+    var request = new Transport.Outgoing("$JS.API.STREAM." + verb, Bytes.utf8(body));
+    return JsonFields.parse(Eventually.within(TIMEOUT, link.request(request)).payload());
   }
 }

@@ -1,19 +1,22 @@
 package io.holdfast.locks.internal.session;
 
-import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.StorageKind;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.internal.protocol.MarkerTimes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens the bucket for leases, tickets and locks. Rejects settings that could drop their entries,
@@ -26,6 +29,17 @@ final class LockBucket {
    */
   private static final int LARGEST_RECORD = 4096;
 
+  /** The size of the bucket in a NATS account that requires a limit. */
+  private static final long BOUNDED_BYTES = 64L << 20;
+
+  private static final long MIN_BOUNDED_BYTES = 1L << 20;
+  private static final int MAX_BYTES_REQUIRED = 10113;
+
+  /** The NATS errors for too few servers, no cluster, and no account limits for a replica count. */
+  private static final List<Integer> TOO_MANY_REPLICAS = List.of(10005, 10074, 10120);
+
+  private static final Logger log = LoggerFactory.getLogger(LockBucket.class);
+
   private LockBucket() {}
 
   /**
@@ -35,7 +49,10 @@ final class LockBucket {
    */
   static CompletionStage<Bucket> open(KeyValueStore store, LocksOptions options, boolean plain) {
     Duration ttl = plain ? options.leaseTtl() : Duration.ZERO;
-    return openOrCreate(store, config(options.bucket(), ttl, store.capabilities()))
+    Capabilities server = store.capabilities();
+    int replicas = plain ? options.replicas().orElse(server.recommendedReplicas()) : 1;
+    return openOrCreate(
+            store, config(options.bucket(), ttl, replicas, server), options.replicas().isEmpty())
         .thenCompose(
             bucket ->
                 bucket
@@ -43,34 +60,69 @@ final class LockBucket {
                     .thenApply(
                         status -> {
                           check(status.config(), ttl);
+                          if (plain) {
+                            risks(status.config(), replicas, server)
+                                .forEach(
+                                    risk ->
+                                        log.warn(
+                                            "Locks in bucket '{}' are UNSAFE: {}",
+                                            options.bucket(),
+                                            risk));
+                          }
                           return bucket;
                         }));
   }
 
-  private static BucketConfig config(String name, Duration ttl, Capabilities store) {
+  private static BucketConfig config(String name, Duration ttl, int replicas, Capabilities store) {
     // Servers without per-key TTL do not support expiry markers either.
     boolean marking = store.perKeyTtl() != Capabilities.TtlPrecision.NONE;
     return BucketConfig.builder(name)
         .description("leases, tickets and locks; see docs/lock-protocol.md")
         .ttl(ttl)
+        .replicas(replicas)
         .limitMarkerTtl(marking ? MarkerTimes.EXPIRED : Duration.ZERO)
         .build();
   }
 
-  private static CompletionStage<Bucket> openOrCreate(KeyValueStore store, BucketConfig config) {
-    String name = config.name();
+  private static CompletionStage<Bucket> openOrCreate(
+      KeyValueStore store, BucketConfig config, boolean fewerReplicasAllowed) {
     return store
-        .bucketAsync(name)
+        .openOrCreateBucketAsync(config)
         .exceptionallyCompose(
-            missing ->
-                isA(missing, NotFoundException.class)
-                    ? store.createBucketAsync(config)
-                    : CompletableFuture.failedStage(missing))
-        .exceptionallyCompose(
-            raced ->
-                isA(raced, AlreadyExistsException.class)
-                    ? store.bucketAsync(name)
-                    : CompletableFuture.failedStage(raced));
+            failure -> {
+              BucketConfig.Builder next = config.toBuilder();
+              if (config.maxBytes() < 0 && isNatsError(failure, MAX_BYTES_REQUIRED)) {
+                next.maxBytes(BOUNDED_BYTES);
+              } else if (fewerReplicasAllowed
+                  && config.replicas() > 1
+                  && TOO_MANY_REPLICAS.stream().anyMatch(code -> isNatsError(failure, code))) {
+                next.replicas(config.replicas() - 1);
+              } else {
+                return CompletableFuture.failedStage(failure);
+              }
+              return openOrCreate(store, next.build(), fewerReplicasAllowed);
+            });
+  }
+
+  /** Describes the settings with which a NATS server can lose locks or grant one twice. */
+  static List<String> risks(BucketConfig found, int wantedReplicas, Capabilities server) {
+    var risks = new ArrayList<String>();
+    if (found.storage() == StorageKind.MEMORY) {
+      risks.add(
+          "it is stored in memory, so a restart can grant a lock twice and reset the fencing tokens; recreate it with file storage");
+    }
+    if (found.replicas() < wantedReplicas) {
+      risks.add(
+          "it has %d of %d replicas, so the loss of a server can end every hold and reset the fencing tokens; run 'nats stream edit KV_%s --replicas %d'"
+              .formatted(found.replicas(), wantedReplicas, found.name(), wantedReplicas));
+    }
+    if (found.replicas() > 1
+        && server.recommendedReplicas() == 1
+        && server.perKeyTtl() == Capabilities.TtlPrecision.NONE) {
+      risks.add(
+          "NATS before 2.10 can grant a lock twice in a replicated bucket; upgrade the servers");
+    }
+    return risks;
   }
 
   /**
@@ -90,7 +142,10 @@ final class LockBucket {
               + ", shorter than that of the leases, "
               + DurationText.of(ttl));
     }
-    if (found.maxBytes() != -1) {
+    // Some NATS accounts require a limit. It is safe if a full bucket rejects writes.
+    boolean safeLimit =
+        !ttl.isZero() && found.flags().discardNew() && found.maxBytes() >= MIN_BOUNDED_BYTES;
+    if (found.maxBytes() != -1 && !safeLimit) {
       wrong.add("its maximum size is " + found.maxBytes() + " bytes instead of unlimited");
     }
     if (found.maxValueBytes() >= 0 && found.maxValueBytes() < LARGEST_RECORD) {
@@ -119,8 +174,9 @@ final class LockBucket {
     }
   }
 
-  private static boolean isA(Throwable error, Class<? extends Throwable> type) {
-    return type.isInstance(error)
-        || (error.getCause() != null && type.isInstance(error.getCause()));
+  /** The remote store ends the message of a rejected request with the server's error code. */
+  private static boolean isNatsError(Throwable failure, int code) {
+    return Waiting.causeOf(failure) instanceof InvalidArgumentException rejected
+        && String.valueOf(rejected.getMessage()).endsWith("(" + code + ")");
   }
 }

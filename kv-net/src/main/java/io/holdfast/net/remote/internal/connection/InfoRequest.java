@@ -28,6 +28,9 @@ public final class InfoRequest {
    */
   static Optional<InfoReply> send(Connection connection, Duration timeout)
       throws InterruptedException {
+    if (!isHoldfast(connection)) {
+      return Optional.empty();
+    }
     Message answer = connection.request(ExtensionSubject.info(), BODY.toArray(), timeout);
     if (answer == null || answer.isStatusMessage()) {
       return Optional.empty();
@@ -38,5 +41,13 @@ public final class InfoRequest {
     } catch (MalformedJsonException malformed) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Recognizes Holdfast by the runtime in its greeting, because jnats hides unknown fields. A NATS
+   * server may forbid the request or leave it unanswered.
+   */
+  static boolean isHoldfast(Connection connection) {
+    return String.valueOf(connection.getServerInfo().getGoVersion()).startsWith("java");
   }
 }

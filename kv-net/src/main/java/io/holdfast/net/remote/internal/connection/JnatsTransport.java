@@ -5,6 +5,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.net.extension.InfoReply;
+import io.holdfast.net.protocol.DomainSubject;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.Dispatcher;
@@ -35,6 +36,7 @@ final class JnatsTransport implements Transport {
   private static final Logger log = LoggerFactory.getLogger(JnatsTransport.class);
 
   private final String url;
+  private final String domain;
   private final Duration requestTimeout;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final Connection connection;
@@ -47,6 +49,7 @@ final class JnatsTransport implements Transport {
   private JnatsTransport(ConnectionSettings settings, List<String> servers, ExecutorService threads)
       throws InterruptedException {
     this.url = settings.redactedUrls();
+    this.domain = settings.options().jetStreamDomain().orElse("");
     this.requestTimeout = settings.options().requestTimeout();
     this.connection =
         new JnatsConnector(
@@ -129,7 +132,7 @@ final class JnatsTransport implements Transport {
       Headers headers = headers(message.headers());
       answer =
           connection.requestWithTimeout(
-              message.subject(),
+              inDomain(message.subject()),
               headers,
               message.payload().toArray(),
               requestTimeout.multipliedBy(2));
@@ -191,7 +194,7 @@ final class JnatsTransport implements Transport {
     uninterrupted(
         () -> {
           try {
-            connection.publish(subject, new byte[0]);
+            connection.publish(inDomain(subject), new byte[0]);
           } catch (IllegalStateException e) {
             log.debug("Not connected to {}: a message to {} was dropped", url, subject);
           }
@@ -265,6 +268,21 @@ final class JnatsTransport implements Transport {
   @Override
   public String serverVersion() {
     return connection.getServerInfo().getVersion();
+  }
+
+  @Override
+  public ServerKind serverKind() {
+    if (InfoRequest.isHoldfast(connection)) {
+      return ServerKind.HOLDFAST;
+    }
+    String cluster = connection.getServerInfo().getCluster();
+    return cluster == null || cluster.isEmpty() ? ServerKind.NATS : ServerKind.NATS_CLUSTER;
+  }
+
+  private String inDomain(String subject) {
+    return domain.isEmpty() || InfoRequest.isHoldfast(connection)
+        ? subject
+        : DomainSubject.withDomain(domain, subject);
   }
 
   @Override

@@ -304,6 +304,11 @@ public final class ReconnectingTransport implements Transport {
   }
 
   @Override
+  public ServerKind serverKind() {
+    return current.serverKind();
+  }
+
+  @Override
   public String url() {
     return current.url();
   }

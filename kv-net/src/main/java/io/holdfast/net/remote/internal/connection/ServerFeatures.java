@@ -17,6 +17,8 @@ public final class ServerFeatures {
   public enum Feature {
     /** Multiple consumer filters (ADR-34). For older servers the client filters locally. */
     SEVERAL_FILTERS("several filters", 2, 10),
+    /** Write conditions that hold in a stream with several replicas. */
+    REPLICATED_CONDITIONS("conditional writes to replicated buckets", 2, 10),
     /** Stream metadata (ADR-33). */
     METADATA("bucket metadata", 2, 10),
     /** Stream compression. */

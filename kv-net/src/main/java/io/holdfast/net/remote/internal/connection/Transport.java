@@ -43,6 +43,16 @@ public interface Transport extends AutoCloseable {
   /** Returns the version of the most recently connected server. */
   String serverVersion();
 
+  /** Returns what the greeting of the most recently connected server says about it. */
+  ServerKind serverKind();
+
+  /** The kinds of server that a greeting distinguishes. */
+  enum ServerKind {
+    HOLDFAST,
+    NATS,
+    NATS_CLUSTER
+  }
+
   /** Returns the server URLs without credentials, for error messages. */
   String url();
 

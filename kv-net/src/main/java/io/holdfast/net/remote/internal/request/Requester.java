@@ -12,6 +12,7 @@ import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.net.protocol.DomainSubject;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.ConnectionSettings;
 import io.holdfast.net.remote.internal.connection.Transport;
@@ -270,7 +271,7 @@ public final class Requester implements CallSender, Transport.Listener {
     callbacks.execute(
         () -> {
           for (PendingCall pending : pendingCalls) {
-            if (pending.uses(subject)) {
+            if (pending.uses(DomainSubject.withoutDomain(subject))) {
               pending.fail(
                   new UnauthorisedException(
                       pending.describe()

@@ -46,23 +46,34 @@ public final class StreamClient {
 
   public CompletionStage<Void> create(BucketConfig config) {
     return change(
-        "create bucket '" + config.name() + "'", "STREAM.CREATE.", config, Effect.IDEMPOTENT);
+        "create bucket '" + config.name() + "'",
+        "STREAM.CREATE.",
+        config,
+        StreamJson.body(config),
+        Effect.IDEMPOTENT);
   }
 
   /** Updates a bucket. Not resent, because a late duplicate could undo another client's update. */
   public CompletionStage<Void> update(BucketConfig config) {
-    return change("update bucket '" + config.name() + "'", "STREAM.UPDATE.", config, Effect.ONCE);
+    return info(config.name())
+        .thenCompose(
+            info ->
+                change(
+                    "update bucket '" + config.name() + "'",
+                    "STREAM.UPDATE.",
+                    config,
+                    StreamJson.update(info.object("config"), config),
+                    Effect.ONCE));
   }
 
   private CompletionStage<Void> change(
-      String description, String verb, BucketConfig config, Effect effect) {
+      String description, String verb, BucketConfig config, Bytes body, Effect effect) {
     try {
       server.requireFor(config, description);
     } catch (InvalidArgumentException tooNew) {
       return CompletableFuture.failedFuture(tooNew);
     }
-    var message =
-        new Outgoing(API + verb + StreamJson.stream(config.name()), StreamJson.body(config));
+    var message = new Outgoing(API + verb + StreamJson.stream(config.name()), body);
     return requester
         .send(new Call(description, Lane.NORMAL, effect, left -> message))
         .thenAccept(reply -> result(reply, config.name()));
@@ -139,7 +150,8 @@ public final class StreamClient {
   }
 
   private CompletionStage<List<String>> names(int offset, List<String> found) {
-    Bytes body = JsonBody.of(fields -> fields.number("offset", offset).text("subject", "$KV.*.>"));
+    // A subject filter would omit mirrors, which have no subjects.
+    Bytes body = JsonBody.of(fields -> fields.number("offset", offset));
     return requester
         .send(Call.read("list buckets", new Outgoing(API + "STREAM.NAMES", body)))
         .thenCompose(
@@ -147,7 +159,7 @@ public final class StreamClient {
               JsonFields fields = result(reply, "*");
               List<String> page = fields.texts("streams");
               page.stream()
-                  .filter(name -> name.startsWith(StreamJson.STREAM_PREFIX))
+                  .filter(name -> name.matches(StreamJson.STREAM_PREFIX + "[\\w-]{1,250}"))
                   .forEach(name -> found.add(name.substring(StreamJson.STREAM_PREFIX.length())));
               int seen = offset + page.size();
               return page.isEmpty() || seen >= fields.number("total", 0)
@@ -176,7 +188,8 @@ public final class StreamClient {
     throw Failures.rethrown(failure);
   }
 
-  private CompletionStage<JsonFields> info(String bucket) {
+  /** Returns the stream info as the server reports it. */
+  public CompletionStage<JsonFields> info(String bucket) {
     var message = new Outgoing(API + "STREAM.INFO." + StreamJson.stream(bucket), Bytes.EMPTY);
     return requester
         .send(Call.read("status of bucket '" + bucket + "'", message))

@@ -83,6 +83,24 @@ public final class StreamJson {
         });
   }
 
+  /**
+   * Applies to the server's configuration only the fields that {@code wanted} changes. An update
+   * replaces everything, so it would otherwise erase settings such as a mirror or a placement.
+   */
+  static Bytes update(JsonFields current, BucketConfig wanted) {
+    Map<String, Object> before = JsonFields.parse(body(config(current))).toMap();
+    Map<String, Object> after = JsonFields.parse(body(wanted)).toMap();
+    Map<String, Object> merged = current.toMap();
+    merged.keySet().removeIf(name -> before.containsKey(name) && !after.containsKey(name));
+    after.forEach(
+        (name, value) -> {
+          if (!value.equals(before.get(name))) {
+            merged.put(name, value);
+          }
+        });
+    return JsonBody.ofMap(merged);
+  }
+
   /** Decodes the {@code config} object of a stream info. */
   static BucketConfig config(JsonFields config) {
     String name = config.text("name").substring(STREAM_PREFIX.length());
@@ -147,7 +165,7 @@ public final class StreamJson {
     return new BucketSource(
         stream.startsWith(STREAM_PREFIX) ? stream.substring(STREAM_PREFIX.length()) : stream,
         source.objects("subject_transforms").stream()
-            .map(one -> new BucketSource.Mapping(one.text("src"), one.text("dest")))
+            .map(one -> new BucketSource.Mapping(one.textOrEmpty("src"), one.textOrEmpty("dest")))
             .toList(),
         source.number("opt_start_seq", 0),
         TimeUnit.SECONDS.toNanos(start.getEpochSecond()) + start.getNano());

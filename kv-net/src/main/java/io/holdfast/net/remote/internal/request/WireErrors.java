@@ -56,6 +56,9 @@ public final class WireErrors {
 
   public static HoldfastException of(WireError error, Target target) {
     String detail = target + ": " + error.description() + " (" + error.errCode() + ")";
+    if (isRetryable(error) && !isOverload(error)) {
+      return new UnavailableException(detail + ": the request had no effect and can be retried");
+    }
     return switch (error.errCode()) {
       case 20002, 10059 -> noBucket(target.bucket());
       case 10037, 10043 -> new NotFoundException(detail);
@@ -66,13 +69,13 @@ public final class WireErrors {
       case 10071, 10164 ->
           new WrongRevisionException(
               target.bucket(), target.key(), target.expected(), actual(error));
-      case 20005, 20008, 10008, 10023, 10039, 10076, 10158 ->
+      case 20005, 10039, 10076 ->
           new UnavailableException(detail + ": the request had no effect and can be retried");
-      case 20006, 20009 ->
+      case 20006, 20009, 10041 ->
           new IndeterminateException(detail + ": read the current state before retrying");
-      case 20007, 10047, 10054, 10077, 10097, 10026, 10027 ->
+      case 20007, 10047, 10054, 10077, 10097, 10002, 10026, 10027, 10028, 10122 ->
           new LimitExceededException(detail, error.limit(), error.found());
-      case 20010, 10167 ->
+      case 20010, 10167, 10210, 10211 ->
           new OverloadedException(detail + ": the request had no effect, retry after a delay");
       case 20014 -> new UnauthorisedException(detail);
       case 20001, 20011, 20012, 20013 -> new InvalidArgumentException(detail);
@@ -101,6 +104,9 @@ public final class WireErrors {
   public static boolean isRetryable(WireError error) {
     return switch (error.errCode()) {
       case 20008, 20010, 10008, 10023, 10158, 10167 -> true;
+      // From errors.json of nats-server 2.15: the cluster is not ready, or the stream or consumer
+      // is offline.
+      case 10004, 10006, 10007, 10009, 10118, 10119, 10163, 10194, 10195 -> true;
       default -> false;
     };
   }
@@ -123,6 +129,6 @@ public final class WireErrors {
 
   private static long actual(WireError error) {
     var found = WRONG_SEQUENCE.matcher(error.description());
-    return found.find() ? Long.parseLong(found.group(1)) : 0;
+    return found.find() ? Long.parseLong(found.group(1)) : -1;
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.net.remote.internal.request;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -62,6 +63,10 @@ class WireErrorsTest {
     "400, 10164, WrongRevisionException",
     "503, 10008, UnavailableException",
     "503, 10039, UnavailableException",
+    "500, 10118, UnavailableException",
+    "500, 10119, UnavailableException",
+    "500, 10194, UnavailableException",
+    "400, 10002, LimitExceededException",
     "503, 10077, LimitExceededException",
     "400, 10054, LimitExceededException",
     "429, 10167, OverloadedException",
@@ -90,5 +95,11 @@ class WireErrorsTest {
   void shouldRepeatOnlyWhatCertainlyDidNothing() {
     assertFalse(WireErrors.isRetryable(WireError.of(ErrorCode.INDETERMINATE, "d")));
     assertFalse(WireErrors.isRetryable(WireError.of(ErrorCode.TOO_LATE, "d")));
+  }
+
+  @Test
+  void shouldNotInventARevision() {
+    var wrong = WireErrors.of(new WireError(400, 10164, "wrong last sequence"), KEY);
+    assertTrue(String.valueOf(wrong.getMessage()).contains("is at an unknown revision"));
   }
 }

@@ -87,7 +87,7 @@ class UsageTest {
       value = {
         "kv ls --url http://127.0.0.1:4222 | begins with 'http://'",
         "kv ls --url nats://127.0.0.1:99999 | port '99999' is not",
-        "lock a --url nats:// -- true | names no host",
+        "lock a --url nats:// -- true | the host is missing",
         "bench put --url nats://h:x | port 'x' is not",
         "bench nonsense | 'nonsense' is not a workload",
         "bench start --url nats://127.0.0.1:1 | omit --url",

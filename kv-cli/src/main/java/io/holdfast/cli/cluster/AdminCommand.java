@@ -28,9 +28,15 @@ abstract class AdminCommand<T> implements Callable<Integer> {
   public final Integer call() throws Exception {
     try (var scheduler = ThreadScheduler.create("holdfast-client");
         var cluster = client.cluster(scheduler)) {
-      print(Waiting.on(request(cluster)), spec.commandLine().getOut());
-      return ExitCode.DONE;
+      T outcome = Waiting.on(request(cluster));
+      print(outcome, spec.commandLine().getOut());
+      return exitCode(outcome, spec.commandLine().getErr());
     }
+  }
+
+  /** Returns the exit code for a printed result, explaining a failure on {@code err}. */
+  int exitCode(T outcome, PrintWriter err) {
+    return ExitCode.DONE;
   }
 
   /** Sends the request. */

@@ -1,7 +1,9 @@
 package io.holdfast.cli.cluster;
 
+import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.Json;
 import io.holdfast.cli.Table;
+import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
@@ -10,7 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Shows the role and progress of each node. */
 @Command(
@@ -19,6 +23,12 @@ import picocli.CommandLine.Command;
     description = "Show each node's role and whether it is reachable.")
 final class StatusCommand extends AdminCommand<ClusterStatus> {
   private static final Table NODES = new Table(" ", 16, 24, 9);
+
+  @Option(
+      names = "--check",
+      description =
+          "Exit with 1 if a node is unreachable, joining or leaving, or 3 if there is no leader.")
+  private boolean check;
 
   @Override
   CompletionStage<ClusterStatus> request(ClusterControl cluster) {
@@ -43,6 +53,35 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
       }
     }
     out.flush();
+  }
+
+  @Override
+  int exitCode(ClusterStatus status, PrintWriter err) {
+    if (!check) {
+      return ExitCode.DONE;
+    }
+    if (status.leader().isEmpty()) {
+      throw new UnavailableException(
+          "the cluster has no leader: start or reconnect a majority of its nodes");
+    }
+    String problems =
+        status.nodes().stream()
+            .filter(
+                node ->
+                    !node.answers()
+                        || node.role() == ClusterStatus.Role.JOINING
+                        || node.role() == ClusterStatus.Role.LEAVING)
+            .map(node -> node.name() + " is " + (node.answers() ? role(node) : "unreachable"))
+            .collect(Collectors.joining(", "));
+    if (problems.isEmpty()) {
+      return ExitCode.DONE;
+    }
+    String error = "the cluster is degraded: " + problems;
+    err.println(
+        json()
+            ? Json.line(Map.of("error", error, "exit_code", ExitCode.REFUSED))
+            : "holdfast: " + error);
+    return ExitCode.REFUSED;
   }
 
   private static String details(NodeStatus node) {

@@ -78,7 +78,7 @@ public final class ElectCommand implements Callable<Integer> {
     lease.check();
     try (var scheduler = ThreadScheduler.create("holdfast-elect");
         var store = client.connect(scheduler);
-        var elections = Elections.on(store, lease.options(scheduler).bucket(Elections.BUCKET))) {
+        var elections = Elections.on(store, lease.options(scheduler))) {
       return run(elections, name, scheduler);
     }
   }

@@ -1,13 +1,17 @@
 package io.holdfast.cli.held;
 
 import io.holdfast.cli.ClientOptions;
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import java.io.PrintWriter;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -22,9 +26,15 @@ public abstract class InspectCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
-  private final String bucket;
+  @Option(
+      names = "--bucket",
+      paramLabel = "BUCKET",
+      description = "Bucket to inspect (default: ${DEFAULT-VALUE}).")
+  private String bucket;
 
-  /** Creates a command that inspects {@code bucket}. */
+  private @Nullable KeyValueStore connected;
+
+  /** Creates a command that inspects {@code bucket} by default. */
   protected InspectCommand(String bucket) {
     this.bucket = bucket;
   }
@@ -35,8 +45,17 @@ public abstract class InspectCommand implements Callable<Integer> {
     try (var scheduler = ThreadScheduler.create("holdfast-inspect");
         var store = client.connect(scheduler);
         var locks = Locks.on(store, LocksOptions.on(scheduler).bucket(bucket))) {
+      connected = store;
+      if (spec.commandLine().getParseResult().hasMatchedOption("--bucket")) {
+        bucket(); // Fail on a misspelled name instead of creating that bucket.
+      }
       return with(locks);
     }
+  }
+
+  /** Opens the inspected bucket. */
+  protected final Bucket bucket() throws InterruptedException {
+    return Objects.requireNonNull(connected).bucket(bucket);
   }
 
   /** Rejects arguments placed before the subcommand, which would otherwise be silently ignored. */

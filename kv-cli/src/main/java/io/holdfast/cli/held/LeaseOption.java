@@ -5,9 +5,10 @@ import io.holdfast.cli.Limits;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The {@code --ttl} option and the timings derived from it. */
+/** The {@code --ttl} and {@code --bucket} options of commands that hold a lock. */
 public final class LeaseOption {
   /**
    * The fraction of the TTL reserved for stopping the command before the lock can be granted again.
@@ -26,6 +27,12 @@ public final class LeaseOption {
           "Lease TTL: how long others wait if this process dies (default: ${DEFAULT-VALUE}).")
   private Duration ttl = Duration.ofSeconds(10);
 
+  @Option(
+      names = "--bucket",
+      paramLabel = "BUCKET",
+      description = "Bucket to use, created if missing (default: locks, or elections for elect).")
+  private @Nullable String bucket;
+
   /**
    * Validates the TTL.
    *
@@ -38,7 +45,8 @@ public final class LeaseOption {
 
   /** Returns lock options with this TTL. The caller must close {@code scheduler}. */
   public LocksOptions options(Scheduler scheduler) {
-    return LocksOptions.on(scheduler).leaseTtl(ttl).safetyMargin(SAFETY_MARGIN);
+    var options = LocksOptions.on(scheduler).leaseTtl(ttl).safetyMargin(SAFETY_MARGIN);
+    return bucket == null ? options : options.bucket(bucket);
   }
 
   /** Returns how long the command may take to exit after the lock is lost, before SIGKILL. */

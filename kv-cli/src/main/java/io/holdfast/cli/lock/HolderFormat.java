@@ -2,7 +2,10 @@ package io.holdfast.cli.lock;
 
 import io.holdfast.cli.Json;
 import io.holdfast.cli.TerminalText;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.LockStatus;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -21,8 +24,7 @@ final class HolderFormat {
               + holder.since();
       case RESTING ->
           who(holder) + " released it early; it stays locked until its minimum hold time ends";
-      case FOREIGN ->
-          "its key in bucket 'locks' was not written by a lock client, and blocks it until deleted";
+      case FOREIGN -> "its key was not written by a lock client, and blocks it until deleted";
     };
   }
 
@@ -50,5 +52,20 @@ final class HolderFormat {
     fields.put("token", holder.token().toString());
     fields.put("since", holder.since().toString());
     Json.putValue(fields, holder.value());
+  }
+
+  static String waiter(LockStatus.Holder ticket) {
+    long millis = Math.max(0, Duration.between(ticket.since(), Instant.now()).toMillis());
+    return TerminalText.shown(who(ticket))
+        + " has waited for "
+        + DurationText.display(Duration.ofMillis(millis));
+  }
+
+  static Map<String, Object> waiterFields(LockStatus.Holder ticket) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("owner", ticket.owner());
+    fields.put("host", ticket.host());
+    fields.put("since", ticket.since().toString());
+    return fields;
   }
 }

@@ -16,6 +16,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.HoldState;
+import io.holdfast.locks.LeaseStatus;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.Mutex;
 import io.holdfast.locks.MutexHandle;
@@ -93,7 +94,7 @@ public final class LockCommand implements Callable<Integer> {
   @Option(
       names = "--lost-exit-code",
       paramLabel = "N",
-      defaultValue = "5",
+      defaultValue = "" + ExitCode.LOST,
       description =
           "Exit status when the lock is lost while the command runs, 1 to 255 (default:"
               + " ${DEFAULT-VALUE}).")
@@ -152,7 +153,10 @@ public final class LockCommand implements Callable<Integer> {
     CompletableFuture<Optional<MutexHandle>> attempt = mutex.tryAcquireAsync(wait);
     try {
       if (!endsWithin(SILENT_WAIT, attempt)) {
-        err().println("holdfast: waiting for lock '" + name() + "'" + holder(locks));
+        String holder = holder(locks);
+        if (!attempt.isDone()) {
+          err().println("holdfast: waiting for lock '" + name() + "'" + holder);
+        }
       }
       return Waiting.on(attempt);
     } catch (InterruptedException e) {
@@ -189,6 +193,10 @@ public final class LockCommand implements Callable<Integer> {
     try {
       return locks
           .holder(name())
+          .filter(
+              now ->
+                  now.lease().isEmpty()
+                      || !now.lease().equals(locks.lease().map(LeaseStatus::lease)))
           .map(now -> ": " + TerminalText.line(HolderFormat.text(now)))
           .orElse("");
     } catch (HoldfastException unanswered) {

@@ -44,7 +44,7 @@ class HolderFormatTest {
         "alice on pod-3 released it early; it stays locked until its minimum hold time ends",
         described("alice", Grip.RESTING));
     assertEquals(
-        "its key in bucket 'locks' was not written by a lock client, and blocks it until deleted",
+        "its key was not written by a lock client, and blocks it until deleted",
         described("", Grip.FOREIGN));
   }
 }

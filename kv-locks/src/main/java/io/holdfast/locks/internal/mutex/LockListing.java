@@ -14,7 +14,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Derives lock status and wait chains from a listing.
@@ -37,6 +39,13 @@ public record LockListing(Listing<Entry> found) {
     return new LockStatus(keys.name(), holder, waiters, found.revision());
   }
 
+  /** Returns the valid tickets of one lock, in queue order. */
+  public List<Entry> queue(LockKeys keys) {
+    return inLine(keys).stream()
+        .filter(entry -> LockKeys.isTicket(entry.key()) && LockRecord.of(entry) != null)
+        .toList();
+  }
+
   private List<Entry> inLine(LockKeys keys) {
     return found.items().stream()
         .filter(entry -> entry.key().equals(keys.lock()) || entry.key().startsWith(keys.queue()))
@@ -46,13 +55,13 @@ public record LockListing(Listing<Entry> found) {
 
   /** Follows each holder to the lock that it waits for. */
   public WaitChain chain(LockKeys asked) {
-    var tickets = tickets();
+    var waitsFor = waitsFor();
     var links = new LinkedHashMap<String, LockStatus>();
     var next = Optional.of(asked);
     while (next.isPresent() && !links.containsKey(next.get().name())) {
       var link = next.get();
       links.put(link.name(), status(link));
-      next = behind(link, tickets);
+      next = Optional.ofNullable(waitsFor.get(link.name())).map(LockKeys::of);
     }
     return new WaitChain(List.copyOf(links.values()), next.map(LockKeys::name));
   }
@@ -83,19 +92,41 @@ public record LockListing(Listing<Entry> found) {
         .filter(requester -> !requester.equals(RequesterId.UNKNOWN));
   }
 
+  /** Returns each cycle of mutexes whose holders wait for the next one, in linear time. */
+  public List<List<String>> deadlocks() {
+    var unvisited = waitsFor();
+    var cycles = new ArrayList<List<String>>();
+    while (!unvisited.isEmpty()) {
+      var path = new ArrayList<String>();
+      String next = unvisited.firstKey();
+      while (unvisited.containsKey(next)) {
+        path.add(next);
+        next = unvisited.remove(next);
+      }
+      int start = path.indexOf(next);
+      if (start >= 0) {
+        cycles.add(List.copyOf(path.subList(start, path.size())));
+      }
+    }
+    return cycles;
+  }
+
   /**
-   * Returns the lock that the holder of {@code link} waits for. Tickets older than the grant are
+   * Maps each held mutex to the one that its holder waits for. Tickets older than the grant are
    * ignored, because they may be left over from acquiring it.
    */
-  private Optional<LockKeys> behind(LockKeys link, Map<RequesterId, Entry> tickets) {
-    return found.items().stream()
-        .filter(entry -> entry.key().equals(link.lock()) && !LockRecord.isResting(entry))
-        .findFirst()
-        .flatMap(
-            lock ->
-                requester(lock)
-                    .map(tickets::get)
-                    .filter(ticket -> isNewer(ticket, lock))
-                    .map(ticket -> LockKeys.of(LockKeys.name(ticket.key()))));
+  private NavigableMap<String, String> waitsFor() {
+    var tickets = tickets();
+    var waitsFor = new TreeMap<String, String>();
+    for (Entry lock : found.items()) {
+      if (LockKeys.isLock(lock.key()) && !LockRecord.isResting(lock)) {
+        requester(lock)
+            .map(tickets::get)
+            .filter(ticket -> isNewer(ticket, lock))
+            .ifPresent(
+                ticket -> waitsFor.put(LockKeys.name(lock.key()), LockKeys.name(ticket.key())));
+      }
+    }
+    return waitsFor;
   }
 }

@@ -34,6 +34,10 @@ public record LockKeys(String name, String lock, String queue) implements HoldKe
     return decode(key.split("\\.", 3)[1]);
   }
 
+  public static boolean isLock(String key) {
+    return key.startsWith("lock.");
+  }
+
   public static boolean isTicket(String key) {
     return key.startsWith(QUEUE_PREFIX);
   }

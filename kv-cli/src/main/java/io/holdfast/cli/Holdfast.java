@@ -19,11 +19,10 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.util.LinkedHashMap;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ScopeType;
 
 /**
  * The entry point of {@code holdfast}. Runs a subcommand and reports any failure as one line and an
@@ -70,11 +69,7 @@ import picocli.CommandLine.ScopeType;
       "%n'holdfast help COMMAND' shows every option, as in 'holdfast help kv put'."
     })
 public final class Holdfast implements Runnable {
-  @Option(
-      names = "--stacktrace",
-      scope = ScopeType.INHERIT,
-      description = "Show the stack trace of an error.")
-  private boolean stackTrace;
+  @CommandLine.Mixin CommandTree.GlobalOptions global;
 
   @CommandLine.Spec private CommandLine.Model.CommandSpec spec;
 
@@ -82,6 +77,7 @@ public final class Holdfast implements Runnable {
 
   /** Runs the command and exits with its exit code. */
   public static void main(String[] args) {
+    Startup.prepare(args);
     StandardOutput output = StandardOutput.install();
     int code = run(args);
     System.out.flush();
@@ -97,8 +93,8 @@ public final class Holdfast implements Runnable {
 
   /** Runs the command line {@code args} and returns its exit code. */
   static int run(String... args) {
-    var top = new Holdfast();
-    var line = new CommandLine(top);
+    var line = CommandTree.of(args);
+    var global = (CommandTree.GlobalOptions) Objects.requireNonNull(line.getMixins().get("global"));
     line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
     line.setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
     line.setUsageHelpAutoWidth(true);
@@ -106,7 +102,8 @@ public final class Holdfast implements Runnable {
     VersionText.install(line);
     line.setParameterExceptionHandler(new UsageErrors());
     line.setStopAtPositional(false);
-    line.setExecutionExceptionHandler((failure, command, parsed) -> top.report(failure, command));
+    line.setExecutionExceptionHandler(
+        (failure, command, parsed) -> report(failure, command, global.stackTrace));
     return line.execute(args);
   }
 
@@ -116,7 +113,7 @@ public final class Holdfast implements Runnable {
     throw new CommandLine.ParameterException(spec.commandLine(), "holdfast needs a command");
   }
 
-  private int report(Exception failure, CommandLine command) {
+  private static int report(Exception failure, CommandLine command, boolean stackTrace) {
     if (failure instanceof InterruptedException) {
       command.getErr().println("holdfast: interrupted");
       return 130;

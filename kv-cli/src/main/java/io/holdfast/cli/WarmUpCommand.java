@@ -39,6 +39,10 @@ final class WarmUpCommand implements Callable<Integer> {
       bucket.delete("key");
       bucket.keys();
       bucket.watch(WatchOptions.all(), entry -> {}).close();
+      String url = "--url=" + node.url().orElseThrow();
+      Holdfast.run("kv", "put", url, "warm-up", "key", "value");
+      Holdfast.run("kv", "get", url, "warm-up", "key");
+      Holdfast.run("lock", url, "warm-up", "--", "true");
     }
     return ExitCode.DONE;
   }

@@ -30,6 +30,7 @@
     <module>kv-shedlock</module>
     <module>kv-node</module>
     <module>kv-junit</module>
+    <module>kv-console</module>
     <module>kv-bench</module>
     <module>kv-cli</module>
     <module>samples</module>
@@ -125,6 +126,10 @@
     <!-- What -Pjmh runs: benchmarks by regular expression, then JMH's own options. -->
     <jmh.args>.*</jmh.args>
     <jmh.skip>true</jmh.skip>
+    <assembly.skipAssembly>false</assembly.skipAssembly>
+    <!-- Tests use internal packages and non-modular libraries. ModulePathIT checks the module path. -->
+    <surefire.useModulePath>false</surefire.useModulePath>
+    <failsafe.useModulePath>false</failsafe.useModulePath>
     <!-- The profile "coverage" puts the JaCoCo agent here. -->
     <argLine/>
   </properties>
@@ -185,6 +190,11 @@
       <dependency>
         <groupId>io.holdfast</groupId>
         <artifactId>kv-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
+        <artifactId>kv-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -447,8 +457,10 @@
           <configuration>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
+            <useModulePath>false</useModulePath>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-classfile</arg>
+              <!-- The module lints object to automatic modules, optional dependencies and exports to later modules. -->
+              <arg>-Xlint:all,-processing,-classfile,-module,-exports,-requires-automatic</arg>
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
@@ -529,6 +541,23 @@
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
+          <configuration>
+            <doclint>all,-missing</doclint>
+            <quiet>true</quiet>
+            <use>false</use>
+            <excludePackageNames>*.internal,*.internal.*</excludePackageNames>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+          </configuration>
+        </plugin>
+        <plugin>
+          <artifactId>maven-assembly-plugin</artifactId>
+          <version>3.8.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
@@ -655,6 +684,7 @@
       <id>extended</id>
       <properties>
         <groups>extended</groups>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
         <excludedGroups>soak,compatibility</excludedGroups>
         <jcstress.tests>^(?!.*${jcstress.default})</jcstress.tests>
         <enforcer.skip>true</enforcer.skip>
@@ -695,6 +725,52 @@
       <properties>
         <excludedGroups>compatibility</excludedGroups>
       </properties>
+    </profile>
+
+    <!-- Adds source and Javadoc jars and a CycloneDX SBOM to each module. See docs/install.md. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release</id>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <profile>
@@ -902,6 +978,7 @@
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <jcstress.all.skip>true</jcstress.all.skip>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
         <!-- Replaces Error Prone; javac rejects an empty argument. -->
         <errorprone.main>-Xlint:none</errorprone.main>
         <errorprone.test>-Xlint:none</errorprone.test>

@@ -14,6 +14,8 @@
 
   <properties>
     <java.module.name>io.holdfast.bench</java.module.name>
+    <!-- No Java API. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>

@@ -13,6 +13,8 @@
   <description>Small runnable programs, each run by a test.</description>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <java.module.name>io.holdfast.samples</java.module.name>
     <test.forks>2</test.forks>
   </properties>

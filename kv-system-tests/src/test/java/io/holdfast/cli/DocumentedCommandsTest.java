@@ -25,6 +25,7 @@ class DocumentedCommandsTest {
   private static final Set<String> OF_MAVEN =
       Set.of(
           "skipTests",
+          "altDeploymentRepository",
           "maven.test.skip",
           "maven.test.additionalClasspath",
           "surefire.failIfNoSpecifiedTests",
@@ -40,6 +41,7 @@ class DocumentedCommandsTest {
           "package",
           "verify",
           "install",
+          "deploy",
           "spotless:apply",
           "exec:java");
 

@@ -39,6 +39,9 @@ class LauncherIT {
     Files.createDirectories(home.resolve("kv-cli/src/main"));
     Files.createDirectories(home.resolve("tmp"));
     Files.copy(LAUNCHER, home.resolve("holdfast"));
+    String shared = "kv-cli/src/dist/libexec/launcher.bash";
+    Files.createDirectories(home.resolve(shared).getParent());
+    Files.copy(LAUNCHER.resolveSibling(shared), home.resolve(shared));
     script(
         "jdk/bin/java",
         "echo \"$@\" >>"

@@ -68,6 +68,7 @@ class MetersPageTest {
             HoldfastNode.builder()
                 .data(directory.resolve("data"))
                 .listen(0)
+                .http(0)
                 .meters(registry)
                 .start();
         var threads = ThreadScheduler.create("meters");

@@ -38,6 +38,8 @@ final class DemoCluster implements DemoStore {
   private final ProcessWorkspace place;
   private final Map<String, Node> nodes = new TreeMap<>();
   private final String list;
+  private final boolean console;
+  private final List<String> consoles = new ArrayList<>();
 
   /** The restarted node, until it prints that it is listening. */
   private @Nullable Restarting restarting;
@@ -47,7 +49,9 @@ final class DemoCluster implements DemoStore {
   private record Node(Process process, String url) {}
 
   /** Starts the nodes and waits for a leader. */
-  DemoCluster(ProcessWorkspace place, int count) throws IOException, InterruptedException {
+  DemoCluster(ProcessWorkspace place, int count, boolean console)
+      throws IOException, InterruptedException {
+    this.console = console;
     this.place = place;
     List<Integer> ports = FreePorts.find(count);
     List<String> names = IntStream.rangeClosed(1, count).mapToObj(number -> "n" + number).toList();
@@ -63,7 +67,21 @@ final class DemoCluster implements DemoStore {
 
   private Node start(String name, String port, String... more) throws IOException {
     Process started = launch(name, port, more);
-    return new Node(started, CliProcess.url(output(started), log(name)));
+    BufferedReader output = output(started);
+    String url = CliProcess.url(output, log(name));
+    if (console) {
+      output
+          .lines()
+          .filter(line -> line.startsWith("console on "))
+          .findFirst()
+          .ifPresent(line -> consoles.add(name + " (pid " + started.pid() + "): " + line));
+    }
+    return new Node(started, url);
+  }
+
+  /** Describes each node with the address of its console. */
+  List<String> consoles() {
+    return consoles;
   }
 
   private Process launch(String name, String port, String... more) throws IOException {
@@ -79,6 +97,9 @@ final class DemoCluster implements DemoStore {
                 "--cluster",
                 list));
     arguments.addAll(List.of(more));
+    if (console) {
+      arguments.add("--http=0");
+    }
     return place.launch(CliProcess.server(log(name), arguments));
   }
 

@@ -70,6 +70,11 @@ public final class DemoCommand implements Callable<Integer> {
       description = "Demonstrate job failover. Cannot be used with --workers or --rounds.")
   private boolean scheduler;
 
+  @Option(
+      names = "--console",
+      description = "Run three nodes with a live workload to explore in the web console.")
+  private boolean console;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (workers < 2 || workers > 16 || rounds < 10 || rounds > 100_000) {
@@ -77,9 +82,10 @@ public final class DemoCommand implements Callable<Integer> {
           spec.commandLine(), "the demo takes 2 to 16 workers and 10 to 100000 rounds each");
     }
     var given = spec.commandLine().getParseResult();
-    if (config && given.matchedOptions().size() > 1) {
+    if ((config || console) && given.matchedOptions().size() > 1) {
       throw new picocli.CommandLine.ParameterException(
-          spec.commandLine(), "--config cannot be combined with other options");
+          spec.commandLine(),
+          (config ? "--config" : "--console") + " cannot be combined with other options");
     }
     if (scheduler && (given.hasMatchedOption("--workers") || given.hasMatchedOption("--rounds"))) {
       throw new picocli.CommandLine.ParameterException(
@@ -93,13 +99,22 @@ public final class DemoCommand implements Callable<Integer> {
     try (var place = ProcessWorkspace.in(temporary, "holdfast-demo")) {
       boolean passed = false;
       try {
-        passed = config ? runConfig(place) : run(place);
+        passed = console ? runConsole(place) : config ? runConfig(place) : run(place);
       } finally {
         if (!passed) {
           keep(place);
         }
       }
       return passed ? ExitCode.DONE : ExitCode.REFUSED;
+    }
+  }
+
+  private boolean runConsole(ProcessWorkspace place) throws IOException, InterruptedException {
+    LogLevel.set("error"); // The workload fails and deadlocks on purpose.
+    try (var view = DemoView.on(spec.commandLine().getOut())) {
+      view.line("starting 3 durable servers, data in " + place.directory());
+      ConsoleDemo.run(place, 3, view);
+      return true;
     }
   }
 
@@ -121,7 +136,7 @@ public final class DemoCommand implements Callable<Integer> {
           (nodes == 1 ? "starting a durable server" : "starting " + nodes + " durable servers")
               + ", data in "
               + place.directory());
-      DemoStore store = nodes == 1 ? new DemoServer(place) : new DemoCluster(place, nodes);
+      DemoStore store = nodes == 1 ? new DemoServer(place) : new DemoCluster(place, nodes, false);
       view.line(store.description());
       if (scheduler) {
         var result = new SchedulerRun(place, store.url(), MAX_DURATION, view).run();

@@ -1,0 +1,111 @@
+# Functions shared by bin/holdfast and the launcher of a source checkout. The caller sets:
+#   class_path     the jars
+#   cache, archive the directory and file of the class data sharing (CDS) archive
+#   jars_changed   a file whose modification time changes with the jars
+# shellcheck shell=bash disable=SC2154
+
+# If stdin is closed, the JVM would treat the first file it opens as stdin. Substitute a descriptor whose reads fail.
+{ true 3<&0; } 2>/dev/null || exec 0>/dev/null
+
+fail() {
+  echo "holdfast: $1" >&2
+  exit 7
+}
+
+find_java() {
+  if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
+    java="$JAVA_HOME/bin/java"
+  else
+    java="$(command -v java)" || fail "no java found: install Java 17 or newer, or set JAVA_HOME"
+  fi
+  java="$(readlink -f "$java")"
+  local release="${java%/bin/java}/release" line
+  java_major=17
+  if [ -r "$release" ]; then
+    while read -r line; do
+      if [[ "$line" =~ ^JAVA_VERSION=\"([0-9]+) ]]; then
+        java_major="${BASH_REMATCH[1]}"
+      fi
+    done <"$release"
+  fi
+  [ "$java_major" -ge 17 ] || fail "$java is Java $java_major: Java 17 or newer is needed"
+}
+
+# Creates a static CDS archive of the JDK's and Holdfast's classes. A dynamic archive cannot hold the old class file
+# version of the command-line parser. A failure only makes startup slower.
+archive_classes() {
+  (
+    if command -v flock >/dev/null; then
+      exec 8>"$cache/holdfast-archive.lock"
+      flock -n 8 || exit 0 # Another launcher is creating the archive.
+    fi
+    [ ! -e "$archive" ] || exit 0
+    scratch="$(mktemp -d)"
+    trap 'rm -rf "$scratch" "$archive.new"' EXIT
+    : >"$scratch/begun"
+    dump_archive "$scratch" || rm -f "$archive.new"
+    [ ! "$jars_changed" -nt "$scratch/begun" ] || exit 0 # The jars have changed meanwhile.
+    if [ -s "$archive.new" ]; then
+      mv "$archive.new" "$archive"
+    else
+      : >"$archive"
+    fi
+  )
+}
+
+# Creates the archive while the command runs. Interrupting the command does not stop it.
+archive_classes_in_background() {
+  # Double fork, so that the job does not become a child of the JVM that replaces this shell.
+  (archive_classes </dev/null >"$cache/holdfast-archive.log" 2>&1 9>&- &)
+}
+
+dump_archive() {
+  "$java" -XX:+UseSerialGC -Xlog:cds=off -XX:DumpLoadedClassList="$1/classes" \
+    -cp "$class_path" io.holdfast.cli.Holdfast warm-up "$1/node" &&
+    "$java" -XX:+UseG1GC -Xmx256m -Xshare:dump -XX:SharedClassListFile="$1/classes" \
+      -XX:SharedArchiveFile="$archive.new" -cp "$class_path"
+}
+
+# Prints the share of memory for a server's heap: half of a container or a small machine, otherwise a quarter.
+heap_percentage() {
+  local total_kib=0 limit=max file
+  [ ! -r /proc/meminfo ] || read -r _ total_kib _ </proc/meminfo
+  for file in /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes; do
+    [ ! -r "$file" ] || read -r limit <"$file"
+  done
+  if ((total_kib > 0 && total_kib <= 4 << 20)) || { [ "$limit" != max ] && ((limit / 1024 < total_kib)); }; then
+    echo 50
+  else
+    echo 25
+  fi
+}
+
+launch() {
+  local options=(-Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra
+  # Child processes receive these options as words, so the path must not contain spaces.
+  if [ -s "$archive" ] && [[ "$archive" != *[[:space:]]* ]]; then
+    options+=("-XX:SharedArchiveFile=$archive")
+  fi
+  if [ "$java_major" -ge 24 ]; then
+    options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+  fi
+  # G1 collects mostly concurrently. With a million keys, the serial collector's pauses exceed the election timeout.
+  server_options=("${options[@]}" -XX:+UseG1GC -Xms36m "-XX:MaxRAMPercentage=$(heap_percentage)")
+  case "${1:-}" in
+    server | recover) options=("${server_options[@]}") ;;
+    # A fixed heap, large enough that the clients are not the bottleneck.
+    bench) options+=(-XX:+UseG1GC -Xms1g -Xmx1g) ;;
+    # Most of these commands exit before compiling would pay off.
+    kv) options+=(-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=20 -XX:-UsePerfData) ;;
+    *) options+=(-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1) ;;
+  esac
+  for extra in ${HOLDFAST_JAVA_OPTS:-}; do
+    options+=("$extra")
+  done
+  export HOLDFAST_SERVER_JVM="${server_options[*]}"
+  export HOLDFAST_JVM="${options[*]}"
+  if [ -t 1 ]; then
+    export HOLDFAST_TERMINAL=1
+  fi
+  exec "$java" "${options[@]}" -cp "$class_path" io.holdfast.cli.Holdfast "$@"
+}

@@ -1,0 +1,57 @@
+package io.holdfast.console.internal;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.kv.watch.StateUsage;
+import io.holdfast.net.json.JsonBody;
+import io.holdfast.node.internal.HttpExtension;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The members, quota and traffic. Needs no leader, so it also works during an outage. */
+record ClusterView(HttpExtension.Node node, TrafficHistory traffic) {
+  CompletionStage<Bytes> render(Query query) {
+    query.requireMonitoring();
+    return node.cluster()
+        .map(cluster -> cluster.status().thenApply(this::json))
+        .orElseGet(() -> CompletableFuture.completedFuture(json(null)));
+  }
+
+  private Bytes json(@Nullable ClusterStatus status) {
+    StateUsage usage = node.store().view().usage();
+    return JsonBody.of(
+        body -> {
+          body.number("now", System.currentTimeMillis())
+              .text("self", node.name())
+              .number("used", usage.bytes())
+              .number("quota", usage.quota())
+              .text("refusal", node.store().writeRefusal().map(Throwable::getMessage).orElse(""));
+          body.objects(
+              "traffic",
+              traffic.samples(),
+              (out, sample) ->
+                  out.number("time", sample.epochMillis())
+                      .number("reads", sample.reads())
+                      .number("readMicros", sample.readMicros())
+                      .number("writes", sample.writes())
+                      .number("writeMicros", sample.writeMicros()));
+          if (status != null) {
+            long leaderApplied = status.leader().map(ClusterStatus.NodeStatus::applied).orElse(0L);
+            body.number("term", status.term())
+                .objects(
+                    "nodes",
+                    status.nodes(),
+                    (out, member) ->
+                        out.text("name", member.name())
+                            .text("role", member.role().name().toLowerCase(Locale.ROOT))
+                            .flag("up", member.answers())
+                            .number("lag", Math.max(0, leaderApplied - member.applied()))
+                            .text("address", member.address())
+                            .text("clients", member.clients())
+                            .text("release", member.release()));
+          }
+        });
+  }
+}

@@ -1,0 +1,81 @@
+package io.holdfast.console.internal;
+
+import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.watch.BucketView;
+import io.holdfast.kv.watch.Cursor;
+import io.holdfast.kv.watch.StoreView;
+import io.holdfast.locks.internal.protocol.LockRecord;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
+
+/**
+ * Counts the leases, holds and waiters of all clients when the meters are read. It scans the local
+ * replica without involving the apply thread, and only buckets that can store locks.
+ */
+final class LockGauges {
+  private static final int BATCH = 1024;
+
+  private final StoreView store;
+  private final MeterRegistry registry;
+  private final List<Gauge> gauges;
+
+  LockGauges(StoreView store, MeterRegistry registry) {
+    this.store = store;
+    this.registry = registry;
+    this.gauges =
+        List.of(
+            gauge("leases", "Live leases of lock clients", "lease.*"),
+            gauge(
+                "locks.held",
+                "Held locks, permits and leaderships",
+                "lock.*",
+                "rw.*.held.>",
+                "semaphore.*.held.*"),
+            gauge(
+                "locks.waiting",
+                "Queued waiters and candidates",
+                "queue.*.*.*",
+                "rw.*.queue.>",
+                "semaphore.*.queue.*"));
+  }
+
+  private Gauge gauge(String name, String description, String... filters) {
+    // A lock bucket has a history of one, so its history is its current state.
+    var options = WatchOptions.matching(filters).from(WatchOptions.Start.HISTORY);
+    return Gauge.builder("holdfast.store." + name, () -> count(options))
+        .description(description)
+        .register(registry);
+  }
+
+  private long count(WatchOptions options) {
+    long total = 0;
+    for (String name : store.bucketNames()) {
+      BucketView bucket = store.bucket(name);
+      if (bucket != null && bucket.config().history() == 1 && bucket.config().flags().perKeyTtl()) {
+        total += count(bucket, options);
+      }
+    }
+    return total;
+  }
+
+  private static long count(BucketView bucket, WatchOptions options) {
+    long total = 0;
+    try (Cursor cursor = bucket.open(options, () -> {})) {
+      while (cursor.read(BATCH, Long.MAX_VALUE) instanceof Cursor.Batch.Entries batch) {
+        total +=
+            batch.entries().stream()
+                .filter(entry -> !entry.isMarker() && !LockRecord.label(entry).isEmpty())
+                .count();
+        if (batch.entries().isEmpty() || batch.position() >= cursor.initialRevision()) {
+          break;
+        }
+      }
+    }
+    return total;
+  }
+
+  void close() {
+    gauges.forEach(registry::remove);
+  }
+}

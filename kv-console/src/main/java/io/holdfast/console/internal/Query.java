@@ -1,0 +1,107 @@
+package io.holdfast.console.internal;
+
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.Listing;
+import io.holdfast.kv.Names;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.store.LocalStore;
+import io.holdfast.net.access.Identity;
+import io.holdfast.net.access.internal.AuditLog;
+import io.holdfast.net.access.internal.ExtensionAuthorizer;
+import io.holdfast.net.http.internal.PageRequest;
+import io.holdfast.net.json.JsonBody;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * One request of a user. Views reach the store only through it, so each read needs the same
+ * permissions as over the wire extension.
+ */
+final class Query {
+  private static final int PAGE_SIZE = 50;
+
+  private final LocalStore store;
+  private final Identity user;
+  private final PageRequest request;
+  private final String search;
+
+  Query(LocalStore store, Identity user, PageRequest request) {
+    this.store = store;
+    this.user = user;
+    this.request = request;
+    this.search = request.parameter("q").toLowerCase(Locale.ROOT);
+  }
+
+  String parameter(String name) {
+    return request.parameter(name);
+  }
+
+  /** Returns whether {@code text} contains the search term, ignoring case. */
+  boolean matches(String text) {
+    return search.isEmpty() || text.toLowerCase(Locale.ROOT).contains(search);
+  }
+
+  /** Writes the requested page of {@code all}. An offset past the end selects the last page. */
+  <T> void page(JsonBody body, List<T> all, BiConsumer<JsonBody, T> row) {
+    String requested = parameter("offset");
+    int lastPage = Math.max(0, all.size() - 1) / PAGE_SIZE * PAGE_SIZE;
+    int offset =
+        requested.matches("[0-9]{1,9}") ? Math.min(Integer.parseInt(requested), lastPage) : 0;
+    body.number("now", System.currentTimeMillis())
+        .number("total", all.size())
+        .number("offset", offset)
+        .number("pageSize", PAGE_SIZE)
+        .objects("rows", all.subList(offset, Math.min(all.size(), offset + PAGE_SIZE)), row);
+  }
+
+  /** Returns the names of the buckets that the user may list. */
+  List<String> buckets() throws InterruptedException {
+    return store.buckets().stream()
+        .map(status -> status.config().name())
+        .filter(name -> permits(name, "LIST." + name, ExtensionAuthorizer::checkStatus))
+        .toList();
+  }
+
+  Listing<Entry> entries(List<String> filters) throws InterruptedException {
+    return readable(filters).entries(filters.toArray(String[]::new));
+  }
+
+  List<Entry> history(String key) throws InterruptedException {
+    return readable(List.of(Names.checkKey(key))).history(key).items();
+  }
+
+  private Bucket readable(List<String> filters) throws InterruptedException {
+    String bucket = Names.checkBucket(parameter("bucket"));
+    require(
+        permits(bucket, "LIST." + bucket, rules -> rules.checkList(filters)),
+        "read these keys: it needs the read right on bucket '" + bucket + "'");
+    return store.bucket(bucket);
+  }
+
+  void requireMonitoring() {
+    require(
+        permits("", "CLUSTER.STATUS", ExtensionAuthorizer::checkClusterStatus),
+        "read the cluster status: it needs 'monitor: true'");
+  }
+
+  private boolean permits(String bucket, String operation, Consumer<ExtensionAuthorizer> check) {
+    String subject = "$HOLDFAST.API." + operation;
+    try {
+      check.accept(new ExtensionAuthorizer(user.permissions(), subject, bucket));
+      return user.permissions().mayPublish(subject);
+    } catch (UnauthorisedException denied) {
+      return false;
+    }
+  }
+
+  private void require(boolean permitted, String action) {
+    if (!permitted) {
+      String message = user + " may not " + action;
+      AuditLog.denied(request.toString(), message);
+      throw new UnauthorisedException(message);
+    }
+  }
+}

@@ -1,0 +1,126 @@
+// Routing, sign-in and polling. The URL fragment holds the state, so every page can be linked.
+import {cluster} from './cluster.js';
+import {h, href, notice, patch} from './dom.js';
+import {jobs} from './jobs.js';
+import {keys} from './keys.js';
+import {elections, locks} from './locks.js';
+
+const VIEWS = new Map(Object.entries({cluster, locks, elections, jobs, keys}));
+const POLL_MILLIS = 1500;
+const SLOW_MILLIS = 2000;
+const TIMEOUT_MILLIS = 8000;
+const SEARCH_DELAY_MILLIS = 200;
+
+const byId = id => document.getElementById(id);
+let authorization = ''; // Kept in memory only, so the password never reaches browser storage.
+let route;
+let timer;
+let searchTimer;
+let pending = new AbortController();
+
+async function request(name, parameters, signal) {
+  const response = await fetch(`/ui/api/${name}?${new URLSearchParams(parameters)}`,
+    {signal, headers: authorization ? {authorization} : {}});
+  if (!response.ok) throw Object.assign(new Error(await response.text()), {status: response.status});
+  return response.json();
+}
+
+function freshness(tone, text) {
+  byId('freshness').className = `badge ${tone}`;
+  byId('freshness').textContent = text;
+  byId('content').classList.toggle('stale', tone === 'warn');
+}
+
+const show = content => patch(byId('content'), [h('div', {}, content)]);
+
+async function render(signal) {
+  const load = name => request(name, route, signal);
+  if (route.view !== 'cluster') {
+    const {names} = await load('buckets');
+    route.bucket ||= route.view === 'keys' ? names.find(name => !VIEWS.has(name)) ?? names[0] : route.view;
+    if (!route.bucket) return notice('', 'There is no bucket that you can read. Create one with “holdfast kv add”.');
+    patch(byId('bucket'), [...new Set([...names, route.bucket])].map(name => h('option', {}, name)));
+    byId('bucket').value = route.bucket;
+    byId('filters').hidden = false;
+  }
+  return VIEWS.get(route.view)(route, load);
+}
+
+/** Replaces the data with the reason, so that old data is never mistaken for current. */
+function showError(error) {
+  if (error.status === 401) {
+    show(authorization && notice('bad', 'Wrong user name or password.'));
+    authorization = '';
+    byId('sign-in').hidden = false;
+    byId('filters').hidden = byId('sign-out').hidden = true;
+    freshness('', 'Signed out');
+  } else if (error.status === 404) {
+    show(notice('', `Bucket “${route.bucket}” does not exist. Clients create it on first use; you can also select another.`));
+    freshness('good', 'Live');
+  } else {
+    show(notice('bad', error.status ? error.message : 'The connection to this node is lost. Retrying.'));
+    freshness('bad', error.status ? 'No data' : 'Disconnected');
+  }
+}
+
+async function poll() {
+  clearTimeout(timer);
+  pending.abort();
+  const {signal} = pending = new AbortController();
+  const started = performance.now();
+  const slow = setTimeout(() => signal.aborted || freshness('warn', 'Waiting for the server'), SLOW_MILLIS);
+  try {
+    const content = await render(AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MILLIS)]));
+    if (signal.aborted) return;
+    show(content);
+    freshness('good', `Live · ${new Date().toLocaleTimeString()}`);
+  } catch (error) {
+    if (signal.aborted) return;
+    showError(error);
+    if ([400, 401, 403].includes(error.status)) return; // Retrying would only fill the audit log.
+  } finally {
+    clearTimeout(slow);
+  }
+  // Poll less often when a view is expensive for the server.
+  const delay = Math.min(TIMEOUT_MILLIS, Math.max(POLL_MILLIS, 4 * (performance.now() - started)));
+  if (!document.hidden) timer = setTimeout(poll, delay);
+}
+
+function navigate() {
+  clearTimeout(searchTimer);
+  route = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  if (!VIEWS.has(route.view)) route.view = 'cluster';
+  for (const tab of document.querySelectorAll('nav a')) {
+    tab.setAttribute('aria-current', tab.hash === href({view: route.view}) ? 'page' : 'false');
+  }
+  byId('filters').hidden ||= route.view === 'cluster';
+  byId('sign-in').hidden = true;
+  byId('sign-out').hidden = !authorization;
+  Object.assign(byId('search'), {
+    value: route.q ?? '',
+    hidden: route.view === 'keys' && 'name' in route,
+    placeholder: route.name ? 'Search owners and hosts' : `Search ${route.view}`,
+  });
+  freshness('warn', 'Loading');
+  poll();
+}
+
+byId('bucket').onchange = event => location.assign(href({view: route.view, bucket: event.target.value}));
+byId('search').oninput = event => {
+  clearTimeout(searchTimer);
+  searchTimer = setTimeout(() => {
+    history.replaceState(null, '', href({...route, q: event.target.value, offset: 0}));
+    navigate();
+  }, SEARCH_DELAY_MILLIS);
+};
+byId('sign-in').onsubmit = event => {
+  event.preventDefault();
+  const {user, password} = event.target.elements;
+  authorization = 'Basic ' + btoa(String.fromCharCode(...new TextEncoder().encode(`${user.value}:${password.value}`)));
+  password.value = '';
+  navigate();
+};
+byId('sign-out').onclick = () => location.reload();
+document.onvisibilitychange = () => document.hidden || navigate();
+window.onhashchange = navigate;
+navigate();

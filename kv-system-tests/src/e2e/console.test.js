@@ -1,0 +1,107 @@
+// The console's flows against `holdfast demo --console`. Set SCREENSHOTS to a directory to save each page.
+import assert from 'node:assert/strict';
+import {get} from 'node:http';
+import {before, test} from 'node:test';
+import {holdfast, open} from './support.js';
+
+const MARKUP = '<img/src=x/onerror=alert(1)>';
+let nodes;
+let client;
+let page;
+
+before(async () => {
+  const demo = holdfast(['demo', '--console']);
+  await demo.prints(/Open a console/);
+  nodes = [...demo.output.matchAll(/pid (\d+)\): console on (\S+)/g)].map(([, pid, url]) => ({pid: +pid, url}));
+  client = (...args) => holdfast(args, {HOLDFAST_URL: demo.output.match(/nats:[^,\s]+/)[0]});
+  page = await open(nodes[0].url);
+});
+
+async function checkLayout(name) {
+  for (const [colorScheme, width] of [['light', 380], ['dark', 1180], ['light', 1180]]) {
+    await page.emulateMedia({colorScheme});
+    await page.setViewportSize({width, height: 660});
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, `${name} overflows`);
+    if (process.env.SCREENSHOTS) await page.screenshot({path: `${process.env.SCREENSHOTS}/${name}-${colorScheme}-${width}.png`});
+  }
+}
+
+test('draws a deadlock', async () => {
+  await page.follow('Locks');
+  await page.shows('Deadlock');
+  assert.deepEqual(await page.locator('.deadlock a').allTextContents(), ['ledger', 'stock']);
+  await checkLayout('locks');
+});
+
+test('follows a lock from the command line, and shows its name as text', async () => {
+  const command = ['lock', MARKUP, '--', 'sh', '-c', 'echo token $HOLDFAST_FENCING_TOKEN; exec sleep 600'];
+  const holder = client(...command);
+  const [, token] = await holder.prints(/token (\S+)\n/);
+  const waiter = client(...command);
+  await page.follow(MARKUP);
+  await page.shows(token);
+  await page.shows(`pid-${waiter.pid}`);
+  assert.equal(await page.locator('#content img').count(), 0);
+  assert.match(await client('lock', 'ls', '--bucket=locks').exits(0), new RegExp(`pid-${waiter.pid} on \\S+ has waited for`));
+  await Promise.all([holder.stop('SIGTERM'), waiter.stop('SIGTERM')]);
+  await page.shows('There is no holder');
+});
+
+test('shows leaders and job runs', async () => {
+  await page.follow('Elections');
+  await page.shows(/orders-\d:8080/);
+  await checkLayout('elections');
+  await page.follow('Jobs');
+  await page.shows('send-reminders');
+  await page.shows('succeeded');
+  await checkLayout('jobs');
+});
+
+test('browses, searches and compares keys', async () => {
+  await page.follow('Keys');
+  await page.shows('masked secret');
+  const put = (key, value) => {
+    const command = client('kv', 'put', 'settings', key, '-');
+    command.stdin.end(value);
+    return command.exits(0);
+  };
+  await Promise.all([put('logo', Buffer.from([0, 1, 255])), put('terms', 'x'.repeat(1000000)), put('mail.host', MARKUP)]);
+  await page.shows('binary, 3 B');
+  await page.shows('truncated, 976.6 KiB');
+  await checkLayout('keys');
+  await page.getByRole('searchbox').fill('HOST');
+  await page.shows('1–1 of 1');
+  await page.follow('mail.host');
+  assert.equal(await page.locator('del').textContent(), '- mail.example.com');
+  assert.equal(await page.locator('ins').textContent(), `+ ${MARKUP}`);
+  await checkLayout('history');
+});
+
+test('rejects a foreign Host header and sets a content security policy', async () => {
+  const response = await new Promise(resolve => get(`${nodes[0].url}/api/buckets`, {headers: {host: 'other.example'}}, resolve));
+  response.resume();
+  assert.equal(response.statusCode, 403);
+  assert.match(response.headers['content-security-policy'], /default-src 'self'/);
+});
+
+test('reports each stage of an outage instead of old data', async () => {
+  await page.follow('Cluster');
+  await page.shows('Healthy');
+  assert.match(await page.locator('path.write').first().getAttribute('d'), /^M[\d. ]+/);
+  await checkLayout('cluster');
+  process.kill(nodes[2].pid, 'SIGKILL');
+  await page.shows('Degraded: n3 is unreachable');
+
+  await page.follow('Keys');
+  await page.shows('mail.host');
+  process.kill(nodes[1].pid, 'SIGKILL');
+  await page.shows('cannot read current data');
+  assert.equal(await page.locator('table').count(), 0);
+  await page.follow('Cluster');
+  await page.shows('No leader.');
+
+  process.kill(nodes[0].pid, 'SIGKILL');
+  await page.shows('connection to this node is lost');
+  assert.equal(await page.locator('table').count(), 0);
+  assert.deepEqual(page.problems, []);
+});

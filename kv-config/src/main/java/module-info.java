@@ -1,0 +1,11 @@
+/** Dynamic configuration. */
+module io.holdfast.config {
+  requires transitive io.holdfast.kv;
+  requires com.github.benmanes.caffeine;
+  requires static micrometer.core;
+  requires org.slf4j;
+
+  exports io.holdfast.config;
+  exports io.holdfast.config.internal.binding to
+      io.holdfast.console;
+}

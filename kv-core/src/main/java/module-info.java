@@ -1,0 +1,28 @@
+/** The key/value API and its state machine. */
+module io.holdfast.kv {
+  requires transitive org.jspecify;
+  requires static micrometer.core;
+  requires org.slf4j;
+
+  exports io.holdfast.kv;
+  exports io.holdfast.kv.cluster;
+  exports io.holdfast.kv.command;
+  exports io.holdfast.kv.internal to
+      io.holdfast.bench,
+      io.holdfast.cli,
+      io.holdfast.console,
+      io.holdfast.election,
+      io.holdfast.junit,
+      io.holdfast.locks,
+      io.holdfast.net,
+      io.holdfast.node,
+      io.holdfast.raft,
+      io.holdfast.schedule;
+  exports io.holdfast.kv.log;
+  exports io.holdfast.kv.state;
+  exports io.holdfast.kv.store;
+  exports io.holdfast.kv.subject;
+  exports io.holdfast.kv.time;
+  exports io.holdfast.kv.tls;
+  exports io.holdfast.kv.watch;
+}

@@ -1,0 +1,18 @@
+/** Distributed locks and fencing helpers. */
+module io.holdfast.locks {
+  requires transitive io.holdfast.kv;
+  requires transitive java.sql;
+  requires static jakarta.servlet;
+  requires static micrometer.core;
+  requires org.slf4j;
+
+  exports io.holdfast.locks;
+  exports io.holdfast.locks.fencing;
+  exports io.holdfast.locks.fencing.servlet;
+  exports io.holdfast.locks.internal.mutex to
+      io.holdfast.cli,
+      io.holdfast.console;
+  exports io.holdfast.locks.internal.protocol to
+      io.holdfast.cli,
+      io.holdfast.console;
+}

@@ -1,0 +1,11 @@
+/** Scheduled jobs. */
+module io.holdfast.schedule {
+  requires transitive io.holdfast.election;
+  requires com.cronutils;
+  requires static micrometer.core;
+  requires org.slf4j;
+
+  exports io.holdfast.schedule;
+  exports io.holdfast.schedule.internal.model to
+      io.holdfast.console;
+}

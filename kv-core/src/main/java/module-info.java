@@ -18,6 +18,10 @@ module io.holdfast.kv {
       io.holdfast.node,
       io.holdfast.raft,
       io.holdfast.schedule;
+  exports io.holdfast.kv.internal.backup to
+      io.holdfast.net,
+      io.holdfast.node,
+      io.holdfast.raft;
   exports io.holdfast.kv.log;
   exports io.holdfast.kv.state;
   exports io.holdfast.kv.store;

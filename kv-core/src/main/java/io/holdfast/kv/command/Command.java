@@ -147,4 +147,22 @@ public sealed interface Command {
    * @param list the new {@link io.holdfast.kv.log.MemberList#text}
    */
   record SetMembers(long expected, String list) implements Command {}
+
+  /**
+   * Sets the default quota, and ends {@link io.holdfast.kv.watch.QuotaSource#LEGACY} accounting.
+   * The first release cannot read this command, so submit it only when all nodes have been
+   * upgraded.
+   *
+   * @param bytes the quota that applies unless one was set explicitly
+   * @param reset whether to discard an explicit quota
+   */
+  record DefaultQuota(long bytes, boolean reset) implements Command {
+    /** Checks the range. */
+    public DefaultQuota {
+      if (bytes < 0) {
+        throw new InvalidArgumentException(
+            "invalid default quota of " + bytes + " bytes: expected 0 or more");
+      }
+    }
+  }
 }

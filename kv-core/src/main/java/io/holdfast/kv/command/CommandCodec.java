@@ -107,6 +107,10 @@ public final class CommandCodec {
       out.u8(11);
       out.varint(set.expected());
       out.string(set.list());
+    } else if (command instanceof Command.DefaultQuota set) {
+      out.u8(12);
+      out.fixed64(set.bytes());
+      out.bool(set.reset());
     } else {
       throw new IllegalArgumentException("cannot encode unknown command: " + command);
     }
@@ -139,7 +143,8 @@ public final class CommandCodec {
               in.varint(),
               in.list(() -> OperationCodec.read(in)));
       case 11 -> new Command.SetMembers(in.varint(), in.string());
-      default -> throw in.unknown("command tag", 1, tag, "1 to 11");
+      case 12 -> new Command.DefaultQuota(in.fixed64(), in.bool());
+      default -> throw in.unknown("command tag", 1, tag, "1 to 12");
     };
   }
 

@@ -27,7 +27,8 @@ public final class OutcomeCodec {
               Code.TOO_LATE,
               Code.REQUEST_ID_REUSED,
               Code.QUOTA_EXCEEDED,
-              Code.MEMBERS_CHANGED));
+              Code.MEMBERS_CHANGED,
+              Code.RESTORING));
 
   private OutcomeCodec() {}
 

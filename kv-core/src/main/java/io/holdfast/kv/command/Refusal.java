@@ -43,11 +43,20 @@ public record Refusal(Code code, String subject, int conditionIndex, long expect
     /** The write would exceed the state quota. */
     QUOTA_EXCEEDED,
     /** The member list is not at the expected version. */
-    MEMBERS_CHANGED
+    MEMBERS_CHANGED,
+    /** The store was restored, and accepts owned keys only after {@code expected} milliseconds. */
+    RESTORING
   }
 
   /** Creates a rejection without a condition index, revision or size. */
   public static Refusal of(Code code, String subject) {
     return new Refusal(code, subject, -1, 0, 0);
+  }
+
+  /** Returns the error message for {@link Code#RESTORING}. */
+  public String restoringMessage() {
+    return ("cannot write the owned key '%s': the store was restored and waits another %d ms "
+            + "for earlier lock holders to stop")
+        .formatted(subject, expected);
   }
 }

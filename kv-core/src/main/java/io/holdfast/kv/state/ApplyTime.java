@@ -5,5 +5,6 @@ package io.holdfast.kv.state;
  *
  * @param wallNanos the wall-clock time in epoch nanoseconds
  * @param leaseNanos the lease time in nanoseconds
+ * @param grantsFrom see {@link SnapshotHeader#grantsFrom}
  */
-record ApplyTime(long wallNanos, long leaseNanos) {}
+record ApplyTime(long wallNanos, long leaseNanos, long grantsFrom) {}

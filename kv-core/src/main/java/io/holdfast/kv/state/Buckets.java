@@ -2,6 +2,7 @@ package io.holdfast.kv.state;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketId;
+import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
 import io.holdfast.kv.command.WallTime;
@@ -44,8 +45,10 @@ final class Buckets {
           ? new Outcome.BucketReady(existing.id.incarnation(), false)
           : refused(Refusal.Code.BUCKET_EXISTS, config.name());
     }
-    Refusal refusal = quota.refusal(config.name(), StateUsage.ofConfig(config));
-    if (refusal != null) {
+    long growth = StateUsage.ofConfig(config);
+    Refusal refusal = quota.refusal(config.name(), growth);
+    boolean suitsLocks = config.history() == 1 && !config.limitMarkerTtl().isZero();
+    if (refusal != null && !(suitsLocks && quota.fitsReserve(0, growth))) {
       return new Outcome.Refused(refusal);
     }
     var created = new WallTime(now.wallNanos());
@@ -87,7 +90,14 @@ final class Buckets {
 
   /** Publishes the current quota usage to readers. */
   void showUsage() {
-    tables.usage(quota.used(), quota.limit());
+    tables.usage(quota.used(), quota.limit(), quota.source());
+  }
+
+  Outcome defaultQuota(Command.DefaultQuota command) {
+    quota.useDefault(command.bytes(), command.reset());
+    all().forEach(BucketState::count);
+    quota.placeReserve();
+    return new Outcome.QuotaSet(quota.limit());
   }
 
   List<CapturedBucket> capture() {
@@ -103,8 +113,8 @@ final class Buckets {
    * others are closed.
    */
   void restore(CapturedState captured) {
-    incarnations = captured.incarnations();
-    quota.limit(captured.quota());
+    incarnations = captured.header().incarnations();
+    quota.restore(captured.header().quota());
     var before = new TreeMap<>(byName);
     byName.clear();
     before.values().forEach(old -> old.share.end());

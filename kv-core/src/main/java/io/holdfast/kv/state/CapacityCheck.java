@@ -31,7 +31,7 @@ final class CapacityCheck {
   /** The header bytes of a marker that are exempt; any excess counts like a value. */
   static final int MARKER_HEADERS = 256;
 
-  private static final Freed NOTHING = new Freed(0, 0);
+  private static final Freed NOTHING = new Freed(0, 0, 0);
 
   private final BucketState bucket;
   private final Quota quota;
@@ -42,7 +42,7 @@ final class CapacityCheck {
   }
 
   /** The entries and bytes that an operation frees. */
-  private record Freed(long entries, long bytes) {}
+  private record Freed(long entries, long bytes, long surcharge) {}
 
   /** Returns a rejection if the write does not fit, otherwise null. */
   @Nullable Refusal refusal(List<Operation> operations, MessageId id) {
@@ -91,7 +91,18 @@ final class CapacityCheck {
         grows = operation.key();
       }
     }
-    return grows == null ? null : quota.refusal(grows, growth);
+    Refusal refusal = grows == null ? null : quota.refusal(grows, growth);
+    boolean reserved =
+        refusal != null
+            && operations.stream().allMatch(CapacityCheck::isTemporary)
+            && quota.fitsReserve(bucket.share.bytes(), growth);
+    return reserved ? null : refusal;
+  }
+
+  /** Returns whether the entry will disappear by itself, as leases, locks and tickets do. */
+  private static boolean isTemporary(Operation operation) {
+    return operation.ttl().isFinite()
+        || (operation instanceof Operation.Put put && put.owner() != null);
   }
 
   /** Exempts short-lived message IDs so that deletes and renewals can carry them. */
@@ -106,6 +117,9 @@ final class CapacityCheck {
   private long growth(Operation operation, boolean first, Freed freed) {
     long less = StateUsage.ofEntries(freed.entries(), freed.bytes());
     long net = StateUsage.ofEntries(1, size(operation)) - less;
+    if (!quota.isLegacy()) {
+      net += surcharge(operation) - freed.surcharge();
+    }
     if (operation instanceof Operation.Put put) {
       return first && isRenewal(put) ? Math.min(0, net) : net;
     }
@@ -139,6 +153,12 @@ final class CapacityCheck {
         && (size(put) <= before.size() || RenewalCheck.differsOnlyInNumbers(before, put));
   }
 
+  private static long surcharge(Operation operation) {
+    return operation instanceof Operation.Put put
+        ? StateUsage.surcharge(put.value().length(), put.owner() != null)
+        : 0;
+  }
+
   private static long size(Operation operation) {
     long value = operation instanceof Operation.Put put ? put.value().length() : 0;
     return Names.utf8Length(operation.key()) + operation.headers().block().length() + value;
@@ -169,7 +189,7 @@ final class CapacityCheck {
     Freed freed(Operation operation, boolean first) {
       if (endsAll && !begun) {
         begun = true;
-        return new Freed(bucket.table.entries(), bucket.table.bytes());
+        return new Freed(bucket.table.entries(), bucket.table.bytes(), bucket.table.surcharge());
       }
       KeyTrace trace = first ? bucket.table.trace(operation.key()) : null;
       if (trace == null) {
@@ -180,13 +200,15 @@ final class CapacityCheck {
               || (operation instanceof Operation.Put put && put.rollup() == Rollup.KEY);
       if (alone) {
         long all = 0;
+        long surcharge = 0;
         for (StoredEntry kept : trace.all()) {
           all += kept.size();
+          surcharge += StateUsage.surcharge(kept);
         }
-        return new Freed(trace.count(), all);
+        return new Freed(trace.count(), all, surcharge);
       }
       return trace.count() >= bucket.config().history()
-          ? new Freed(1, trace.oldest().size())
+          ? new Freed(1, trace.oldest().size(), StateUsage.surcharge(trace.oldest()))
           : NOTHING;
     }
   }

@@ -1,8 +1,6 @@
 package io.holdfast.kv.state;
 
 import io.holdfast.kv.log.AppliedState;
-import io.holdfast.kv.log.MemberList;
-import io.holdfast.kv.watch.StateUsage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -16,56 +14,21 @@ import java.util.List;
  * entries are applied.
  */
 public final class CapturedState implements AppliedState.Captured {
-  private final long appliedIndex;
-  private final long wallNanos;
-  private final long leaseNanos;
-  private final long incarnations;
-  private final long quota;
-  private final MemberList members;
+  private final SnapshotHeader header;
   private final List<CapturedBucket> buckets;
 
-  CapturedState(
-      long appliedIndex,
-      long wallNanos,
-      long leaseNanos,
-      long incarnations,
-      long quota,
-      MemberList members,
-      List<CapturedBucket> buckets) {
-    this.appliedIndex = appliedIndex;
-    this.wallNanos = wallNanos;
-    this.leaseNanos = leaseNanos;
-    this.incarnations = incarnations;
-    this.quota = quota;
-    this.members = members;
+  CapturedState(SnapshotHeader header, List<CapturedBucket> buckets) {
+    this.header = header;
     this.buckets = List.copyOf(buckets);
   }
 
   @Override
   public long appliedIndex() {
-    return appliedIndex;
+    return header.appliedIndex();
   }
 
-  long wallNanos() {
-    return wallNanos;
-  }
-
-  long leaseNanos() {
-    return leaseNanos;
-  }
-
-  /** Returns the highest incarnation assigned so far. */
-  long incarnations() {
-    return incarnations;
-  }
-
-  /** Returns the quota in bytes, or {@link StateUsage#NO_QUOTA}. */
-  long quota() {
-    return quota;
-  }
-
-  MemberList members() {
-    return members;
+  SnapshotHeader header() {
+    return header;
   }
 
   /** Returns the buckets in name order. */
@@ -75,7 +38,7 @@ public final class CapturedState implements AppliedState.Captured {
 
   @Override
   public int form() {
-    return SnapshotWriter.VERSION;
+    return header.needsVersion5() ? SnapshotWriter.VERSION : SnapshotWriter.WITH_MEMBERS;
   }
 
   @Override

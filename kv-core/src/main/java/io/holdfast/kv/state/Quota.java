@@ -3,6 +3,7 @@ package io.holdfast.kv.state;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.command.Refusal;
 import io.holdfast.kv.watch.EntryTable;
+import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.kv.watch.StateUsage;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +12,40 @@ import org.jspecify.annotations.Nullable;
  * the same writes. Confined to the apply thread.
  */
 final class Quota {
+  private static final int RESERVE_DIVISOR = 16;
+  private static final long MIN_RESERVE = 64 << 10;
+
   private long limit = StateUsage.NO_QUOTA;
+  private QuotaSource source = QuotaSource.LEGACY;
+  private long reserveFrom;
   private long used;
+
+  /**
+   * The part of the quota that snapshots store.
+   *
+   * @param reserveFrom the usage at which the reserve starts: the limit, or more if the state
+   *     already exceeded it when it was set
+   */
+  record Setting(long limit, QuotaSource source, long reserveFrom) {}
+
+  Setting setting() {
+    return new Setting(limit, source, reserveFrom);
+  }
+
+  void restore(Setting setting) {
+    limit = setting.limit();
+    source = setting.source();
+    reserveFrom = setting.reserveFrom();
+  }
+
+  QuotaSource source() {
+    return source;
+  }
+
+  /** Returns whether writes must be decided exactly as the first release decides them. */
+  boolean isLegacy() {
+    return source == QuotaSource.LEGACY;
+  }
 
   long limit() {
     return limit;
@@ -30,6 +63,36 @@ final class Quota {
   /** Sets the limit in bytes, or {@link StateUsage#NO_QUOTA}. */
   void limit(long bytes) {
     limit = bytes;
+    if (!isLegacy()) {
+      source = QuotaSource.EXPLICIT;
+      placeReserve();
+    }
+  }
+
+  /** Applies a default. The caller must then recount all buckets and call {@link #placeReserve}. */
+  void useDefault(long bytes, boolean reset) {
+    boolean explicit = isLegacy() ? isSet() : source == QuotaSource.EXPLICIT;
+    if (explicit && !reset) {
+      source = QuotaSource.EXPLICIT;
+    } else {
+      source = QuotaSource.DEFAULT;
+      limit = bytes;
+    }
+  }
+
+  void placeReserve() {
+    reserveFrom = Math.max(limit, used);
+  }
+
+  /**
+   * Returns whether the reserve for locks covers {@code growth}. It is closed to buckets larger
+   * than half of it, so that the bucket that filled the store cannot exhaust it.
+   */
+  boolean fitsReserve(long bucketBytes, long growth) {
+    long reserve = Math.max(MIN_RESERVE, limit / RESERVE_DIVISOR);
+    return !isLegacy()
+        && bucketBytes + growth <= reserve / 2
+        && used + growth - reserveFrom <= reserve;
   }
 
   /** Returns a rejection if {@code growth} bytes would exceed the quota, otherwise null. */
@@ -59,7 +122,15 @@ final class Quota {
 
     /** Recomputes the bucket's usage in constant time. */
     void count(EntryTable table, DeduplicationTable ids) {
-      count(config + StateUsage.ofEntries(table.entries(), table.bytes()) + ids.bytes());
+      count(
+          config
+              + StateUsage.ofEntries(table.entries(), table.bytes())
+              + (isLegacy() ? 0 : table.surcharge())
+              + ids.bytes());
+    }
+
+    long bytes() {
+      return counted;
     }
 
     /** Releases the usage of a deleted bucket. */

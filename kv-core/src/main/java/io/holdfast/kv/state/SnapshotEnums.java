@@ -3,6 +3,7 @@ package io.holdfast.kv.state;
 import io.holdfast.kv.EntryKind;
 import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.command.ByteTable;
+import io.holdfast.kv.watch.QuotaSource;
 import java.util.List;
 
 /** The encoding of enums in snapshots. */
@@ -14,6 +15,9 @@ final class SnapshotEnums {
       new ByteTable<>(
           "marker reason",
           List.of(MarkerReason.CLIENT, MarkerReason.EXPIRED, MarkerReason.LEASE_ENDED));
+
+  static final ByteTable<QuotaSource> QUOTA_SOURCES =
+      new ByteTable<>("quota source", List.of(QuotaSource.values()));
 
   private SnapshotEnums() {}
 }

@@ -14,10 +14,12 @@ import io.holdfast.kv.command.LeaseRefCodec;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.OutcomeCodec;
 import io.holdfast.kv.log.MemberList;
+import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.kv.watch.SourcePosition;
 import io.holdfast.kv.watch.StateUsage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,31 +36,63 @@ final class SnapshotReader {
 
   private final InputStream source;
   private @Nullable StoredEntry like;
+  private long version;
+  private long appliedIndex;
+  private int buckets;
+  private long previousRevision;
   private BinaryReader in = new BinaryReader(WHAT, ByteBuffer.allocate(0));
 
   SnapshotReader(InputStream source) {
     this.source = source;
   }
 
-  CapturedState read() throws IOException {
-    try {
-      return readState();
-    } catch (InvalidArgumentException e) {
-      throw in.nonsense(e);
-    }
+  /**
+   * Receives a bucket and must iterate its entries, message IDs and clients once, in that order.
+   */
+  @FunctionalInterface
+  interface BucketVisitor {
+    void visit(CapturedBucket bucket) throws IOException;
   }
 
-  private CapturedState readState() throws IOException {
+  CapturedState read() throws IOException {
+    SnapshotHeader header = readHeader();
+    var loaded = new ArrayList<CapturedBucket>();
+    stream(bucket -> loaded.add(load(bucket)));
+    return new CapturedState(header, loaded);
+  }
+
+  private static CapturedBucket load(CapturedBucket bucket) {
+    return new CapturedBucket(
+        bucket.config(),
+        bucket.incarnation(),
+        bucket.createdWallNanos(),
+        bucket.lastRevision(),
+        bucket.lastMessageId(),
+        bucket.traceFloor(),
+        bucket.sourcePositions(),
+        load(bucket.entries()),
+        load(bucket.foreign()),
+        load(bucket.clients()));
+  }
+
+  /** Does not allocate by the declared size, which may be corrupt. */
+  private static <T> List<T> load(Iterable<T> items) {
+    var loaded = new ArrayList<T>();
+    items.forEach(loaded::add);
+    return loaded;
+  }
+
+  SnapshotHeader readHeader() throws IOException {
     nextBlock();
     int mark = in.fixed32();
     if (mark != SnapshotWriter.MARK) {
       throw in.unknown("mark", Integer.BYTES, mark, String.valueOf(SnapshotWriter.MARK));
     }
-    long version = in.varint();
+    version = in.varint();
     if (version < 1 || version > SnapshotWriter.VERSION) {
       throw in.unknown("version", 1, version, "1 to " + SnapshotWriter.VERSION);
     }
-    long appliedIndex = in.unsigned();
+    appliedIndex = in.unsigned();
     long wallNanos = in.fixed64();
     long leaseNanos = in.fixed64();
     long incarnations = in.unsigned();
@@ -67,11 +101,28 @@ final class SnapshotReader {
         version < SnapshotWriter.WITH_MEMBERS
             ? MemberList.NONE
             : new MemberList(in.unsigned(), in.string());
-    int count = in.unsignedInt();
-    var buckets = new ArrayList<CapturedBucket>();
-    for (int i = 0; i < count; i++) {
-      nextBlock();
-      buckets.add(readBucket(version));
+    boolean extended = version > SnapshotWriter.WITH_MEMBERS;
+    var setting =
+        extended
+            ? new Quota.Setting(quota, SnapshotEnums.QUOTA_SOURCES.read(in), in.unsigned())
+            : new Quota.Setting(quota, QuotaSource.LEGACY, 0);
+    long grantsFrom = extended ? in.fixed64() : 0;
+    buckets = in.unsignedInt();
+    return new SnapshotHeader(
+        appliedIndex, wallNanos, leaseNanos, incarnations, setting, grantsFrom, members);
+  }
+
+  /** Reads everything after the header, without retaining it. */
+  void stream(BucketVisitor visitor) throws IOException {
+    try {
+      for (int i = 0; i < buckets; i++) {
+        nextBlock();
+        visitor.visit(readBucket());
+      }
+    } catch (InvalidArgumentException e) {
+      throw in.nonsense(e);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
     nextBlock();
     long repeated = in.unsigned();
@@ -85,11 +136,9 @@ final class SnapshotReader {
               + repeated
               + "; use another snapshot");
     }
-    return new CapturedState(
-        appliedIndex, wallNanos, leaseNanos, incarnations, quota, members, buckets);
   }
 
-  private CapturedBucket readBucket(long version) throws IOException {
+  private CapturedBucket readBucket() {
     BucketConfig config = BucketConfigCodec.read(in);
     long incarnation = in.unsigned();
     long createdWallNanos = in.fixed64();
@@ -106,7 +155,7 @@ final class SnapshotReader {
     int foreign = in.unsignedInt();
     int clients = in.unsignedInt();
     var id = new BucketId(config.name(), incarnation);
-    List<StoredEntry> stored = readItems(entries, () -> readEntry(id));
+    previousRevision = 0;
     return new CapturedBucket(
         config,
         incarnation,
@@ -115,20 +164,24 @@ final class SnapshotReader {
         lastMessageId,
         traceFloor,
         sourcePositions,
-        checkOrder(stored, lastRevision),
+        readItems(entries, () -> checkOrder(readEntry(id), lastRevision)),
         readItems(foreign, this::readAccepted),
         readItems(clients, this::readClient));
   }
 
-  private <T> List<T> readItems(int count, Supplier<T> item) throws IOException {
-    var items = new ArrayList<T>();
-    for (int i = 0; i < count; i++) {
-      if (in.remaining() == 0) {
-        nextBlock();
-      }
-      items.add(item.get());
-    }
-    return items;
+  private <T> List<T> readItems(int count, Supplier<T> item) {
+    return new StreamedItems<>(
+        count,
+        () -> {
+          try {
+            if (in.remaining() == 0) {
+              nextBlock();
+            }
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          return item.get();
+        });
   }
 
   private StoredEntry readEntry(BucketId id) {
@@ -168,23 +221,21 @@ final class SnapshotReader {
         in.unsigned(), in.fixed64(), in.fixed64(), OutcomeCodec.read(in));
   }
 
-  private static List<StoredEntry> checkOrder(List<StoredEntry> stored, long lastRevision) {
-    long before = 0;
-    for (StoredEntry next : stored) {
-      if (next.revision() <= before || next.revision() > lastRevision) {
-        throw new InvalidArgumentException(
-            "revision "
-                + next.revision()
-                + " of key '"
-                + next.key()
-                + "' is out of order: it follows "
-                + before
-                + ", and the bucket's last revision is "
-                + lastRevision);
-      }
-      before = next.revision();
+  private StoredEntry checkOrder(StoredEntry next, long lastRevision) {
+    long before = previousRevision;
+    if (next.revision() <= before || next.revision() > lastRevision) {
+      throw new InvalidArgumentException(
+          "revision "
+              + next.revision()
+              + " of key '"
+              + next.key()
+              + "' is out of order: it follows "
+              + before
+              + ", and the bucket's last revision is "
+              + lastRevision);
     }
-    return stored;
+    previousRevision = next.revision();
+    return next;
   }
 
   private void nextBlock() throws IOException {

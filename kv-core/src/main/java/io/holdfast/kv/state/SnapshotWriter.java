@@ -20,8 +20,11 @@ final class SnapshotWriter {
   /** The magic number, "HFKV" in ASCII. */
   static final int MARK = 0x48464B56;
 
-  /** Version 2 added the quota, version 3 source positions, and version 4 the member list. */
-  static final int VERSION = 4;
+  /**
+   * Version 2 added the quota, version 3 source positions, version 4 the member list, and version 5
+   * the quota's source and reserve and the lock delay after a restore.
+   */
+  static final int VERSION = 5;
 
   /** The first version with a member list. */
   static final int WITH_MEMBERS = 4;
@@ -43,34 +46,53 @@ final class SnapshotWriter {
   }
 
   void write(CapturedState state) throws IOException {
-    out.fixed32(MARK);
-    boolean positions = state.buckets().stream().anyMatch(one -> !one.sourcePositions().isEmpty());
-    if (state.members().version() > 0) {
-      version = WITH_MEMBERS;
-    } else {
-      version = positions ? WITHOUT_MEMBERS : WITHOUT_POSITIONS;
-    }
-    out.varint(version);
-    out.varint(state.appliedIndex());
-    out.fixed64(state.wallNanos());
-    out.fixed64(state.leaseNanos());
-    out.varint(state.incarnations());
-    out.fixed64(state.quota());
-    if (version >= WITH_MEMBERS) {
-      out.varint(state.members().version());
-      out.string(state.members().text());
-    }
-    out.varint(state.buckets().size());
-    endBlock();
+    begin(state.header(), oldestVersionFor(state), state.buckets().size());
     for (CapturedBucket bucket : state.buckets()) {
       write(bucket);
     }
-    out.varint(state.appliedIndex());
+    end(state.header());
+  }
+
+  private static int oldestVersionFor(CapturedState state) {
+    if (state.header().needsVersion5()) {
+      return VERSION;
+    }
+    if (state.header().members().version() > 0) {
+      return WITH_MEMBERS;
+    }
+    boolean positions = state.buckets().stream().anyMatch(one -> !one.sourcePositions().isEmpty());
+    return positions ? WITHOUT_MEMBERS : WITHOUT_POSITIONS;
+  }
+
+  void begin(SnapshotHeader header, int format, int buckets) throws IOException {
+    version = format;
+    out.fixed32(MARK);
+    out.varint(version);
+    out.varint(header.appliedIndex());
+    out.fixed64(header.wallNanos());
+    out.fixed64(header.leaseNanos());
+    out.varint(header.incarnations());
+    out.fixed64(header.quota().limit());
+    if (version >= WITH_MEMBERS) {
+      out.varint(header.members().version());
+      out.string(header.members().text());
+    }
+    if (version > WITH_MEMBERS) {
+      SnapshotEnums.QUOTA_SOURCES.write(out, header.quota().source());
+      out.varint(header.quota().reserveFrom());
+      out.fixed64(header.grantsFrom());
+    }
+    out.varint(buckets);
+    endBlock();
+  }
+
+  void end(SnapshotHeader header) throws IOException {
+    out.varint(header.appliedIndex());
     endBlock();
     sink.flush();
   }
 
-  private void write(CapturedBucket bucket) throws IOException {
+  void write(CapturedBucket bucket) throws IOException {
     BucketConfigCodec.write(out, bucket.config());
     out.varint(bucket.incarnation());
     out.fixed64(bucket.createdWallNanos());

@@ -40,6 +40,7 @@ public final class StateMachine implements AppliedState {
   private long appliedIndex;
   private long wallNanos;
   private long leaseNanos;
+  private long grantsFrom;
   private MemberList members = MemberList.NONE;
 
   /** Creates an empty state machine. */
@@ -109,7 +110,7 @@ public final class StateMachine implements AppliedState {
     appliedIndex = header.index();
     wallNanos = Math.max(wallNanos, header.wall().epochNanos());
     leaseNanos = Math.max(leaseNanos, header.lease().nanos());
-    var now = new ApplyTime(wallNanos, leaseNanos);
+    var now = new ApplyTime(wallNanos, leaseNanos, grantsFrom);
     var outcomes = new ArrayList<Outcome>(commands.size());
     for (Command command : commands) {
       outcomes.add(apply(command, header.term(), now));
@@ -128,7 +129,7 @@ public final class StateMachine implements AppliedState {
 
   @Override
   public @Nullable List<Outcome> refusals(LeaseTime lease, List<Command> commands) {
-    var now = new ApplyTime(wallNanos, Math.max(leaseNanos, lease.nanos()));
+    var now = new ApplyTime(wallNanos, Math.max(leaseNanos, lease.nanos()), grantsFrom);
     var refusals = new ArrayList<Outcome>(commands.size());
     for (Command command : commands) {
       BucketState bucket =
@@ -180,12 +181,14 @@ public final class StateMachine implements AppliedState {
   @Override
   public CapturedState capture() {
     return new CapturedState(
-        appliedIndex,
-        wallNanos,
-        leaseNanos,
-        buckets.incarnations(),
-        buckets.quota.limit(),
-        members,
+        new SnapshotHeader(
+            appliedIndex,
+            wallNanos,
+            leaseNanos,
+            buckets.incarnations(),
+            buckets.quota.setting(),
+            grantsFrom,
+            members),
         buckets.capture());
   }
 
@@ -201,10 +204,12 @@ public final class StateMachine implements AppliedState {
   @Override
   public void restore(InputStream source) throws IOException {
     CapturedState captured = new SnapshotReader(source).read();
-    appliedIndex = captured.appliedIndex();
-    wallNanos = captured.wallNanos();
-    leaseNanos = captured.leaseNanos();
-    members = captured.members();
+    SnapshotHeader header = captured.header();
+    appliedIndex = header.appliedIndex();
+    wallNanos = header.wallNanos();
+    leaseNanos = header.leaseNanos();
+    grantsFrom = header.grantsFrom();
+    members = header.members();
     buckets.restore(captured);
   }
 
@@ -243,6 +248,9 @@ public final class StateMachine implements AppliedState {
     if (command instanceof Command.SetQuota set) {
       buckets.quota.limit(set.bytes());
       return new Outcome.QuotaSet(set.bytes());
+    }
+    if (command instanceof Command.DefaultQuota set) {
+      return buckets.defaultQuota(set);
     }
     if (command instanceof Command.SetMembers set) {
       return setMembers(set);

@@ -2,6 +2,7 @@ package io.holdfast.kv.state;
 
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.kv.watch.EntryTable;
+import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.kv.watch.RepublishListener;
 import io.holdfast.kv.watch.Republishing;
 import io.holdfast.kv.watch.StateUsage;
@@ -17,6 +18,7 @@ final class Tables implements StoreView {
   final Republishing republishing = new Republishing();
   private volatile StateUsage usage = new StateUsage(0, StateUsage.NO_QUOTA);
   private final List<Runnable> bucketsListeners = new CopyOnWriteArrayList<>();
+  private volatile QuotaSource quotaSource = QuotaSource.LEGACY;
   private volatile @Nullable Throwable failure;
 
   @Override
@@ -35,6 +37,11 @@ final class Tables implements StoreView {
   }
 
   @Override
+  public QuotaSource quotaSource() {
+    return quotaSource;
+  }
+
+  @Override
   public void addListener(RepublishListener listener) {
     republishing.add(listener);
   }
@@ -45,10 +52,13 @@ final class Tables implements StoreView {
   }
 
   /** Publishes the usage if it has changed. */
-  void usage(long bytes, long quota) {
+  void usage(long bytes, long quota, QuotaSource source) {
     StateUsage before = usage;
     if (before.bytes() != bytes || before.quota() != quota) {
       usage = new StateUsage(bytes, quota);
+    }
+    if (quotaSource != source) {
+      quotaSource = source;
     }
   }
 

@@ -10,6 +10,7 @@ import io.holdfast.kv.Ttl;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Refusal;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,9 @@ final class WriteCheck {
     }
     for (int i = 0; i < operations.size() && refusal == null; i++) {
       refusal = ownerAlive(operations.get(i));
+      if (refusal == null) {
+        refusal = ownerAllowed(operations.get(i), now);
+      }
     }
     for (int i = 0; i < operations.size() && refusal == null; i++) {
       refusal = rollupAllowed(operations.get(i));
@@ -72,6 +76,17 @@ final class WriteCheck {
             -1,
             owner.revision(),
             revisionOf(owner.key()))
+        : null;
+  }
+
+  /**
+   * After a restore, a lock may still have a holder that the store does not know (guarantee G46).
+   */
+  private static @Nullable Refusal ownerAllowed(Operation operation, ApplyTime now) {
+    long left = now.grantsFrom() - now.leaseNanos();
+    return left > 0 && operation instanceof Operation.Put put && put.owner() != null
+        ? new Refusal(
+            Refusal.Code.RESTORING, put.key(), -1, TimeUnit.NANOSECONDS.toMillis(left) + 1, 0)
         : null;
   }
 

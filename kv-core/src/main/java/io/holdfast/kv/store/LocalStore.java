@@ -2,6 +2,7 @@ package io.holdfast.kv.store;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Listing;
@@ -9,6 +10,7 @@ import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.log.AppliedState;
 import io.holdfast.kv.watch.StoreView;
 import java.util.List;
 import java.util.Optional;
@@ -85,5 +87,16 @@ public interface LocalStore extends KeyValueStore {
   default CompletableFuture<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges) {
     return liveEntries(bucket, ranges.stream().map(KeyRange::filter).toList())
         .thenApply(live -> RangeResult.selectAll(ranges, live));
+  }
+
+  /**
+   * Captures the whole state for a backup.
+   *
+   * @return a snapshot with all writes acknowledged before this call, which retains replaced values
+   *     for as long as it is referenced
+   */
+  default CompletableFuture<AppliedState.Captured> capture() {
+    return CompletableFuture.failedFuture(
+        new InvalidArgumentException("this store does not support backups"));
   }
 }

@@ -22,6 +22,7 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.CommandRules;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.log.AppliedState;
 import io.holdfast.kv.log.CommandLog;
 import io.holdfast.kv.state.StateMachine;
 import io.holdfast.kv.time.DurationText;
@@ -173,6 +174,19 @@ public final class LogBackedStore implements LocalStore {
     return writeRefusal()
         .map(CompletableFuture::<Void>failedFuture)
         .orElseGet(() -> requests.withTimeout(log.readBarrier(), this::barrierTimeout));
+  }
+
+  @Override
+  public CompletableFuture<AppliedState.Captured> capture() {
+    return requests
+        .withTimeout(log.readBarrier(), this::barrierTimeout)
+        .thenCompose(
+            passed ->
+                log.atOneRevision(
+                    () -> {
+                      state.requireSound();
+                      return state.capture();
+                    }));
   }
 
   @Override

@@ -146,6 +146,7 @@ final class OutcomeMapper {
           new UnavailableException(
               "the member list was modified concurrently; this change was not applied: try "
                   + "again");
+      case RESTORING -> new UnavailableException(refusal.restoringMessage());
       case TOO_LATE ->
           new UnavailableException(
               "the write to " + on + " missed its deadline and was not applied");
@@ -165,6 +166,6 @@ final class OutcomeMapper {
         + refusal.actual()
         + " bytes, but its quota is "
         + refusal.expected()
-        + ": delete or purge keys, or raise the quota (holdfast server --quota)";
+        + ": delete or purge keys, or raise the quota (holdfast quota SIZE)";
   }
 }

@@ -17,6 +17,7 @@ final class Contents {
   private long entries;
   private long keys;
   private long bytes;
+  private long surcharge;
 
   /** Indexes snapshot entries, which must be in revision order. */
   static Contents of(Collection<StoredEntry> stored) {
@@ -40,6 +41,10 @@ final class Contents {
     return keys;
   }
 
+  long surcharge() {
+    return surcharge;
+  }
+
   long bytes() {
     return bytes;
   }
@@ -51,6 +56,7 @@ final class Contents {
     keys++;
     entries++;
     bytes += stored.size();
+    surcharge += StateUsage.surcharge(stored);
   }
 
   /** Appends an entry to a key and removes the key's {@code surplus} oldest entries. */
@@ -59,6 +65,7 @@ final class Contents {
     traces.put(trace.plus(stored, surplus));
     entries++;
     bytes += stored.size();
+    surcharge += StateUsage.surcharge(stored);
     if (surplus == 1) {
       forget(trace.oldest());
     } else if (surplus > 1) {
@@ -89,5 +96,6 @@ final class Contents {
     index.remove(stored.revision());
     entries--;
     bytes -= stored.size();
+    surcharge -= StateUsage.surcharge(stored);
   }
 }

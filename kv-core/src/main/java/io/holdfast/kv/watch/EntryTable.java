@@ -188,6 +188,11 @@ public final class EntryTable implements BucketView {
     return contents().bytes();
   }
 
+  /** Returns the total {@link StateUsage#surcharge(Entry)} of the retained entries. */
+  public long surcharge() {
+    return contents().surcharge();
+  }
+
   /** Returns the revision below which a watch cannot resume. */
   public long traceFloor() {
     return losses.traceFloor();

@@ -2,6 +2,7 @@ package io.holdfast.kv.watch;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketSource;
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.Republish;
 
@@ -34,6 +35,9 @@ public record StateUsage(long bytes, long quota) {
   /** The memory used by a stored request outcome. */
   public static final int ANSWER_BYTES = 100;
 
+  private static final int LARGE_VALUE_BYTES = 128 << 10;
+  private static final int OWNER_BYTES = 240;
+
   /** Returns the usage of an empty bucket with this configuration. */
   public static long ofConfig(BucketConfig config) {
     long text = Names.utf8Length(config.name());
@@ -58,5 +62,19 @@ public record StateUsage(long bytes, long quota) {
    */
   public static long ofEntries(long entries, long bytes) {
     return entries * ENTRY_BYTES + bytes;
+  }
+
+  /**
+   * Returns what an entry costs beyond {@link #ofEntries}, unless the accounting is {@link
+   * QuotaSource#LEGACY}. The G1 collector can waste as much space as a large array takes, and an
+   * owned key needs index entries.
+   */
+  public static long surcharge(int valueBytes, boolean owned) {
+    return (valueBytes > LARGE_VALUE_BYTES ? valueBytes : 0L) + (owned ? OWNER_BYTES : 0);
+  }
+
+  /** Returns the surcharge of a stored entry. */
+  public static long surcharge(Entry entry) {
+    return surcharge(entry.value().length(), entry.owner().isPresent());
   }
 }

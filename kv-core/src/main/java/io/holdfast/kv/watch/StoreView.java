@@ -20,6 +20,11 @@ public interface StoreView {
   /** Returns the total usage and the quota. */
   StateUsage usage();
 
+  /** Returns how the quota was chosen. */
+  default QuotaSource quotaSource() {
+    return QuotaSource.LEGACY;
+  }
+
   /** Registers a listener for entries republished from now on. */
   void addListener(RepublishListener listener);
 

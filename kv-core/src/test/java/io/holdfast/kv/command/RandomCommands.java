@@ -43,7 +43,7 @@ final class RandomCommands {
   }
 
   Command command() {
-    return switch (random.nextInt(11)) {
+    return switch (random.nextInt(12)) {
       case 0 -> new Command.CreateBucket(config());
       case 1 -> new Command.UpdateBucket(config());
       case 2 -> new Command.DeleteBucket(name());
@@ -61,6 +61,7 @@ final class RandomCommands {
       case 8 ->
           new Command.Copy(name(), name(), number(), number(), number(), some(1, this::operation));
       case 9 -> new Command.SetMembers(number(), name());
+      case 10 -> new Command.DefaultQuota(positive(), random.nextBoolean());
       default -> new Command.AdvanceTime(number());
     };
   }

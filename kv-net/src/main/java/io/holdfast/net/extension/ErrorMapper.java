@@ -72,6 +72,7 @@ final class ErrorMapper {
       case MEMBERS_CHANGED ->
           throw new IllegalStateException(
               "unexpected membership error for a client request: " + refusal);
+      case RESTORING -> WireError.of(ErrorCode.TOO_LATE, refusal.restoringMessage());
       case TOO_LATE ->
           WireError.of(
               ErrorCode.TOO_LATE,

@@ -51,6 +51,7 @@ public final class RefusalMapper {
       case BUCKET_FULL -> new ApiError(503, 10077, "maximum bytes exceeded");
       case TTL_DISABLED -> new ApiError(400, 10166, "per-message TTL is disabled");
       case ROLLUP_DISABLED -> new ApiError(500, 10111, "rollup not permitted");
+      case RESTORING -> new ApiError(408, 20005, refusal.restoringMessage());
       case TOO_LATE ->
           new ApiError(
               408, 20005, "the request timed out before it was applied; nothing was written");

@@ -1,0 +1,226 @@
+package io.holdfast.kv.state;
+
+import io.holdfast.kv.BucketSource;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.DamagedException;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.EntryKind;
+import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.Headers;
+import io.holdfast.kv.LeaseRef;
+import io.holdfast.kv.MarkerReason;
+import io.holdfast.kv.StoredEntry;
+import io.holdfast.kv.command.LeaseTime;
+import io.holdfast.kv.command.WallTime;
+import io.holdfast.kv.log.MemberList;
+import io.holdfast.kv.watch.SourcePosition;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Rewrites a snapshot as the first state of a new store (guarantee G46). The old store may have run
+ * on after the snapshot, so incarnations and revisions jump ahead, and the leases of lock clients
+ * end. The snapshot is streamed twice; only leases and the keys they own are held in memory.
+ */
+public final class SnapshotRestore {
+  /** Marks the lease of a lock client; see {@code docs/lock-protocol.md}. */
+  private static final String LEASE_HEADER = "Lease-Renewal";
+
+  private final SnapshotHeader header;
+  private final Map<String, Scanned> buckets = new HashMap<>();
+  private long entries;
+  private long lastRevision;
+  private long longestLeaseNanos;
+
+  /**
+   * What the first pass found in a bucket.
+   *
+   * @param ended the leases that end, and the keys they own
+   */
+  private record Scanned(int position, long incarnation, Set<LeaseRef> ended) {}
+
+  /** Scans a snapshot. */
+  public SnapshotRestore(InputStream snapshot) throws IOException {
+    var reader = new SnapshotReader(snapshot);
+    this.header = reader.readHeader();
+    reader.stream(this::scan);
+  }
+
+  private void scan(CapturedBucket bucket) {
+    var ending = new ArrayDeque<LeaseRef>();
+    var owned = new HashMap<LeaseRef, List<LeaseRef>>();
+    for (StoredEntry entry : bucket.entries()) {
+      entries++;
+      if (entry.birth() == 0) {
+        continue;
+      }
+      if (entry.ttl().isFinite() && entry.headers().first(LEASE_HEADER).isPresent()) {
+        ending.add(reference(entry));
+        longestLeaseNanos = Math.max(longestLeaseNanos, entry.ttl().nanos());
+      }
+      entry
+          .owner()
+          .ifPresent(
+              owner ->
+                  owned.computeIfAbsent(owner, first -> new ArrayList<>()).add(reference(entry)));
+    }
+    // The reader is sequential, so these must be consumed too.
+    bucket.foreign().forEach(skipped -> {});
+    bucket.clients().forEach(skipped -> {});
+    var ended = new HashSet<LeaseRef>();
+    for (LeaseRef next = ending.poll(); next != null; next = ending.poll()) {
+      if (ended.add(next)) {
+        ending.addAll(owned.getOrDefault(next, List.of()));
+      }
+    }
+    lastRevision = Math.max(lastRevision, bucket.lastRevision());
+    buckets.put(bucket.config().name(), new Scanned(buckets.size(), bucket.incarnation(), ended));
+  }
+
+  private static LeaseRef reference(StoredEntry entry) {
+    return new LeaseRef(entry.key(), entry.birth());
+  }
+
+  /** Returns the time of the last write in the snapshot. */
+  public Instant lastWrite() {
+    return new WallTime(header.wallNanos()).instant();
+  }
+
+  /** Returns whether the snapshot proves that a clock showing {@code now} cannot order tokens. */
+  public boolean isAheadOf(Instant now) {
+    return lastWrite().isAfter(now)
+        || header.incarnations() - buckets.size() > now.toEpochMilli()
+        || lastRevision > now.toEpochMilli() * 1000;
+  }
+
+  /** Returns the log index of the rewritten snapshot. */
+  public long index() {
+    return header.appliedIndex() + 1;
+  }
+
+  /** Returns the number of buckets. */
+  public int buckets() {
+    return buckets.size();
+  }
+
+  /** Returns the number of values and markers. */
+  public long entries() {
+    return entries;
+  }
+
+  /**
+   * Returns the longest TTL of a lock client, or the rest of an earlier restore's delay if longer.
+   */
+  public Duration longestLease() {
+    return Duration.ofNanos(Math.max(longestLeaseNanos, header.grantsFrom() - header.leaseNanos()));
+  }
+
+  /**
+   * Returns a token whose parts are at least those of {@code floor} and of every token issued
+   * before {@code now}. Incarnations follow the clock in milliseconds, and no bucket sustains one
+   * write per microsecond.
+   */
+  public FencingToken base(Instant now, FencingToken floor) {
+    return new FencingToken(
+        Math.max(Math.max(header.incarnations(), floor.incarnation()), now.toEpochMilli()),
+        Math.max(Math.max(lastRevision, floor.revision()), now.toEpochMilli() * 1000));
+  }
+
+  /**
+   * Writes the new state.
+   *
+   * @param snapshot the scanned snapshot, from its start
+   * @param base the result of {@link #base}; new incarnations and revisions are greater
+   * @param lockDelay how long the new store runs before it grants locks
+   */
+  public void rewrite(
+      InputStream snapshot, FencingToken base, Duration lockDelay, OutputStream sink)
+      throws IOException {
+    var reader = new SnapshotReader(snapshot);
+    if (!reader.readHeader().equals(header)) {
+      throw new DamagedException("the backup changed while it was being restored: try again");
+    }
+    var restored =
+        new SnapshotHeader(
+            index(),
+            header.wallNanos(),
+            header.leaseNanos(),
+            base.incarnation() + buckets.size(),
+            header.quota(),
+            new LeaseTime(header.leaseNanos()).plusNanos(lockDelay.toNanos()).nanos(),
+            MemberList.NONE);
+    var writer = new SnapshotWriter(sink);
+    writer.begin(restored, SnapshotWriter.VERSION, buckets.size());
+    reader.stream(bucket -> writer.write(rewritten(bucket, base)));
+    writer.end(restored);
+  }
+
+  private CapturedBucket rewritten(CapturedBucket bucket, FencingToken base) {
+    Scanned scanned = Objects.requireNonNull(buckets.get(bucket.config().name()));
+    Iterator<StoredEntry> stored = bucket.entries().iterator();
+    // The trace floor makes every watch that resumes from an old revision resynchronize.
+    return new CapturedBucket(
+        bucket.config(),
+        incarnation(scanned, base),
+        bucket.createdWallNanos(),
+        base.revision(),
+        bucket.lastMessageId(),
+        base.revision(),
+        positions(bucket, base),
+        new StreamedItems<>(
+            bucket.entries().size(), () -> rewritten(stored.next(), scanned.ended())),
+        bucket.foreign(),
+        bucket.clients());
+  }
+
+  private StoredEntry rewritten(StoredEntry entry, Set<LeaseRef> ended) {
+    if (ended.isEmpty() || entry.birth() == 0 || !ended.contains(reference(entry))) {
+      return entry;
+    }
+    var marker =
+        new Entry(
+            entry.bucket(),
+            entry.key(),
+            EntryKind.PURGE,
+            MarkerReason.LEASE_ENDED,
+            Bytes.EMPTY,
+            Headers.NONE,
+            entry.revision(),
+            entry.createdEpochNanos(),
+            BucketState.LEASE_MARKER_TTL,
+            null);
+    return new StoredEntry(marker, null, entry.leaseNanos(), 0);
+  }
+
+  private static long incarnation(Scanned bucket, FencingToken base) {
+    return base.incarnation() + 1 + bucket.position();
+  }
+
+  /** Moves copy positions to the sources' new incarnations, so that nothing is copied twice. */
+  private SortedMap<String, SourcePosition> positions(CapturedBucket bucket, FencingToken base) {
+    var positions = new TreeMap<>(bucket.sourcePositions());
+    for (BucketSource source : bucket.config().sources()) {
+      SourcePosition position = positions.get(source.id());
+      Scanned origin = buckets.get(source.bucket());
+      if (position != null && origin != null && position.incarnation() == origin.incarnation()) {
+        positions.put(
+            source.id(), new SourcePosition(incarnation(origin, base), position.revision()));
+      }
+    }
+    return positions;
+  }
+}

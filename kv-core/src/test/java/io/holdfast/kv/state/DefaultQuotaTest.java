@@ -1,0 +1,121 @@
+package io.holdfast.kv.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.LeaseRef;
+import io.holdfast.kv.Operation;
+import io.holdfast.kv.Ttl;
+import io.holdfast.kv.command.Command;
+import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.watch.QuotaSource;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("G47")
+class DefaultQuotaTest {
+  private static final long QUOTA = 4 << 20;
+  private static final Bytes LARGE = Bytes.wrap(new byte[1_000_000]);
+  private static final Ttl TTL = Ttl.of(Duration.ofSeconds(10));
+
+  private final StateFixture state = StateFixture.plain();
+
+  private int fill(String bucket, String prefix, Bytes value) {
+    for (int i = 0; i < 100_000; i++) {
+      Outcome outcome =
+          state.apply(Command.Write.of(bucket, Operation.Put.of(prefix + i, value).withTtl(TTL)));
+      if (!(outcome instanceof Outcome.Written)) {
+        StateFixture.assertRefused(Refusal.Code.QUOTA_EXCEEDED, outcome);
+        return i;
+      }
+    }
+    throw new AssertionError("the quota was never reached");
+  }
+
+  private Outcome createLockBucket(String name) {
+    return state.apply(
+        new Command.CreateBucket(
+            BucketConfig.builder(name).limitMarkerTtl(Duration.ofSeconds(5)).build()));
+  }
+
+  @Test
+  void shouldDecideLikeTheFirstReleaseUntilTheDefaultIsSet() {
+    state.apply(new Command.SetQuota(QUOTA));
+
+    assertEquals(4, fill(StateFixture.BUCKET, "large", LARGE));
+    fill(StateFixture.BUCKET, "small", Bytes.EMPTY);
+    StateFixture.assertRefused(Refusal.Code.QUOTA_EXCEEDED, createLockBucket("locks"));
+    assertEquals(4, state.machine.capture().form());
+  }
+
+  @Test
+  void shouldCountLargeValuesTwiceAndStillReplaceThem() {
+    state.apply(new Command.DefaultQuota(QUOTA, false));
+
+    assertEquals(2, fill(StateFixture.BUCKET, "large", LARGE));
+    state.written(Operation.Put.of("large0", LARGE));
+    state.purge("large0");
+    state.delete("large1");
+    assertTrue(state.machine.usedBytes() < 4096);
+  }
+
+  @Test
+  void shouldKeepAnExplicitQuotaUntilItIsReset() {
+    state.apply(new Command.SetQuota(5000));
+    assertEquals(new Outcome.QuotaSet(5000), state.apply(new Command.DefaultQuota(QUOTA, false)));
+    state.apply(new Command.SetQuota(-1));
+    assertEquals(new Outcome.QuotaSet(-1), state.apply(new Command.DefaultQuota(QUOTA, false)));
+    assertEquals(new Outcome.QuotaSet(QUOTA), state.apply(new Command.DefaultQuota(QUOTA, true)));
+    assertEquals(new Outcome.QuotaSet(7000), state.apply(new Command.DefaultQuota(7000, false)));
+  }
+
+  @Test
+  void shouldGrantLocksFromABoundedReserveEvenFarAboveTheQuota() {
+    for (int i = 0; i < 8; i++) {
+      state.written(Operation.Put.of("old" + i, LARGE));
+    }
+    state.apply(new Command.DefaultQuota(QUOTA, false));
+    long before = state.machine.usedBytes();
+
+    assertEquals(0, fill(StateFixture.BUCKET, "cache", Bytes.EMPTY));
+    for (String bucket : List.of("locks", "second", "third")) {
+      assertInstanceOf(Outcome.BucketReady.class, createLockBucket(bucket));
+    }
+    var put = Operation.Put.of("lock", Bytes.EMPTY);
+    StateFixture.assertRefused(
+        Refusal.Code.QUOTA_EXCEEDED, state.apply(Command.Write.of("locks", put)));
+    state.apply(Command.Write.of("locks", Operation.Put.of("lease", Bytes.EMPTY).withTtl(TTL)));
+    assertInstanceOf(
+        Outcome.Written.class,
+        state.apply(Command.Write.of("locks", put.ownedBy(new LeaseRef("lease", 1)))));
+    for (String bucket : List.of("locks", "second", "third")) {
+      fill(bucket, "k", Bytes.EMPTY);
+    }
+    assertTrue(state.machine.usedBytes() <= before + QUOTA / 16);
+  }
+
+  @Test
+  void shouldRestoreTheSameAccountingFromASnapshot() throws IOException {
+    state.written(Operation.Put.of("large", LARGE));
+    state.putOwned("lock", state.lease("lease", Duration.ofSeconds(10)));
+    state.apply(new Command.DefaultQuota(5000, false));
+    var snapshot = new ByteArrayOutputStream();
+    state.machine.capture().writeTo(snapshot);
+
+    var copy = new StateMachine();
+    copy.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+
+    assertEquals(state.machine.view().usage(), copy.view().usage());
+    assertEquals(state.machine.capture().header(), copy.capture().header());
+    assertEquals(QuotaSource.DEFAULT, copy.view().quotaSource());
+  }
+}

@@ -22,7 +22,7 @@ class ClusterSettingTest {
 
   @Test
   void shouldTakeTheElectionTimeoutThatIsAskedFor() {
-    assertEquals(Duration.ofMillis(300), with(null).options().electionTimeout());
+    assertEquals(Duration.ofMillis(1500), with(null).options().electionTimeout());
     assertEquals(Duration.ofSeconds(2), with(Duration.ofSeconds(2)).options().electionTimeout());
   }
 

@@ -111,7 +111,10 @@ public record ClusterOptions(
     return new ClusterOptions(self, new TreeMap<>(addresses), begins, token, tls, electionTimeout);
   }
 
-  /** Returns a copy that bootstraps a new cluster. Use it only for the first start. */
+  /**
+   * Returns a copy that lets an empty directory bootstrap a new cluster, or rejoin one that has
+   * healed this node. It has no effect on a member's directory.
+   */
   public ClusterOptions begin() {
     return new ClusterOptions(self, nodes, true, token, tls, electionTimeout);
   }

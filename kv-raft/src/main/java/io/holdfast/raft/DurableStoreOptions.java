@@ -227,7 +227,7 @@ public record DurableStoreOptions(
     }
 
     /**
-     * Sets the timeout for opening the store.
+     * Sets how long opening waits for log replay to advance, or for a cluster to admit the node.
      *
      * @param wait from 1 ms to 1 day; 30 s by default
      * @return this builder

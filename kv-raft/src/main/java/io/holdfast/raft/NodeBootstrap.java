@@ -17,11 +17,9 @@ import io.holdfast.raft.internal.disk.FaultRelay;
 import io.holdfast.raft.internal.disk.NodeStorage;
 import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.raft.internal.node.NodeIdentity;
+import io.holdfast.raft.internal.node.PeerLinks;
+import io.holdfast.raft.internal.node.Rejoining;
 import io.holdfast.raft.link.Belonging;
-import io.holdfast.raft.link.LinkOptions;
-import io.holdfast.raft.link.LinkSecurity;
-import io.holdfast.raft.link.LinkTls;
-import io.holdfast.raft.link.NettyLink;
 import io.holdfast.raft.link.NoPeers;
 import io.holdfast.raft.link.PeerLink;
 import io.holdfast.raft.storage.DataDirectory;
@@ -65,6 +63,9 @@ final class NodeBootstrap {
   static NodeBootstrap of(
       DurableStoreOptions options, Disk disk, FaultRelay faults, Scheduler scheduler) {
     ClusterOptions cluster = options.cluster();
+    if (cluster != null) {
+      Rejoining.attempt(cluster, options.dataDirectory(), disk, options.openWait());
+    }
     var found = DataDirectory.identityAt(options.dataDirectory(), disk);
     var expected =
         cluster == null
@@ -86,7 +87,7 @@ final class NodeBootstrap {
                 birth,
                 text -> persistBootstrapState(directory, text, faults),
                 reason -> scheduler.execute(() -> faults.accept(reason)));
-        link = link(cluster, place, new NamedMembers(founding, place.book()));
+        link = link(cluster, place, new NamedMembers(founding, place.book(), directory));
         JoinToken token = cluster.token();
         // Persist the cluster ID only after the cluster has admitted this directory.
         if (token != null && !directory.birth().equals(birth.text())) {
@@ -143,17 +144,7 @@ final class NodeBootstrap {
                   + "this machine")
               .formatted(cluster.self(), own));
     }
-    LinkOptions options =
-        LinkOptions.of(belonging, place.self().endpoint(), listen, place.book()::find)
-            .refusing(place.book()::refusal)
-            .pausesOf(cluster.electionTimeout());
-    PeerTls tls = cluster.tls();
-    return NettyLink.open(
-        tls == null
-            ? options
-            : options.secured(
-                new LinkSecurity(
-                    LinkTls.load(tls.authorities(), tls.certificate(), tls.key()), place.book())));
+    return PeerLinks.open(cluster, place.self(), listen, place.book(), belonging);
   }
 
   LogContext spec(
@@ -184,8 +175,19 @@ final class NodeBootstrap {
         onFatal);
   }
 
-  /** Adds the configured node names to the handshake check. */
-  private record NamedMembers(Belonging check, AddressBook book) implements Belonging {
+  /** Adds what the member list knows to the handshake check. */
+  private record NamedMembers(Belonging check, AddressBook book, DataDirectory directory)
+      implements Belonging {
+    @Override
+    public String answer(String inquiry) {
+      return Rejoining.answer(inquiry, directory, book.roster());
+    }
+
+    @Override
+    public void superseded() {
+      check.superseded();
+    }
+
     @Override
     public String told() {
       return check.told();

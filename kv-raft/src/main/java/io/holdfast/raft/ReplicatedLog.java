@@ -22,6 +22,8 @@ import io.holdfast.raft.internal.apply.LeaderState;
 import io.holdfast.raft.internal.apply.SnapshotTrigger;
 import io.holdfast.raft.internal.apply.StateCheckpoints;
 import io.holdfast.raft.internal.apply.StateComparison;
+import io.holdfast.raft.internal.history.HistoryCheckedLink;
+import io.holdfast.raft.internal.history.HistoryGuard;
 import io.holdfast.raft.internal.node.ClusterLogAdapter;
 import io.holdfast.raft.internal.node.GroupHandle;
 import io.holdfast.raft.internal.node.LogContext;
@@ -32,6 +34,9 @@ import io.holdfast.raft.internal.node.PeerRequestDispatcher;
 import io.holdfast.raft.internal.node.WritePathAdapter;
 import io.holdfast.raft.internal.read.ReadBarrier;
 import io.holdfast.raft.internal.read.ReadIndexRetrier;
+import io.holdfast.raft.storage.DataDirectory;
+import io.holdfast.raft.storage.DirectoryRefusedException;
+import io.holdfast.raft.storage.HistoryFile;
 import io.holdfast.raft.storage.StorageFaultException;
 import io.holdfast.raft.write.LeaseClock;
 import io.holdfast.raft.write.WritePath;
@@ -72,6 +77,7 @@ final class ReplicatedLog implements CommandLog {
   private final ReadBarrier barrier;
   private final WritePath writes;
   private final AppliedReplica replica;
+  private final HistoryGuard history;
   private final PeerRequestDispatcher dispatcher;
   private final StorageView view;
   private final MaintenanceTasks maintenance;
@@ -110,6 +116,12 @@ final class ReplicatedLog implements CommandLog {
             (peer, question, timeout, answer) -> group().ask(peer, question, timeout, answer),
             this::stop,
             context.listener());
+    DataDirectory directory = context.storage().directory();
+    this.history =
+        new HistoryGuard(
+            new HistoryFile(directory.voteFolder(), directory.scope(context.faults())),
+            context.storage().log().lastIndex(),
+            this::stop);
     this.replica =
         new AppliedReplica(
             leaderState,
@@ -120,6 +132,7 @@ final class ReplicatedLog implements CommandLog {
             this::asked,
             snapshots,
             checkpoints,
+            history,
             context.listener(),
             this::stop,
             this::learn,
@@ -134,7 +147,7 @@ final class ReplicatedLog implements CommandLog {
             leaderState,
             replica,
             comparison,
-            view::sample,
+            this::visitDisk,
             this::group,
             this::stop);
     NodeIdentity identity = context.identity();
@@ -151,6 +164,11 @@ final class ReplicatedLog implements CommandLog {
                     context.storage().log()::hasRoomAhead,
                     this::group));
     this.dispatcher = new PeerRequestDispatcher(writes, comparison, cluster);
+  }
+
+  private void visitDisk() {
+    view.sample();
+    history.flush();
   }
 
   private void learn(MemberList members) {
@@ -222,7 +240,7 @@ final class ReplicatedLog implements CommandLog {
             .open(
                 context.group(),
                 context.storage().forGroup(),
-                context.link(),
+                new HistoryCheckedLink(context.link(), history),
                 context.scheduler(),
                 replica));
   }
@@ -231,19 +249,43 @@ final class ReplicatedLog implements CommandLog {
     return Objects.requireNonNull(groupHandle.group(), "the consensus group has not been opened");
   }
 
+  /** Waits for as long as replay advances. */
+  private void awaitReplay(Duration wait)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    while (true) {
+      long before = replica.appliedIndex();
+      try {
+        replica.serving().get(wait.toMillis(), TimeUnit.MILLISECONDS);
+        return;
+      } catch (TimeoutException e) {
+        if (!replica.isRestoring() && replica.appliedIndex() == before) {
+          throw e;
+        }
+        logger.info(
+            "Still loading: applied log entry {} of {}", replica.appliedIndex(), view.lastIndex());
+      }
+    }
+  }
+
   private void awaitServing() {
+    if (!group().isSoleVoter()) {
+      throw new DirectoryRefusedException(
+          ("%s belongs to a cluster: start it with its cluster settings or, if a majority "
+                  + "of the nodes is lost for good, run 'holdfast recover'")
+              .formatted(view.directory()));
+    }
     Duration wait = context.settings().openWait();
     try {
-      replica.serving().get(wait.toMillis(), TimeUnit.MILLISECONDS);
+      awaitReplay(wait);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new UnavailableException("interrupted while opening " + context.description(), e);
     } catch (TimeoutException e) {
       throw new UnavailableException(
           context.description()
-              + " was not ready within "
+              + " made no progress replaying its log for "
               + DurationText.display(wait)
-              + "; log replay may need a longer open timeout",
+              + "; check the disk and the heap size",
           e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof HoldfastException known
@@ -356,10 +398,10 @@ final class ReplicatedLog implements CommandLog {
       }
       answers = writes.stop(reason);
     }
-    logger.error("Stopping {}: {}", context.description(), cause.getMessage(), cause);
+    history.close();
     // Run the fatal handler, which may exit the process, before failing the callers.
     try {
-      context.onFatal().accept(cause);
+      report(cause);
     } finally {
       answers.run();
       if (context.hasPeers()) {
@@ -385,9 +427,19 @@ final class ReplicatedLog implements CommandLog {
     rounds.close();
     barrier.close(reason);
     groupHandle.closeGroup();
+    history.close();
     context.link().close();
     context.storage().close();
     context.listener().closed();
+  }
+
+  private void report(HoldfastException cause) {
+    try {
+      logger.error("Stopping {}: {}", context.description(), cause.getMessage(), cause);
+    } finally {
+      // Logging can fail when memory is exhausted.
+      context.onFatal().accept(cause);
+    }
   }
 
   private void drain(UnavailableException reason) {

@@ -11,6 +11,7 @@ import io.holdfast.raft.engine.Member;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,39 @@ public final class Cluster implements ClusterControl {
   /** Returns the handler for membership requests from peers. */
   public ClusterDesk desk() {
     return desk;
+  }
+
+  /** Returns whether this node is the leader. */
+  public boolean isLeader() {
+    return log.leads();
+  }
+
+  /**
+   * Returns the smallest maximum heap of all members and voters. Fails if one is unreachable or
+   * runs the first release, so success also proves that all can read the current formats.
+   */
+  public CompletableFuture<Long> smallestHeap() {
+    var peers = new HashSet<>(book.members());
+    peers.addAll(book.voters());
+    peers.remove(log.self());
+    CompletableFuture<Long> smallest =
+        CompletableFuture.completedFuture(Runtime.getRuntime().maxMemory());
+    for (Member peer : peers) {
+      smallest = smallest.thenCombine(heapOf(peer), Math::min);
+    }
+    return smallest;
+  }
+
+  private CompletableFuture<Long> heapOf(Member peer) {
+    return peerClient
+        .send(peer, new PeerQuestion.GetHeap())
+        .thenApply(
+            answer -> {
+              if (answer instanceof Answer.Heap heap) {
+                return heap.bytes();
+              }
+              throw new UnavailableException("node " + log.nameOf(peer) + " has not been upgraded");
+            });
   }
 
   @Override

@@ -69,7 +69,10 @@ public final class ClusterDesk {
     if (question instanceof PeerQuestion.HaveMoved moved) {
       return hasMoved(moved);
     }
-    return CompletableFuture.completedFuture(health());
+    return CompletableFuture.completedFuture(
+        question instanceof PeerQuestion.GetHeap
+            ? new Answer.Heap(Runtime.getRuntime().maxMemory())
+            : health());
   }
 
   /** Updates the address of a peer that the leader may no longer be able to reach. */

@@ -170,14 +170,21 @@ public final class Founding implements Belonging {
             .formatted(theirs.id(), idOf(birth).id()));
   }
 
+  @Override
+  public synchronized void superseded() {
+    if (birth instanceof Awaited) {
+      var unused = replaced();
+    }
+  }
+
   private Verdict replaced() {
     if (!replaced) {
       replaced = true;
       onReplaced.accept(
           new DirectoryRefusedException(
               "the cluster was bootstrapped with a different data directory for this node: if"
-                  + " that was lost, run 'holdfast cluster heal' and start with the token it "
-                  + "prints; to create a new cluster, give every node an empty directory"));
+                  + " that was lost, run 'holdfast cluster heal' once and start this node "
+                  + "again; to create a new cluster, give every node an empty directory"));
     }
     return new Apart(
         "the peer's cluster was bootstrapped with a different data directory for this " + "node");

@@ -19,6 +19,9 @@ public sealed interface PeerQuestion {
   /** Requests a health report. */
   record HowAreYou() implements PeerQuestion {}
 
+  /** Requests the maximum heap size. Nodes of the first release reject this request. */
+  record GetHeap() implements PeerQuestion {}
+
   /** Requests a leadership transfer to {@code to}. */
   record LetLead(Member to) implements PeerQuestion {}
 
@@ -62,6 +65,9 @@ public sealed interface PeerQuestion {
     /** The request succeeded. */
     record Done() implements Answer {}
 
+    /** A node's maximum heap size. */
+    record Heap(long bytes) implements Answer {}
+
     /**
      * The request was rejected.
      *
@@ -91,6 +97,8 @@ public sealed interface PeerQuestion {
       write(out, moved.member());
       out.string(moved.host());
       out.varint(moved.port());
+    } else if (this instanceof GetHeap) {
+      out.u8(5);
     } else {
       out.u8(1);
     }
@@ -112,7 +120,8 @@ public sealed interface PeerQuestion {
           case 2 -> new LetLead(member(in));
           case 3 -> new MayJoin(member(in), in.fixed64());
           case 4 -> new HaveMoved(member(in), in.string(), in.unsignedInt());
-          default -> throw in.unknown("kind", 1, kind, "1 to 4");
+          case 5 -> new GetHeap();
+          default -> throw in.unknown("kind", 1, kind, "1 to 5");
         };
     in.end();
     return question;
@@ -136,6 +145,9 @@ public sealed interface PeerQuestion {
       out.u8(3);
       out.bool(refused.forGood());
       out.string(refused.why());
+    } else if (answer instanceof Answer.Heap heap) {
+      out.u8(4);
+      out.varint(heap.bytes());
     } else {
       out.u8(2);
     }
@@ -168,7 +180,8 @@ public sealed interface PeerQuestion {
                   in.string());
           case 2 -> new Answer.Done();
           case 3 -> new Answer.Refused(in.bool(), in.string());
-          default -> throw in.unknown("kind", 1, kind, "1 to 3");
+          case 4 -> new Answer.Heap(in.unsigned());
+          default -> throw in.unknown("kind", 1, kind, "1 to 4");
         };
     in.end();
     return answer;

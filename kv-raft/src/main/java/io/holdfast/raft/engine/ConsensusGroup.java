@@ -72,6 +72,11 @@ public sealed interface ConsensusGroup extends AutoCloseable permits EngineGroup
    */
   boolean isSoleVoter();
 
+  /** Returns whether a thread that the open group needs has ended. */
+  default boolean hasDeadThread() {
+    return false;
+  }
+
   /**
    * Performs a Raft ReadIndex: confirms leadership with a quorum, then waits until the commit index
    * is applied locally.

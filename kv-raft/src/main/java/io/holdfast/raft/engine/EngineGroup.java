@@ -74,11 +74,8 @@ public final class EngineGroup implements ConsensusGroup {
     PeerId self = settings.self().peer();
     var sole = SoleVoter.of(settings, storage, start::voting);
     var log = new JRaftLogStorage(storage.log(), start, sole);
-    var services =
-        new JRaftServices(
-            log,
-            new JRaftMetaStorage(storage.vote(), start),
-            new JRaftSnapshotStorage(storage.snapshots(), sole, settings.self()));
+    var snapshots = new JRaftSnapshotStorage(storage.snapshots(), sole, settings.self());
+    var services = new JRaftServices(log, new JRaftMetaStorage(storage.vote(), start), snapshots);
     var options =
         JRaftOptions.of(settings, services, link, new JRaftStateMachine(start, background));
     // Never unregistered, because other groups in this JVM may use the same node number.
@@ -90,9 +87,10 @@ public final class EngineGroup implements ConsensusGroup {
       group.close();
       throw start.failure(settings);
     }
+    var monitor = new LeaderMonitor(link);
+    options.electEarlyIf(node, monitor::isLeaderGone);
     link.serve(
-        new JRaftRequestHandler(
-            (RaftServerService) node, new SnapshotChunks(storage.snapshots()), start));
+        new JRaftRequestHandler((RaftServerService) node, snapshots.chunks(), start, monitor));
     settings.founders().stream()
         .filter(each -> !each.equals(settings.self()))
         .forEach(each -> link.isConnected(each.endpoint()));

@@ -11,8 +11,7 @@ import java.util.List;
  *     hyphens, starting with a letter
  * @param self this node
  * @param founders the initial voters, ignored once the log has a configuration
- * @param electionTimeout at least 50 ms; heartbeats are sent ten times as often, and RPC timeouts
- *     scale with it
+ * @param electionTimeout at least 50 ms; heartbeats and RPC timeouts scale with it
  * @param mostEntryBytes the maximum entry size
  */
 public record GroupSettings(

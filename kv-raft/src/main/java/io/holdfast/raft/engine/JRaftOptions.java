@@ -3,11 +3,11 @@ package io.holdfast.raft.engine;
 import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.ApplyTaskMode;
-import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import io.holdfast.raft.link.LinkedNodeOptions;
 import io.holdfast.raft.link.PeerLink;
+import java.time.Duration;
 
 /** Builds the JRaft configuration. */
 final class JRaftOptions {
@@ -17,7 +17,7 @@ final class JRaftOptions {
    */
   private static final int QUEUE_ENTRIES = 1024;
 
-  /** JRaft's memory limit for unapplied entries, above our own in-flight limit. */
+  /** The upper bound of JRaft's cache of unapplied entries. */
   private static final long MEMORY_BYTES = 512L << 20;
 
   /** The maximum number of bytes written per sync. */
@@ -36,9 +36,15 @@ final class JRaftOptions {
   /** JRaft requires a storage URI even though the storage is injected. */
   private static final String UNUSED_URI = "storage of this node";
 
+  /** Heartbeats also tell followers what is committed, so their watches need frequent ones. */
+  private static final int HEARTBEAT_MILLIS = 30;
+
+  /** Only a backstop: a transfer that stalls or loses its connection fails much sooner. */
+  private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(6);
+
   private JRaftOptions() {}
 
-  static NodeOptions of(
+  static LinkedNodeOptions of(
       GroupSettings settings, JRaftServices services, PeerLink link, StateMachine machine) {
     var options = new LinkedNodeOptions(link);
     options.setServiceFactory(services);
@@ -56,6 +62,7 @@ final class JRaftOptions {
     // A longer election timeout implies slow disks or networks.
     options.setRpcDefaultTimeout(
         (int) Math.max(RPC_TIMEOUT_MILLIS, settings.electionTimeout().toMillis() * 3));
+    options.setRpcInstallSnapshotTimeout((int) SNAPSHOT_TIMEOUT.toMillis());
     options.setApplyTaskMode(ApplyTaskMode.NonBlocking);
     options.setTimerPoolSize(REPLICATION_TIMERS);
     options.setRaftOptions(raft(settings));
@@ -70,10 +77,16 @@ final class JRaftOptions {
     raft.setEnableLogEntryChecksum(false);
     raft.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
     raft.setDisruptorBufferSize(QUEUE_ENTRIES);
-    raft.setMaxLogsInMemoryBytes(MEMORY_BYTES);
+    // The cache must hold all uncommitted entries, or a new leader could not commit them.
+    raft.setMaxLogsInMemoryBytes(
+        Math.min(
+            MEMORY_BYTES,
+            Math.max(Runtime.getRuntime().maxMemory() / 8, 4 * settings.mostEntryBytes())));
     raft.setMaxAppendBufferSize(APPEND_BYTES);
     raft.setMaxReplicatorInflightMsgs(window(settings.mostEntryBytes()));
-    raft.setMaxElectionDelayMs((int) Math.max(50, settings.electionTimeout().toMillis() / 3));
+    int timeout = (int) settings.electionTimeout().toMillis();
+    raft.setMaxElectionDelayMs(Math.max(50, timeout / 6));
+    raft.setElectionHeartbeatFactor(Math.max(10, Math.min(50, timeout / HEARTBEAT_MILLIS)));
     raft.setOpenStatistics(false);
     return raft;
   }

@@ -20,8 +20,11 @@ final class JRaftRequestHandler implements PeerRequests {
   private final RaftServerService node;
   private final SnapshotChunks snapshots;
   private final Replica replica;
+  private final LeaderMonitor monitor;
 
-  JRaftRequestHandler(RaftServerService node, SnapshotChunks snapshots, Replica replica) {
+  JRaftRequestHandler(
+      RaftServerService node, SnapshotChunks snapshots, Replica replica, LeaderMonitor monitor) {
+    this.monitor = monitor;
     this.node = node;
     this.snapshots = snapshots;
     this.replica = replica;
@@ -36,6 +39,7 @@ final class JRaftRequestHandler implements PeerRequests {
   @Override
   public void handle(Message request, Consumer<Message> answer) {
     Message reply = begin(request, answer);
+    monitor.observe(request, reply);
     if (reply != null) {
       answer.accept(reply);
     }

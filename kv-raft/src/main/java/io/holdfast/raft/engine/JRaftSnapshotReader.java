@@ -10,14 +10,18 @@ import io.holdfast.raft.storage.SnapshotFolder.Snapshot;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Exposes a stored snapshot to JRaft. Immutable. */
+/** Exposes a stored snapshot to JRaft. Thread-safe. */
 final class JRaftSnapshotReader extends SnapshotReader {
   private final Snapshot snapshot;
   private final SoleVoter sole;
   private final Member self;
+  private final SnapshotChunks chunks;
+  private final AtomicBoolean offered = new AtomicBoolean();
 
-  JRaftSnapshotReader(Snapshot snapshot, SoleVoter sole, Member self) {
+  JRaftSnapshotReader(Snapshot snapshot, SoleVoter sole, Member self, SnapshotChunks chunks) {
+    this.chunks = chunks;
     this.snapshot = snapshot;
     this.sole = sole;
     this.self = self;
@@ -37,6 +41,11 @@ final class JRaftSnapshotReader extends SnapshotReader {
 
   @Override
   public SnapshotMeta load() {
+    return load(snapshot, sole);
+  }
+
+  /** Returns a snapshot's metadata and reports its voters to {@code sole}. */
+  static SnapshotMeta load(Snapshot snapshot, SoleVoter sole) {
     try {
       var meta = SnapshotMeta.parseFrom(snapshot.meta().opaque());
       sole.onConfiguration(peers(meta.getPeersList()), peers(meta.getOldPeersList()));
@@ -52,6 +61,9 @@ final class JRaftSnapshotReader extends SnapshotReader {
 
   @Override
   public String generateURIForCopy() {
+    if (offered.compareAndSet(false, true)) {
+      chunks.offer(snapshot);
+    }
     return new SnapshotSource(self, snapshot.meta().lastIncludedIndex()).uri();
   }
 
@@ -72,5 +84,9 @@ final class JRaftSnapshotReader extends SnapshotReader {
   }
 
   @Override
-  public void close() {}
+  public void close() {
+    if (offered.compareAndSet(true, false)) {
+      chunks.withdraw(snapshot);
+    }
+  }
 }

@@ -18,11 +18,17 @@ final class JRaftSnapshotStorage implements SnapshotStorage {
   private final SnapshotFolder folder;
   private final SoleVoter sole;
   private final Member self;
+  private final SnapshotChunks chunks;
 
   JRaftSnapshotStorage(SnapshotFolder folder, SoleVoter sole, Member self) {
     this.folder = folder;
     this.sole = sole;
     this.self = self;
+    this.chunks = new SnapshotChunks(folder);
+  }
+
+  SnapshotChunks chunks() {
+    return chunks;
   }
 
   @Override
@@ -53,7 +59,10 @@ final class JRaftSnapshotStorage implements SnapshotStorage {
   @Override
   @SuppressWarnings("NullAway") // JRaft uses null for no snapshot
   public SnapshotReader open() {
-    return folder.latest().map(found -> new JRaftSnapshotReader(found, sole, self)).orElse(null);
+    return folder
+        .latest()
+        .map(found -> new JRaftSnapshotReader(found, sole, self, chunks))
+        .orElse(null);
   }
 
   @Override

@@ -9,11 +9,13 @@ import com.google.protobuf.Message;
 import io.holdfast.raft.storage.SnapshotFolder;
 import io.holdfast.raft.storage.SnapshotFolder.Snapshot;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 
 /**
- * Serves chunks of the latest snapshot by log index and offset. No state is kept between requests,
- * so abandoned transfers leak nothing. If the snapshot is replaced, the peer restarts its transfer.
- * Thread-safe.
+ * Serves snapshot chunks by log index and offset. An offered snapshot stays readable after a newer
+ * one replaces it, so that a slow transfer can finish. Thread-safe.
  */
 final class SnapshotChunks {
   /** The maximum chunk size, which bounds memory use on both nodes. */
@@ -21,16 +23,32 @@ final class SnapshotChunks {
 
   private final SnapshotFolder folder;
 
+  /** One element per transfer. */
+  private final List<Snapshot> offered = new CopyOnWriteArrayList<>();
+
   SnapshotChunks(SnapshotFolder folder) {
     this.folder = folder;
   }
 
+  void offer(Snapshot snapshot) {
+    snapshot.retain();
+    offered.add(snapshot);
+  }
+
+  void withdraw(Snapshot snapshot) {
+    offered.remove(snapshot);
+    snapshot.release();
+  }
+
   /** Returns the requested chunk or an {@link ErrorResponse}. */
   Message answer(GetFileRequest request) {
+    Predicate<Snapshot> requested =
+        each -> each.meta().lastIncludedIndex() == request.getReaderId();
     Snapshot found =
-        folder
-            .latest()
-            .filter(each -> each.meta().lastIncludedIndex() == request.getReaderId())
+        offered.stream()
+            .filter(requested)
+            .findAny()
+            .or(() -> folder.latest().filter(requested))
             .orElse(null);
     if (found == null
         || request.getOffset() < 0

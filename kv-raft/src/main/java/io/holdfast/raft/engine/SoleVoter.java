@@ -36,10 +36,7 @@ final class SoleVoter {
       GroupSettings settings, GroupStorage storage, Consumer<Set<Member>> onVoters) {
     var sole = new SoleVoter(settings.self().peer(), onVoters);
     sole.onConfiguration(settings.founders().stream().map(Member::peer).toList(), null);
-    storage
-        .snapshots()
-        .latest()
-        .ifPresent(each -> new JRaftSnapshotReader(each, sole, settings.self()).load());
+    storage.snapshots().latest().ifPresent(each -> JRaftSnapshotReader.load(each, sole));
     storage
         .log()
         .forEach(

@@ -231,6 +231,11 @@ final class StandaloneGroup implements ConsensusGroup {
   }
 
   @Override
+  public boolean hasDeadThread() {
+    return !thread.isAlive() && !closed;
+  }
+
+  @Override
   public boolean isSoleVoter() {
     return true;
   }

@@ -19,6 +19,14 @@ public interface Belonging {
     return node.toString();
   }
 
+  /** Responds to {@link NettyLink#inquire}. The sender is not identified, so nothing may change. */
+  default String answer(String inquiry) {
+    return "";
+  }
+
+  /** Called when a peer expects a later incarnation at this node's address. */
+  default void superseded() {}
+
   /** The result of the check. */
   sealed interface Verdict {}
 

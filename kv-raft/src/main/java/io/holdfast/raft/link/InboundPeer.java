@@ -1,6 +1,8 @@
 package io.holdfast.raft.link;
 
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Offer;
@@ -79,6 +81,15 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
   }
 
   private void handshake(ChannelHandlerContext ctx, LinkFrame frame) {
+    if (frame instanceof LinkFrame.Request request
+        && request.id() == Inquiry.ID
+        && request.content() instanceof BytesValue inquiry) {
+      String answer = options.cluster().answer(inquiry.getValue().toStringUtf8());
+      ctx.writeAndFlush(
+              new LinkFrame.Response(Inquiry.ID, BytesValue.of(ByteString.copyFromUtf8(answer))))
+          .addListener(ChannelFutureListener.CLOSE);
+      return;
+    }
     if (!(frame instanceof LinkFrame.Hello hello)) {
       throw new MalformedFrameException(
           "received a " + frame.getClass().getSimpleName() + " frame before the handshake");
@@ -89,6 +100,9 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
       wrong = security.rejectionReason(ctx.pipeline(), hello.from());
     }
     if (wrong != null) {
+      if (hello.to().getPort() > options.self().getPort()) {
+        options.cluster().superseded();
+      }
       refuse(ctx, hello.from(), wrong);
       return;
     }

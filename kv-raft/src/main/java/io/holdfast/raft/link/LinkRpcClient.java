@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
@@ -20,10 +21,14 @@ import org.jspecify.annotations.Nullable;
 final class LinkRpcClient implements RpcClient {
   private PeerLink link = new NoPeers();
 
+  /** JRaft would use the shortened election timeout, which a distant node could never meet. */
+  private long voteTimeoutMillis;
+
   @Override
   public boolean init(RpcOptions options) {
     if (options instanceof LinkedNodeOptions linked) {
       link = linked.link();
+      voteTimeoutMillis = linked.fullTimeoutMs();
       return true;
     }
     return false;
@@ -72,6 +77,8 @@ final class LinkRpcClient implements RpcClient {
       InvokeCallback callback,
       long timeoutMillis)
       throws RemotingException {
-    link.send(endpoint, (Message) request, callback, Duration.ofMillis(timeoutMillis));
+    long millis =
+        request instanceof RpcRequests.RequestVoteRequest ? voteTimeoutMillis : timeoutMillis;
+    link.send(endpoint, (Message) request, callback, Duration.ofMillis(millis));
   }
 }

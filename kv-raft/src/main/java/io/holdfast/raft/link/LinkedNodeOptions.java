@@ -1,10 +1,18 @@
 package io.holdfast.raft.link;
 
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import java.util.function.BooleanSupplier;
 
 /** JRaft options that carry a node's transport, since JRaft has only one RPC factory per JVM. */
 public final class LinkedNodeOptions extends NodeOptions {
+  /** A leader that is gone gets this fraction of the election timeout. */
+  private static final int SHORT_TIMEOUT_DIVISOR = 10;
+
   private final PeerLink link;
+  private volatile BooleanSupplier leaderGone = () -> false;
+  private boolean configured;
 
   /** Creates options that use {@code link} to reach peers. */
   public LinkedNodeOptions(PeerLink link) {
@@ -13,5 +21,32 @@ public final class LinkedNodeOptions extends NodeOptions {
 
   PeerLink link() {
     return link;
+  }
+
+  /**
+   * Shortens the election timeout of a started node whenever it is a follower and {@code gone} is
+   * true. JRaft reads the timeout on every check, and from now on checks at the shorter interval.
+   */
+  public void electEarlyIf(Node node, BooleanSupplier gone) {
+    node.resetElectionTimeoutMs(fullTimeoutMs() / SHORT_TIMEOUT_DIVISOR);
+    leaderGone = () -> node.getNodeState() == State.STATE_FOLLOWER && gone.getAsBoolean();
+  }
+
+  /** Keeps the first value, so that {@link #electEarlyIf} changes only the timer's interval. */
+  @Override
+  public void setElectionTimeoutMs(int millis) {
+    if (!configured) {
+      configured = true;
+      super.setElectionTimeoutMs(millis);
+    }
+  }
+
+  @Override
+  public int getElectionTimeoutMs() {
+    return leaderGone.getAsBoolean() ? fullTimeoutMs() / SHORT_TIMEOUT_DIVISOR : fullTimeoutMs();
+  }
+
+  int fullTimeoutMs() {
+    return super.getElectionTimeoutMs();
   }
 }

@@ -25,6 +25,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -124,6 +125,14 @@ public final class NettyLink implements PeerLink {
   /** Returns the bound address. */
   public InetSocketAddress address() {
     return (InetSocketAddress) listening.localAddress();
+  }
+
+  /**
+   * Asks the node at {@code address} without a handshake; see {@link Belonging#answer}. Completes
+   * within seconds, with an empty string if there is no response.
+   */
+  public CompletableFuture<String> inquire(InetSocketAddress address, String question) {
+    return Inquiry.send(outbound.clone(loops.next()), options, address, question);
   }
 
   @Override

@@ -5,13 +5,16 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.time.Offer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -124,12 +127,50 @@ final class OutboundPeer implements OutboundConnection.Owner {
     if (address == null) {
       logDisconnect("its address is unknown");
       scheduleReconnect();
+    } else if (address.isUnresolved()
+        && NetUtil.createByteArrayFromIpAddressString(address.getHostString()) == null) {
+      resolve(address);
     } else {
-      var first = new OutboundConnection(peer, address, options, callbacks, this);
-      bulk = first;
-      bulkConnected = false;
-      first.open(bootstrap);
+      open(address);
     }
+  }
+
+  /**
+   * Resolves a name off the event loop, where a slow lookup would delay heartbeats to other peers.
+   */
+  private void resolve(InetSocketAddress name) {
+    pausing = true;
+    try {
+      Offer.to(
+          callbacks,
+          () -> {
+            var address = new InetSocketAddress(name.getHostString(), name.getPort());
+            try {
+              loop.execute(() -> resolved(address));
+            } catch (RejectedExecutionException e) {
+              logger.debug("The transport closed while {} was being resolved", name, e);
+            }
+          });
+    } catch (RejectedExecutionException noThread) {
+      scheduleReconnect();
+    }
+  }
+
+  private void resolved(InetSocketAddress address) {
+    pausing = false;
+    if (address.isUnresolved()) {
+      logDisconnect("the name " + address.getHostString() + " does not resolve");
+      scheduleReconnect();
+    } else if (!closed) {
+      open(address);
+    }
+  }
+
+  private void open(InetSocketAddress address) {
+    var first = new OutboundConnection(peer, address, options, callbacks, this);
+    bulk = first;
+    bulkConnected = false;
+    first.open(bootstrap);
   }
 
   /** Returns whether the peer has left the cluster, so that reconnecting should stop. */

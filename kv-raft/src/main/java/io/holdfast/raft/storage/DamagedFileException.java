@@ -9,7 +9,7 @@ public final class DamagedFileException extends DamagedException {
   private static final String REMEDY =
       "; nothing was changed: set the data directory aside. Replace a cluster node "
           + "with 'cluster heal', never from a backup. Restore a standalone store from a "
-          + "backup of the whole directory, or start with an empty one and lose its data";
+          + "backup with 'holdfast restore', or start with an empty one and lose its data";
 
   private final String file;
   private final long offset;

@@ -16,8 +16,8 @@ public final class DataDirectory implements AutoCloseable {
   private static final String LOG = "log";
   private static final String VOTE = "vote";
   private static final String SNAPSHOTS = "snapshots";
-  private static final String SERVER = "server";
-  private static final String MOUNT_POINT = "lost+found"; // present at a mount point
+  static final String SERVER = "server";
+  static final String MOUNT_POINT = "lost+found"; // present at a mount point
   private static final Set<String> KNOWN =
       Set.of(
           MOUNT_POINT,
@@ -30,7 +30,9 @@ public final class DataDirectory implements AutoCloseable {
           PeersFile.NAME,
           PeersFile.TEMPORARY,
           DirectoryLock.NAME,
-          DirectoryLock.HOLDER);
+          DirectoryLock.HOLDER,
+          DirectoryRebuild.RECOVERING,
+          DirectoryRebuild.PREVIOUS);
 
   private final Path root;
   private final Disk disk;
@@ -135,6 +137,15 @@ public final class DataDirectory implements AutoCloseable {
   /** Lists the directory, rejecting it if it contains unrelated files. */
   private static List<String> refuseForeign(Path root, Disk disk) {
     var names = names(root, disk);
+    if (names.contains(DirectoryRebuild.INSTALLING)) {
+      throw new DirectoryRefusedException(
+          "the restore or recovery of %s was interrupted: run 'holdfast recover' to finish it"
+              .formatted(root));
+    }
+    if (names.contains(DirectoryRebuild.RESTORING)) {
+      throw new DirectoryRefusedException(
+          "the restore into %s did not finish: run 'holdfast restore' again".formatted(root));
+    }
     var foreign = foreign(names);
     if (!foreign.isEmpty()) {
       throw new DirectoryRefusedException(
@@ -223,6 +234,13 @@ public final class DataDirectory implements AutoCloseable {
       file.write(noted);
       content = noted;
     }
+  }
+
+  /** Atomically gives a new owner to a directory that has no votes, entries or snapshots. */
+  public synchronized void reassign(Identity owner, String birth) {
+    var assigned = new IdentityFile.Content(owner, content.stamp(), content.member(), birth);
+    file.write(assigned);
+    content = assigned;
   }
 
   /** Returns the context for opening this directory's files. */

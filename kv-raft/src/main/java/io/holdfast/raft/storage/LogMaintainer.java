@@ -37,6 +37,10 @@ final class LogMaintainer implements Runnable {
     thread.start();
   }
 
+  boolean hasDied() {
+    return !thread.isAlive() && !stopped;
+  }
+
   /** Wakes the parked thread after a write. */
   void wake() {
     LockSupport.unpark(thread);

@@ -249,6 +249,11 @@ public final class SegmentedLog implements AutoCloseable {
     return allocator.hasRoomAhead();
   }
 
+  /** Returns whether the background thread has ended although the log is open. */
+  public boolean hasDeadThread() {
+    return maintainer != null && maintainer.hasDied();
+  }
+
   /** Makes everything durable and closes the files. Idempotent; throws nothing. */
   @Override
   public void close() {

@@ -7,15 +7,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A durable snapshot file that is open for reading. Thread-safe. */
 final class SnapshotFile implements Snapshot {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotFile.class);
+
   private final Path path;
   private final DiskFile file;
   private final long cluster;
   private final Meta meta;
   private final long bytes;
   private volatile boolean retired;
+  private int retained; // guarded by the monitor
+  private volatile boolean closed;
 
   private SnapshotFile(Path path, DiskFile file, long cluster, Meta meta, long bytes) {
     this.path = path;
@@ -75,7 +81,7 @@ final class SnapshotFile implements Snapshot {
 
   @Override
   public boolean read(ByteBuffer into, long position) {
-    if (retired) {
+    if (closed) {
       return false;
     }
     if (position == 0) {
@@ -97,9 +103,31 @@ final class SnapshotFile implements Snapshot {
     }
   }
 
-  /** Closes the file, so that further reads report it as replaced. */
-  void retire() throws IOException {
+  @Override
+  public synchronized void retain() {
+    retained++;
+  }
+
+  @Override
+  public synchronized void release() {
+    retained--;
+    try {
+      closeIfUnused();
+    } catch (IOException e) {
+      LOG.warn("Could not close {}", path, e);
+    }
+  }
+
+  /** Closes the file once it is no longer retained. Further reads then report it as replaced. */
+  synchronized void retire() throws IOException {
     retired = true;
-    file.close();
+    closeIfUnused();
+  }
+
+  private void closeIfUnused() throws IOException {
+    if (retired && retained == 0 && !closed) {
+      closed = true;
+      file.close();
+    }
   }
 }

@@ -297,6 +297,12 @@ public final class SnapshotFolder implements AutoCloseable {
      * been replaced.
      */
     boolean read(ByteBuffer into, long position);
+
+    /** Keeps the snapshot readable until {@link #release}, even if it is replaced meanwhile. */
+    default void retain() {}
+
+    /** Undoes one {@link #retain}. */
+    default void release() {}
   }
 
   /** A snapshot being written. Confined to one thread at a time. */

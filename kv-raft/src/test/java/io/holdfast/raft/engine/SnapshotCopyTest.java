@@ -26,6 +26,7 @@ import io.holdfast.raft.storage.SnapshotFolder.Meta;
 import io.holdfast.raft.storage.StorageScope;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,11 @@ class SnapshotCopyTest {
 
   /** Copies by asking the leader's folder, whose answers pass through {@code way}. */
   private SnapshotCopy copy(UnaryOperator<GetFileResponse> way) throws InterruptedException {
-    var chunks = new SnapshotChunks(leaders);
+    return copy(new SnapshotChunks(leaders), way);
+  }
+
+  private SnapshotCopy copy(SnapshotChunks chunks, UnaryOperator<GetFileResponse> way)
+      throws InterruptedException {
     var client =
         (RaftClientService)
             Proxy.newProxyInstance(
@@ -189,7 +194,7 @@ class SnapshotCopyTest {
   }
 
   @Test
-  void shouldGiveUpWhenTheSnapshotIsReplacedInTheMiddle() throws Exception {
+  void shouldGiveUpWhenASnapshotThatIsNoLongerOfferedIsReplaced() throws Exception {
     SnapshotCopy copy =
         copy(
             answer -> {
@@ -203,6 +208,26 @@ class SnapshotCopyTest {
     assertTrue(copy.toString().contains("is not available"), copy::toString);
     assertNotEquals(RaftError.EIO.getNumber(), copy.getCode(), "for which the engine stops");
     keepsItsOwn();
+  }
+
+  @Test
+  void shouldFinishAnOfferedSnapshotThatIsReplaced() throws Exception {
+    var storage =
+        new JRaftSnapshotStorage(leaders, new SoleVoter(LEADER.peer(), voters -> {}), LEADER);
+    var original = leaders.latest().orElseThrow();
+    try (var offer = storage.open()) {
+      offer.generateURIForCopy();
+      SnapshotCopy copy =
+          copy(
+              storage.chunks(),
+              answer -> {
+                replace();
+                return answer;
+              });
+      assertTrue(copy.isOk(), copy::toString);
+    }
+    assertArrayEquals(content(1), own.latest().orElseThrow().content().readAllBytes());
+    assertFalse(original.read(ByteBuffer.allocate(1), 1), "the file is closed with the offer");
   }
 
   private void replace() {

@@ -16,6 +16,7 @@ import io.holdfast.raft.StorageListener;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.Proposal;
 import io.holdfast.raft.engine.Replica;
+import io.holdfast.raft.internal.history.HistoryGuard;
 import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.write.LeaseClock;
 import io.holdfast.raft.write.OwnBatch;
@@ -56,6 +57,7 @@ public final class AppliedReplica implements Replica {
   private final PeerHandler peerHandler;
   private final SnapshotTrigger snapshots;
   private final StateCheckpoints checkpoints;
+  private final HistoryGuard history;
   private final StorageListener listener;
   private final Consumer<? super HoldfastException> onStop;
   private final Consumer<MemberList> onMembers;
@@ -71,6 +73,7 @@ public final class AppliedReplica implements Replica {
   private volatile LeaseTime nextTick = LeaseTime.NEVER;
 
   private volatile long appliedIndex;
+  private volatile boolean restoring;
 
   /** Confined to the apply thread. */
   private MemberList members = MemberList.NONE;
@@ -92,6 +95,7 @@ public final class AppliedReplica implements Replica {
       PeerHandler peerHandler,
       SnapshotTrigger snapshots,
       StateCheckpoints checkpoints,
+      HistoryGuard history,
       StorageListener listener,
       Consumer<? super HoldfastException> onStop,
       Consumer<MemberList> onMembers,
@@ -105,6 +109,7 @@ public final class AppliedReplica implements Replica {
     this.peerHandler = peerHandler;
     this.snapshots = snapshots;
     this.checkpoints = checkpoints;
+    this.history = history;
     this.listener = listener;
     this.onStop = onStop;
     this.onMembers = onMembers;
@@ -134,6 +139,11 @@ public final class AppliedReplica implements Replica {
     nextTick = soon ? deadline : noted;
   }
 
+  /** Returns whether a snapshot is being loaded. */
+  public boolean isRestoring() {
+    return restoring;
+  }
+
   public long appliedIndex() {
     return appliedIndex;
   }
@@ -147,6 +157,9 @@ public final class AppliedReplica implements Replica {
     OwnBatch mine = own instanceof OwnBatch known ? known : null;
     CommandBatch content = mine != null ? mine.content() : CommandCodec.decode(entry);
     var header = new EntryHeader(index, term, content.wall(), content.lease());
+    if (hasPeers) {
+      history.applying(appliedIndex, index, term, content.wall().epochNanos());
+    }
     LeaseTime deadlineBefore = nextDeadline;
     List<Outcome> outcomes =
         applyLock.apply(
@@ -278,6 +291,7 @@ public final class AppliedReplica implements Replica {
 
   @Override
   public void restore(InputStream snapshot) throws IOException {
+    restoring = true;
     try {
       applyLock.apply(
           () -> {
@@ -291,6 +305,8 @@ public final class AppliedReplica implements Replica {
       writes.restored();
     } catch (UncheckedIOException e) {
       throw e.getCause();
+    } finally {
+      restoring = false;
     }
   }
 

@@ -25,7 +25,7 @@ public record LogSettings(
   public static final LogSettings DEFAULT =
       new LogSettings(
           BatchLimits.DEFAULT,
-          Duration.ofMillis(300),
+          Duration.ofMillis(1500),
           Duration.ofSeconds(4),
           64L << 20,
           200_000,

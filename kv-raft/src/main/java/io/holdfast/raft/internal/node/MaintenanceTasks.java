@@ -1,6 +1,7 @@
 package io.holdfast.raft.internal.node;
 
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.log.ClockPolicy;
 import io.holdfast.kv.time.Repeating;
@@ -37,12 +38,13 @@ public final class MaintenanceTasks implements AutoCloseable {
   private final BackgroundScrub scrub;
   private final Repeating samples;
   private final Repeating comparisons;
+  private final Consumer<HoldfastException> stop;
 
   /**
    * Creates the tasks.
    *
    * @param group not called before {@link #start}
-   * @param stop called if a scrub finds corruption
+   * @param stop called if a scrub finds corruption or a vital thread has died
    */
   public MaintenanceTasks(
       LogContext spec,
@@ -61,6 +63,7 @@ public final class MaintenanceTasks implements AutoCloseable {
     this.replica = replica;
     this.comparison = comparison;
     this.group = group;
+    this.stop = stop;
     var scheduler = spec.scheduler();
     this.reclaimer =
         new SpaceReclaimer(scheduler.clock(), spec.storage().log()::hasRoomAhead, this::makeRoom);
@@ -85,6 +88,14 @@ public final class MaintenanceTasks implements AutoCloseable {
   }
 
   private void tick() {
+    // A thread that runs out of memory may be unable to report its own failure.
+    if (spec.storage().log().hasDeadThread() || group.get().hasDeadThread()) {
+      stop.accept(
+          new UnavailableException(
+              "a log thread has died, probably for lack of memory: raise -Xmx, then restart"));
+      ticks.close();
+      return;
+    }
     var now = clock.stamp();
     long term = replica.termOfTickDue(now.lease());
     if (term != 0) {

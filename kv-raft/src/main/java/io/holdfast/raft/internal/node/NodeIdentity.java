@@ -41,8 +41,17 @@ public record NodeIdentity(
 
   /** Returns the identity of a standalone store. */
   public static Identity standalone(Optional<Identity> found) {
-    return new Identity(
-        found.map(Identity::clusterId).orElseGet(() -> UUID.randomUUID().toString()), NODE + 1, 0);
+    return firstOf(found.map(Identity::clusterId).orElseGet(() -> UUID.randomUUID().toString()));
+  }
+
+  /** Returns the identity of a store's first node. */
+  public static Identity firstOf(String clusterId) {
+    return new Identity(clusterId, NODE + 1, 0);
+  }
+
+  static Identity joining(JoinToken token) {
+    Member self = token.self().member();
+    return new Identity(token.cluster(), NODE + self.number(), self.incarnation());
   }
 
   /**
@@ -56,8 +65,7 @@ public record NodeIdentity(
       ClusterOptions options, Path directory, Optional<Identity> found) {
     JoinToken token = options.token();
     if (token != null) {
-      Member self = token.self().member();
-      var joining = new Identity(token.cluster(), NODE + self.number(), self.incarnation());
+      var joining = joining(token);
       if (found.isPresent() && !found.get().equals(joining)) {
         throw new DirectoryRefusedException(
             ("%s belongs to node '%s', incarnation %d, of cluster '%s', but the join token "
@@ -123,7 +131,10 @@ public record NodeIdentity(
     }
     // If the configured list has changed, take the voters from the log, or the node could elect
     // itself.
-    boolean first = known.version() == 0 && initialClusterId(options).equals(identity.clusterId());
+    boolean first =
+        known.version() == 0
+            && self.incarnation() == 0
+            && initialClusterId(options).equals(identity.clusterId());
     List<Member> founders = first ? List.copyOf(known.members()) : List.of();
     return new NodeIdentity(
         self,
@@ -186,7 +197,7 @@ public record NodeIdentity(
     if (stored != null) {
       return same || agree(options, stored) ? stored : null;
     }
-    return same ? Roster.founding(options.nodes()) : null;
+    return same ? Roster.founding(options.nodes()) : RestoredCluster.roster(options, identity);
   }
 
   /** Nodes move one at a time, so at least one configured peer must match the stored list. */

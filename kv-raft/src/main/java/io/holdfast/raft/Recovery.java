@@ -1,0 +1,180 @@
+package io.holdfast.raft;
+
+import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.backup.BackupFormat;
+import io.holdfast.kv.internal.backup.BackupInput;
+import io.holdfast.kv.state.SnapshotRestore;
+import io.holdfast.kv.state.StateMachine;
+import io.holdfast.raft.cluster.Birth;
+import io.holdfast.raft.engine.OfflineGroup;
+import io.holdfast.raft.internal.disk.NodeStorage;
+import io.holdfast.raft.internal.node.NodeIdentity;
+import io.holdfast.raft.internal.node.RestoredCluster;
+import io.holdfast.raft.storage.DataDirectory;
+import io.holdfast.raft.storage.DirectoryRebuild;
+import io.holdfast.raft.storage.DirectoryRefusedException;
+import io.holdfast.raft.storage.Disk;
+import io.holdfast.raft.storage.Fsync;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Creates a new store from a backup or from one node's data directory (guarantee G46). The result
+ * starts standalone or as the first node of a new cluster. Stop all nodes of the old store first.
+ *
+ * <p>New fencing tokens and revisions exceed all earlier ones, including those that the source does
+ * not contain, provided that this machine's clock is not behind the old store's. Otherwise, set
+ * {@link RecoveryOptions#tokenFloor}. All locks are released.
+ */
+public final class Recovery {
+  /** The default lease TTL of lock clients. */
+  private static final Duration MIN_LOCK_DELAY = Duration.ofSeconds(10);
+
+  private final RecoveryOptions options;
+  private final Disk disk;
+  private final Supplier<Instant> clock;
+
+  Recovery(RecoveryOptions options, Disk disk, Supplier<Instant> clock) {
+    this.options = options;
+    this.disk = disk;
+    this.clock = clock;
+  }
+
+  /**
+   * Prepares a restore or recovery.
+   *
+   * @param options the settings
+   * @return an immutable object that can be used repeatedly
+   */
+  public static Recovery with(RecoveryOptions options) {
+    return new Recovery(options, Disk.real(), Instant::now);
+  }
+
+  /**
+   * Restores a backup without loading it into memory. An unfinished restore cannot be started.
+   *
+   * @param backup the backup file
+   * @param directory a new or empty data directory
+   * @return a description of the new store
+   * @throws io.holdfast.kv.DamagedException if the backup is truncated, corrupt or too new
+   * @throws DirectoryRefusedException if the directory is not empty
+   * @throws IOException if a file cannot be read or written
+   */
+  public RecoveryReport restore(Path backup, Path directory) throws IOException {
+    DirectoryRebuild.requireEmpty(directory, disk);
+    SnapshotRestore source = scan(backup);
+    RecoveryReport report = plan(source);
+    try (var target = DirectoryRebuild.ofEmpty(directory, disk)) {
+      target.begin();
+      build(backup, source, report, RestoredCluster.newRestoredId(), target);
+    }
+    return report;
+  }
+
+  /**
+   * Turns a stopped node's directory into a new store. Writes that only other nodes had are lost.
+   * This needs as much heap as the node, and keeps the old files in the subdirectory {@code
+   * before-recovery}. If it is interrupted, call it again.
+   *
+   * @param directory the data directory; recover only one directory of a cluster
+   * @param confirm called before the data is replaced; may throw to cancel
+   * @return a description of the new store, or empty if this call only finished an interrupted one
+   * @throws io.holdfast.kv.DamagedException if the data is corrupt
+   * @throws DirectoryRefusedException if the directory is in use or has no data
+   * @throws IOException if a file cannot be read or written
+   */
+  public Optional<RecoveryReport> recover(Path directory, Consumer<RecoveryReport> confirm)
+      throws IOException {
+    try (var target = DirectoryRebuild.ofExisting(directory, disk)) {
+      if (target.resume()) {
+        return Optional.empty();
+      }
+      Path backup = target.begin().resolve("backup");
+      export(directory, backup);
+      SnapshotRestore source = scan(backup);
+      confirm.accept(plan(source));
+      // Read the clock again: the operator may have stopped the old nodes only now.
+      RecoveryReport report = plan(source);
+      build(backup, source, report, RestoredCluster.newRecoveredId(), target);
+      return Optional.of(report);
+    }
+  }
+
+  private static void export(Path directory, Path backup) throws IOException {
+    var state = new StateMachine();
+    OfflineGroup.replay(directory, state);
+    if (state.appliedIndex() == 0) {
+      throw new DirectoryRefusedException(
+          "cannot recover " + directory + ": it has no data; use another node or a backup");
+    }
+    try (var out = new BufferedOutputStream(Files.newOutputStream(backup))) {
+      BackupFormat.write(state.capture(), out);
+    }
+  }
+
+  private SnapshotRestore scan(Path backup) throws IOException {
+    try (var in = open(backup, 0)) {
+      var source = new SnapshotRestore(in);
+      in.verify();
+      return source;
+    }
+  }
+
+  /** Opens the backup for pass 0 or 1. */
+  private BackupInput open(Path backup, int pass) throws IOException {
+    long size = Files.size(backup);
+    if (!Files.isRegularFile(backup)) {
+      throw new InvalidArgumentException(
+          backup + " is not a backup file: for a data directory, use 'holdfast recover'");
+    }
+    return new BackupInput(backup, read -> options.progress().update(pass * size + read, 2 * size));
+  }
+
+  private RecoveryReport plan(SnapshotRestore source) {
+    Instant now = clock.get();
+    FencingToken floor = options.tokenFloor();
+    if (floor == null && source.isAheadOf(now)) {
+      throw new InvalidArgumentException(
+          ("cannot guarantee higher fencing tokens: this machine's clock (%s) is behind "
+                  + "the data's timestamps or tokens; correct the clock, or pass the highest token "
+                  + "ever issued as --token-floor")
+              .formatted(now));
+    }
+    Duration delay = options.lockDelay();
+    return new RecoveryReport(
+        source.lastWrite(),
+        source.buckets(),
+        source.entries(),
+        source.base(now, floor == null ? new FencingToken(0, 0) : floor),
+        delay == null ? Collections.max(List.of(MIN_LOCK_DELAY, source.longestLease())) : delay);
+  }
+
+  private void build(
+      Path backup,
+      SnapshotRestore source,
+      RecoveryReport plan,
+      String clusterId,
+      DirectoryRebuild target)
+      throws IOException {
+    var directory = DataDirectory.open(target.contents(), NodeIdentity.firstOf(clusterId), disk);
+    try (var storage = NodeStorage.open(directory, Fsync.SYNC, fault -> {});
+        var snapshot = OfflineGroup.create(storage.forGroup(), source.index());
+        var in = open(backup, 1)) {
+      source.rewrite(in, plan.tokenFloor(), plan.lockDelay(), snapshot.sink());
+      snapshot.commit();
+      directory.born(new Birth.Begun(UUID.randomUUID().toString()).text());
+    }
+    target.install();
+  }
+}

@@ -1,0 +1,66 @@
+package io.holdfast.raft.internal.node;
+
+import io.holdfast.raft.ClusterOptions;
+import io.holdfast.raft.cluster.ClusterNode;
+import io.holdfast.raft.cluster.Roster;
+import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.storage.DataDirectory;
+import io.holdfast.raft.storage.DirectoryRefusedException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a restored or recovered directory start with a full node list. It becomes the only voter,
+ * and the other nodes join as if they had been healed. The directory ID's prefix records its
+ * origin.
+ */
+public final class RestoredCluster {
+  private static final String RESTORED = "restored-";
+  private static final String RECOVERED = "recovered-";
+
+  private RestoredCluster() {}
+
+  public static String newRestoredId() {
+    return RESTORED + UUID.randomUUID();
+  }
+
+  public static String newRecoveredId() {
+    return RECOVERED + UUID.randomUUID();
+  }
+
+  /**
+   * Returns the initial member list, or null if the directory was neither restored nor recovered.
+   */
+  static @Nullable Roster roster(ClusterOptions options, DataDirectory.Identity identity) {
+    String id = identity.clusterId();
+    if (!identity.equals(NodeIdentity.firstOf(id))
+        || !(id.startsWith(RESTORED) || id.startsWith(RECOVERED))) {
+      return null;
+    }
+    String first = options.nodes().firstKey();
+    // Restoring a backup on every node would otherwise create several clusters.
+    if (id.startsWith(RESTORED) && !options.self().equals(first)) {
+      throw new DirectoryRefusedException(
+          ("node '%s' cannot start from a restored backup: restore only on the first node, "
+                  + "'%s', and start the others with empty directories and --new-cluster")
+              .formatted(options.self(), first));
+    }
+    var nodes = new ArrayList<ClusterNode>();
+    nodes.add(node(options.self(), new Member(1, 0), options.own()));
+    options
+        .nodes()
+        .forEach(
+            (name, address) -> {
+              if (!name.equals(options.self())) {
+                nodes.add(node(name, new Member(nodes.size() + 1, 1), address));
+              }
+            });
+    return new Roster(0, nodes.size() + 1, nodes);
+  }
+
+  private static ClusterNode node(String name, Member member, InetSocketAddress address) {
+    return new ClusterNode(name, member, address.getHostString(), address.getPort(), 0);
+  }
+}

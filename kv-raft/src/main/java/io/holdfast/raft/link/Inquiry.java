@@ -1,0 +1,78 @@
+package io.holdfast.raft.link;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.SimpleChannelInboundHandler;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** One request on its own connection, from a node that has no identity for a handshake yet. */
+@SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
+final class Inquiry extends SimpleChannelInboundHandler<LinkFrame> {
+  /** Ordinary requests are numbered from 1. */
+  static final long ID = 0;
+
+  private static final long TIMEOUT_SECONDS = 5;
+
+  private final String question;
+  private final CompletableFuture<String> answer = new CompletableFuture<>();
+
+  private Inquiry(String question) {
+    this.question = question;
+  }
+
+  /** Completes with the response, or with an empty string after any failure. */
+  static CompletableFuture<String> send(
+      Bootstrap bootstrap, LinkOptions options, InetSocketAddress address, String question) {
+    var inquiry = new Inquiry(question);
+    Channel channel =
+        bootstrap
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) options.connectTimeout().toMillis())
+            .handler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel made) {
+                    LinkSecurity security = options.security();
+                    if (security != null) {
+                      made.pipeline().addLast(security.tls().connecting(made.alloc()));
+                    }
+                    FrameCodec.addTo(made.pipeline(), options.mostFrameBytes());
+                    made.pipeline().addLast(inquiry);
+                  }
+                })
+            .connect(address)
+            .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
+            .channel();
+    channel.closeFuture().addListener(closed -> inquiry.answer.complete(""));
+    return inquiry
+        .answer
+        .completeOnTimeout("", TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        .whenComplete((text, failure) -> channel.close());
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    ctx.writeAndFlush(new LinkFrame.Request(ID, BytesValue.of(ByteString.copyFromUtf8(question))));
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext ctx, LinkFrame frame) {
+    answer.complete(
+        frame instanceof LinkFrame.Response response
+                && response.content() instanceof BytesValue text
+            ? text.getValue().toStringUtf8()
+            : "");
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    ctx.close();
+  }
+}

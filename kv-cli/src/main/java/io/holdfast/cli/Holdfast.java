@@ -1,5 +1,9 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.admin.BackupCommand;
+import io.holdfast.cli.admin.QuotaCommand;
+import io.holdfast.cli.admin.RecoverCommand;
+import io.holdfast.cli.admin.RestoreCommand;
 import io.holdfast.cli.bench.BenchCommand;
 import io.holdfast.cli.cluster.ClusterCommand;
 import io.holdfast.cli.demo.DemoCommand;
@@ -42,6 +46,10 @@ import picocli.CommandLine.Command;
       ElectCommand.class,
       JobCommand.class,
       ClusterCommand.class,
+      BackupCommand.class,
+      RestoreCommand.class,
+      RecoverCommand.class,
+      QuotaCommand.class,
       HashCommand.class,
       DoctorCommand.class,
       DemoCommand.class,

@@ -71,7 +71,7 @@ class DoctorCommandTest {
 
     String said = out.toString(StandardCharsets.UTF_8);
     assertTrue(said.contains("DAMAGED: log/" + segment.getFileName() + ", offset 512: "), said);
-    assertTrue(said.contains("Restore a full backup"), said);
+    assertTrue(said.contains("holdfast restore"), said);
     assertFalse(said.contains("healthy"), said);
   }
 

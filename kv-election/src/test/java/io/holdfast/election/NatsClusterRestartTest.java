@@ -1,30 +1,32 @@
 package io.holdfast.election;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import io.holdfast.net.remote.RemoteStore;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.locks.Locks;
 import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.RemoteStore;
+import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.NatsServerProcess;
+import io.holdfast.testkit.OwnAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import java.util.List;
-import io.holdfast.kv.HoldfastException;
-import java.io.IOException;
-import org.junit.jupiter.api.Test;
-import io.holdfast.kv.Bytes;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Tag;
-import io.holdfast.locks.Locks;
-import java.time.Duration;
-import java.net.InetSocketAddress;
-import io.holdfast.testkit.NatsServerProcess;
-import java.util.ArrayList;
-import io.holdfast.testkit.OwnAddress;
-import org.junit.jupiter.api.Assumptions;
-import java.nio.file.Path;
-import io.holdfast.testkit.Eventually;
+
 /** A mutex and an election with default options on three {@code nats-server} processes. */
 @Timeout(180)
 @Tag("soak")

@@ -1,6 +1,8 @@
 package io.holdfast.node;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.net.ListenAddress;
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.PeerTls;
@@ -9,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +74,31 @@ record ClusterSetting(ClusterOptions options) {
       options = options.electionTimeout(electionTimeout);
     }
     return new ClusterSetting(begins ? options.begin() : options);
+  }
+
+  /**
+   * Waits until this node's host name resolves. An orchestrator may register it after the start.
+   */
+  void awaitOwnName(Duration timeout) {
+    String host = options.own().getHostString();
+    long start = System.nanoTime();
+    boolean logged = false;
+    while (new InetSocketAddress(host, 0).isUnresolved()
+        && System.nanoTime() - start < timeout.toNanos()) {
+      if (!logged) {
+        logged = true;
+        log.warn(
+            "Waiting up to {} for this node's host name '{}' to resolve",
+            DurationText.display(timeout),
+            host);
+      }
+      try {
+        TimeUnit.MILLISECONDS.sleep(250);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new UnavailableException("interrupted while resolving " + host, e);
+      }
+    }
   }
 
   /** Checks that the peer address can be bound and is not exposed without TLS (guarantee G41). */

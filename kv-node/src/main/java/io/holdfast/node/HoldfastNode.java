@@ -2,8 +2,12 @@ package io.holdfast.node;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.cluster.QuotaControl;
 import io.holdfast.kv.internal.LibraryVersions;
+import io.holdfast.kv.internal.backup.BackupDraft;
+import io.holdfast.kv.internal.backup.BackupFormat;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.ThreadScheduler;
@@ -17,6 +21,8 @@ import io.holdfast.raft.PeerTls;
 import io.holdfast.raft.ScrubOptions;
 import io.holdfast.raft.cluster.PeerAddress;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +50,7 @@ public final class HoldfastNode implements AutoCloseable {
   private final String place;
   private final ThreadScheduler scheduler;
   private final LocalStore store;
+  private final QuotaControl quota;
   private final @Nullable ClusterControl cluster;
   private final @Nullable NatsServer server;
   private final @Nullable MonitoringServer http;
@@ -55,6 +62,7 @@ public final class HoldfastNode implements AutoCloseable {
       String place,
       ThreadScheduler scheduler,
       DurableNode node,
+      QuotaControl quota,
       @Nullable NatsServer server,
       @Nullable MonitoringServer http,
       Runnable removeMeters) {
@@ -62,6 +70,7 @@ public final class HoldfastNode implements AutoCloseable {
     this.place = place;
     this.scheduler = scheduler;
     this.store = node.store();
+    this.quota = quota;
     this.cluster = node.cluster().orElse(null);
     this.cutOff = node.cutOff();
     this.server = server;
@@ -86,6 +95,27 @@ public final class HoldfastNode implements AutoCloseable {
   /** Returns the cluster controls, or empty for a standalone node. */
   public Optional<ClusterControl> cluster() {
     return Optional.ofNullable(cluster);
+  }
+
+  /** Returns the controls of the memory quota. */
+  public QuotaControl quota() {
+    return quota;
+  }
+
+  /**
+   * Saves all buckets as of one instant, while the node keeps serving. The file appears only once
+   * it is complete; restore it with {@link io.holdfast.raft.Recovery}.
+   *
+   * @param file the file to create, which must not exist
+   * @return the size of the file
+   * @throws IOException if the file cannot be written
+   * @throws InterruptedException if interrupted
+   */
+  public long backup(Path file) throws IOException, InterruptedException {
+    try (var draft = new BackupDraft(file)) {
+      BackupFormat.write(Waiting.on(store.capture()), new BufferedOutputStream(draft.sink()));
+      return draft.commit();
+    }
   }
 
   /** Returns the NATS listen address, or empty if the server is disabled. */
@@ -372,7 +402,8 @@ public final class HoldfastNode implements AutoCloseable {
 
     /**
      * Limits the size of the in-memory state. Writes that would exceed it are rejected. The quota
-     * persists until changed.
+     * persists until changed, and applies to the whole cluster. The default is a quarter of the
+     * heap.
      *
      * @param bytes the limit, as measured by {@link io.holdfast.kv.watch.StateUsage}
      * @return this builder
@@ -384,7 +415,7 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
-     * Removes any stored quota, so that only memory limits the state.
+     * Removes the stored or default quota, so that only memory limits the state.
      *
      * @return this builder
      */
@@ -448,7 +479,7 @@ public final class HoldfastNode implements AutoCloseable {
      * Sets the Raft election timeout, which should be equal on all nodes and at least ten network
      * round trips. A longer timeout tolerates slow disks and networks but delays failover.
      *
-     * @param time from 100 ms to 1 minute; 300 ms by default
+     * @param time from 100 ms to 1 minute; 1.5 s by default
      * @return this builder
      */
     public Builder electionTimeout(Duration time) {
@@ -457,8 +488,8 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
-     * Bootstraps a new {@link #cluster} from empty directories. Omit this on later starts, so that
-     * a lost directory is detected.
+     * Bootstraps a new {@link #cluster} from empty directories. This is safe on every start: a node
+     * that lost its directory stops, and rejoins after {@link ClusterControl#heal}.
      *
      * @return this builder
      */

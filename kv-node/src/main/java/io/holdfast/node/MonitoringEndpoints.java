@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Implements the health, readiness, metrics and status endpoints. Thread-safe. */
+/** Implements the readiness, metrics and status endpoints. Thread-safe. */
 final class MonitoringEndpoints {
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -47,7 +47,6 @@ final class MonitoringEndpoints {
 
   Map<String, Page> byPath() {
     return Map.of(
-        "/healthz", () -> now(Answer.text(200, "alive")),
         "/readyz", this::readiness,
         "/metrics", () -> now(new Answer(200, METRICS, Bytes.utf8(metrics.get()))),
         "/status", () -> now(Answer.json(JsonBody.of(this::status))));

@@ -41,15 +41,21 @@ final class MonitoringServer {
     this.owned = owned;
   }
 
+  /** Opens the port before the store, so that a liveness probe does not end a long replay. */
+  static HttpEndpoint bind(InetAddress host, int port, Liveness liveness) {
+    return HttpEndpoint.bind(host, port, LIFETIME, liveness.startupPages());
+  }
+
   /** Starts the server, which closes {@code owned} when it stops. */
   static MonitoringServer start(
-      InetAddress host,
-      int port,
+      HttpEndpoint endpoint,
+      Liveness liveness,
       MonitoringEndpoints pages,
       boolean insecure,
       HttpExtension.Node node,
       List<AutoCloseable> owned) {
     var byPath = new HashMap<>(pages.byPath());
+    byPath.put("/healthz", liveness);
     if (!insecure) {
       byPath.computeIfPresent("/status", (path, page) -> localOnly(page));
     }
@@ -59,8 +65,8 @@ final class MonitoringServer {
       resources.add(extension);
     }
     resources.addAll(owned);
-    return new MonitoringServer(
-        HttpEndpoint.start(host, port, LIFETIME, byPath), pages, node.access(), resources);
+    endpoint.serve(byPath);
+    return new MonitoringServer(endpoint, pages, node.access(), resources);
   }
 
   /** Restricts a page that shows bucket names and paths without authentication. */

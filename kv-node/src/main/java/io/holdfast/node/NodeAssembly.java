@@ -1,10 +1,12 @@
 package io.holdfast.node;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.cluster.QuotaControl;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.connection.RequestService;
+import io.holdfast.net.extension.AdminService;
 import io.holdfast.net.extension.ClusterService;
 import io.holdfast.net.extension.ExtensionService;
 import io.holdfast.net.http.HttpEndpoint;
@@ -15,14 +17,17 @@ import io.holdfast.node.internal.ClusterMeters;
 import io.holdfast.node.internal.ClusterStatusPoller;
 import io.holdfast.node.internal.HttpAccess;
 import io.holdfast.node.internal.HttpExtension;
+import io.holdfast.node.internal.QuotaManager;
 import io.holdfast.raft.DurableNode;
 import io.holdfast.raft.DurableStore;
 import io.holdfast.raft.DurableStoreOptions;
 import io.holdfast.raft.StorageListener;
 import io.holdfast.raft.StorageView;
+import io.holdfast.raft.write.BatchLimits;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -35,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  * Opens a node's components and closes them again if startup fails. Single-use and not thread-safe.
  */
 final class NodeAssembly {
+  private static final Duration NAME_TIMEOUT = Duration.ofMinutes(1);
+
   private final NodeSettings settings;
+  private final Liveness liveness = new Liveness();
   private final Consumer<Throwable> onFatal;
   private final OpenedStorage storage = new OpenedStorage();
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -52,6 +60,10 @@ final class NodeAssembly {
 
   /** Validates the settings first, so that a node that cannot listen creates no directory. */
   void check() {
+    ClusterSetting cluster = settings.cluster();
+    if (cluster != null) {
+      cluster.awaitOwnName(NAME_TIMEOUT);
+    }
     InetAddress httpHost = settings.httpHost();
     if (settings.serving()) {
       NatsServer.listenAddress(settings.server(null)).check();
@@ -60,7 +72,6 @@ final class NodeAssembly {
     if (http != null && httpHost != null) {
       HttpEndpoint.listenAddress(httpHost, http.port()).check();
     }
-    ClusterSetting cluster = settings.cluster();
     if (cluster != null) {
       check(cluster);
     }
@@ -71,11 +82,7 @@ final class NodeAssembly {
       throw new InvalidArgumentException(
           "a cluster node requires a data directory to persist its Raft log and vote");
     }
-    if (settings.quota() != null) {
-      throw new InvalidArgumentException(
-          "a quota cannot be set when a cluster node starts, because there is no leader "
-              + "yet: start it without a quota");
-    }
+
     if (settings.serving()) {
       cluster.checkApart(settings.host(), settings.port(), "clients");
     }
@@ -98,6 +105,7 @@ final class NodeAssembly {
   }
 
   private HoldfastNode openParts() {
+    HttpEndpoint endpoint = bindHttp();
     NodeMeters shown = settings.http() == null ? null : NodeMeters.beside(settings.meters());
     MeterRegistry registry = shown == null ? settings.meters() : shown.registry();
     if (shown != null) {
@@ -108,20 +116,19 @@ final class NodeAssembly {
     DurableNode node = store(scheduler, registry);
     LocalStore store = node.store();
     opened.push(store);
-    QuotaSetting quota = settings.quota();
-    if (quota != null) {
-      quota.apply(store);
-    }
+    QuotaSetting configured = settings.quota();
+    var quota = new QuotaManager(node, configured == null ? null : configured.bytes(), scheduler);
+    quota.start();
     Optional<ClusterStatusPoller> poller =
         node.cluster().map(cluster -> new ClusterStatusPoller(cluster, scheduler));
-    NatsServer server = settings.serving() ? serve(node, scheduler, poller, registry) : null;
+    NatsServer server = settings.serving() ? serve(node, quota, scheduler, poller, registry) : null;
     if (server != null) {
       opened.push(server);
     }
     Runnable removeMeters = registry == null ? () -> {} : clusterMeters(registry, poller);
     opened.push(removeMeters::run);
-    MonitoringServer pages = shown == null ? null : pages(node, server, shown);
-    return new HoldfastNode(place(), scheduler, node, server, pages, removeMeters);
+    MonitoringServer pages = shown == null ? null : pages(endpoint, node, server, shown);
+    return new HoldfastNode(place(), scheduler, node, quota, server, pages, removeMeters);
   }
 
   private Runnable clusterMeters(MeterRegistry registry, Optional<ClusterStatusPoller> poller) {
@@ -142,7 +149,12 @@ final class NodeAssembly {
             .scrub(settings.scrub())
             .diskLimits(settings.diskLimits())
             .listener(storage)
-            .onFatal(onFatal);
+            .batches(batchLimits())
+            .onFatal(
+                failure -> {
+                  liveness.fail();
+                  onFatal.accept(failure);
+                });
     ClusterSetting cluster = settings.cluster();
     if (cluster != null) {
       options.cluster(cluster.options());
@@ -150,14 +162,29 @@ final class NodeAssembly {
     return DurableStore.openNode((registry == null ? options : options.meters(registry)).build());
   }
 
+  /** Scales the pending writes with the heap, since the quota does not count them. */
+  private static BatchLimits batchLimits() {
+    BatchLimits usual = BatchLimits.DEFAULT;
+    return new BatchLimits(
+        usual.batchCommands(),
+        usual.batchBytes(),
+        usual.batchesUnderWay(),
+        usual.commandsInFlight(),
+        Math.min(usual.bytesInFlight(), Runtime.getRuntime().maxMemory() / 16),
+        usual.reservedCommands(),
+        usual.reservedBytes());
+  }
+
   private NatsServer serve(
       DurableNode node,
+      QuotaControl quota,
       ThreadScheduler scheduler,
       Optional<ClusterStatusPoller> poller,
       @Nullable MeterRegistry registry) {
     ServerOptions options = settings.server(registry);
     var services = new ArrayList<RequestService>();
     node.cluster().map(ClusterService::new).ifPresent(services::add);
+    services.add(new AdminService(node.store(), quota, scheduler, options.maxPayload()));
     var advertiser = new PeerAdvertiser();
     services.add(
         new ExtensionService(node.store(), scheduler, options.maxPayload(), advertiser::leader));
@@ -171,15 +198,28 @@ final class NodeAssembly {
     return server;
   }
 
-  private @Nullable MonitoringServer pages(
-      DurableNode node, @Nullable NatsServer server, NodeMeters shown) {
+  private @Nullable HttpEndpoint bindHttp() {
     HttpSettings http = settings.http();
-    InetAddress httpHost = settings.httpHost();
-    return http == null || httpHost == null
+    InetAddress host = settings.httpHost();
+    if (http == null || host == null) {
+      return null;
+    }
+    HttpEndpoint endpoint = MonitoringServer.bind(host, http.port(), liveness);
+    opened.push(endpoint);
+    return endpoint;
+  }
+
+  private @Nullable MonitoringServer pages(
+      @Nullable HttpEndpoint endpoint,
+      DurableNode node,
+      @Nullable NatsServer server,
+      NodeMeters shown) {
+    HttpSettings http = settings.http();
+    return http == null || endpoint == null
         ? null
         : MonitoringServer.start(
-            httpHost,
-            http.port(),
+            endpoint,
+            liveness,
             new MonitoringEndpoints(node.store(), storage.view(), server, shown.page()),
             settings.insecure(),
             extensionNode(node, server, http, shown.registry()),

@@ -86,6 +86,12 @@ class JsonPageTest {
       printed.put("kv rm", kv(url, "rm", "b"));
       printed.putAll(lockCommands(node));
       printed.putAll(jobCommands(node));
+      String backup = directory.resolve("backup").toString();
+      String restored = directory.resolve("restored").toString();
+      printed.put("quota", on(url, "quota"));
+      printed.put("backup", on(url, "backup", backup));
+      printed.put("restore", run("restore", backup, "--data", restored, "--json"));
+      printed.put("recover", run("recover", "--data", restored, "--yes", "--json"));
       try (var elections = Elections.on(node.store())) {
         elections.election("e").campaign(Bytes.utf8("v"));
         printed.put("elect ls", on(url, "elect", "ls"));

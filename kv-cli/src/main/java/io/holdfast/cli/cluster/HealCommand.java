@@ -12,8 +12,9 @@ import picocli.CommandLine.Command;
         "Replace a node whose data directory is lost or damaged, and print the join token"
             + " for its replacement.",
     footer = {
-      "%nStop the node and move its directory aside, then start it with --join TOKEN to"
-          + " copy the data from the leader. The old directory can never vote again."
+      "%nStop the node and move its directory aside, then start it with --new-cluster or"
+          + " --join TOKEN to copy the data from the leader."
+          + " The old directory can never vote again."
     })
 final class HealCommand extends JoinTokenCommand {
   @Override

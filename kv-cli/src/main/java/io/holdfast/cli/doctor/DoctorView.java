@@ -15,9 +15,9 @@ final class DoctorView {
           "  Data is corrupt or missing. The server refuses to start because it may have"
               + " lost acknowledged writes.",
           "  1. Save a copy of the directory, and check the disk (kernel log, self-test).",
-          "  2. Restore a full backup, taken while the server was stopped, into an empty"
-              + " directory,",
-          "     and start the server on it. Writes made after the backup are lost.",
+          "  2. Restore a backup with 'holdfast restore', or run 'holdfast recover' on an"
+              + " older copy",
+          "     of the directory. Writes made after the backup are lost.",
           "  3. Without a backup, start over with an empty directory. A single node has"
               + " no peer to heal from.");
   private static final List<String> AFTER_DAMAGE_IN_A_CLUSTER =
@@ -30,8 +30,8 @@ final class DoctorView {
               + " a join token.",
           "  3. Start the node on an empty directory with --node NODE --join TOKEN to"
               + " copy the data from the leader.",
-          "  Never restore a node from a backup: it would forget its later Raft votes. If"
-              + " a majority is damaged, read G14 in docs/guarantees.md first.");
+          "  Never start a node on an old copy: it would forget its later Raft votes. If"
+              + " a majority is damaged, run 'holdfast recover' on a healthy node.");
   private static final List<String> AFTER_REFUSAL =
       List.of(
           "How to recover:",

@@ -26,7 +26,9 @@ final class ClusterFlags {
 
   @Option(
       names = "--new-cluster",
-      description = "Bootstrap a new cluster from an empty directory. Use only on the first start.")
+      description =
+          "Let an empty directory bootstrap a new cluster, or rejoin after 'cluster heal'."
+              + " Safe to repeat on later starts.")
   private boolean bootstrap;
 
   @Option(
@@ -72,7 +74,7 @@ final class ClusterFlags {
       description =
           "How long followers wait for a silent leader before an election, 100ms to 1m;"
               + " must be the same on every node. Raise it for slow disks or distant nodes"
-              + " (default: 300ms).")
+              + " (default: 1500ms).")
   private @Nullable Duration electionTimeout;
 
   private @Nullable PeerTls tls(@Nullable PeerTls file) {

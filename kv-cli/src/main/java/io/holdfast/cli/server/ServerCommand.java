@@ -15,6 +15,7 @@ import io.holdfast.node.HoldfastNode;
 import io.holdfast.raft.storage.DamagedFileException;
 import io.holdfast.raft.storage.StorageFaultException;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -138,10 +139,10 @@ public final class ServerCommand implements Callable<Integer> {
         converter = SizeConverter.class,
         description =
             "Reject writes that grow the state beyond this size, such as 256m or 1g, at"
-                + " least 4k. Persists across restarts.")
+                + " least 4k. Persists across restarts (default: a quarter of the heap).")
     private @Nullable Long bytes;
 
-    @Option(names = "--no-quota", description = "Remove the stored quota.")
+    @Option(names = "--no-quota", description = "Remove the stored or default quota.")
     private boolean none;
   }
 
@@ -153,6 +154,9 @@ public final class ServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     check();
+    // Peers get new addresses when they are rescheduled. The JVM's defaults are 30 and 10 seconds.
+    Security.setProperty("networkaddress.cache.ttl", "5");
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
     var setup = new ConfigSource(configFile, tls);
     SighupHandler hangUp = setup.reloadable() ? SighupHandler.install() : null;
     ServerConfig config = setup.read();
@@ -168,6 +172,8 @@ public final class ServerCommand implements Callable<Integer> {
               + " 'holdfast cluster heal'; a standalone server has no peers to rebuild"
               + " from");
     }
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, failure) -> threadDied(thread, failure, directory));
     HoldfastNode node = start(builder(setup, config, directory));
     // Warn only after a successful start, so that a failed start prints just its error.
     warn(config);
@@ -302,13 +308,32 @@ public final class ServerCommand implements Callable<Integer> {
    * Other failures include their own remedy.
    */
   private static void halt(@Nullable Throwable failure, Path data) {
-    String what = failure == null ? "unknown" : String.valueOf(failure.getMessage());
-    System.err.println("holdfast: halted" + because(failure, what, data));
-    System.err.flush();
-    Runtime.getRuntime().halt(ExitCode.LOCAL_FAULT);
+    try {
+      String what = failure == null ? "unknown" : String.valueOf(failure.getMessage());
+      System.err.println("holdfast: halted" + because(failure, what, data));
+      System.err.flush();
+    } finally {
+      // Printing can fail when memory is exhausted.
+      Runtime.getRuntime().halt(ExitCode.LOCAL_FAULT);
+    }
+  }
+
+  /** A thread that ran out of memory may have taken a timer or an event loop with it. */
+  private static void threadDied(Thread thread, Throwable failure, Path data) {
+    try {
+      LoggerFactory.getLogger(ServerCommand.class)
+          .error("Thread {} died", thread.getName(), failure);
+    } finally {
+      if (failure instanceof OutOfMemoryError) {
+        halt(failure, data);
+      }
+    }
   }
 
   private static String because(@Nullable Throwable failure, String what, Path data) {
+    if (failure instanceof OutOfMemoryError) {
+      return " because it ran out of memory (" + what + "): raise -Xmx or lower the quota.";
+    }
     if (failure instanceof DamagedFileException) {
       return " because stored data is damaged: "
           + what

@@ -35,8 +35,10 @@ public final class HttpEndpoint implements AutoCloseable {
 
   private final EventLoopGroup loop;
   private final Channel listener;
+  private final Pipeline pipeline;
 
-  private HttpEndpoint(EventLoopGroup loop, Channel listener) {
+  private HttpEndpoint(EventLoopGroup loop, Channel listener, Pipeline pipeline) {
+    this.pipeline = pipeline;
     this.loop = loop;
     this.listener = listener;
   }
@@ -53,6 +55,15 @@ public final class HttpEndpoint implements AutoCloseable {
    */
   public static HttpEndpoint start(
       InetAddress host, int port, Duration lifetime, Map<String, Page> pages) {
+    HttpEndpoint endpoint = bind(host, port, lifetime, pages);
+    endpoint.serve(pages);
+    return endpoint;
+  }
+
+  /** Like {@link #start}, with provisional pages that {@link #serve} will replace. */
+  public static HttpEndpoint bind(
+      InetAddress host, int port, Duration lifetime, Map<String, Page> pages) {
+    var pipeline = new Pipeline(new TreeMap<>(pages), lifetime);
     ListenAddress address = listenAddress(host, port);
     var loop = eventLoops(1, new DefaultThreadFactory("holdfast-http", true));
     ChannelFuture bound =
@@ -60,15 +71,20 @@ public final class HttpEndpoint implements AutoCloseable {
             .group(loop)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
-            .childHandler(new Pipeline(new TreeMap<>(pages), lifetime))
+            .childHandler(pipeline)
             .bind(address.socket())
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       shutDown(loop);
       throw address.refusal(bound.cause());
     }
-    var endpoint = new HttpEndpoint(loop, bound.channel());
-    InetSocketAddress at = endpoint.address();
+    return new HttpEndpoint(loop, bound.channel(), pipeline);
+  }
+
+  /** Serves {@code pages} to new connections, and logs their address. */
+  public void serve(Map<String, Page> pages) {
+    pipeline.pages = new TreeMap<>(pages);
+    InetSocketAddress at = address();
     String text = at.getAddress().getHostAddress();
     log.info(
         "Serving {} on http://{}:{}",
@@ -77,7 +93,6 @@ public final class HttpEndpoint implements AutoCloseable {
             pages.keySet().stream().filter(path -> path.lastIndexOf('/') == 0).sorted().toList()),
         text.indexOf(':') >= 0 ? "[" + text + "]" : text,
         at.getPort());
-    return endpoint;
   }
 
   /** Returns the address that {@link #start} would bind. */
@@ -104,7 +119,7 @@ public final class HttpEndpoint implements AutoCloseable {
 
   /** Sets up each connection and enforces the connection limit. */
   private static final class Pipeline extends ChannelInitializer<Channel> {
-    private final Map<String, Page> pages;
+    private volatile Map<String, Page> pages;
     private final long lifetimeMillis;
     private final AtomicInteger connections = new AtomicInteger();
 

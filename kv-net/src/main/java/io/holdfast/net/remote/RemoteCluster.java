@@ -6,14 +6,22 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.kv.cluster.ProgressListener;
+import io.holdfast.kv.cluster.QuotaControl;
+import io.holdfast.kv.cluster.QuotaStatus;
+import io.holdfast.kv.internal.backup.BackupDraft;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.extension.ClusterReply;
 import io.holdfast.net.extension.ClusterVerb;
+import io.holdfast.net.extension.ErrorCode;
 import io.holdfast.net.extension.Version;
 import io.holdfast.net.extension.WireError;
+import io.holdfast.net.extension.internal.AdminProtocol;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
@@ -26,16 +34,20 @@ import io.holdfast.net.remote.internal.request.Call.Lane;
 import io.holdfast.net.remote.internal.request.Reply;
 import io.holdfast.net.remote.internal.request.Requester;
 import io.holdfast.net.remote.internal.request.WireErrors;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Administers a Holdfast cluster over a dedicated connection. Thread-safe.
+ * Administers a Holdfast cluster over a dedicated connection. Backups and the quota also work on a
+ * standalone server. Thread-safe.
  *
  * <p>A change whose reply is lost is not retried. It fails with {@link IndeterminateException};
  * call {@link #status} to see whether it was applied.
  */
-public final class RemoteCluster implements ClusterControl, AutoCloseable {
+public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCloseable {
   private final Transport transport;
   private final Requester requester;
 
@@ -92,6 +104,71 @@ public final class RemoteCluster implements ClusterControl, AutoCloseable {
     return change(ClusterVerb.HEAL, name, "heal").thenApply(ClusterReply::token);
   }
 
+  @Override
+  public CompletableFuture<QuotaStatus> quota() {
+    return quota(Effect.READ, fields -> {});
+  }
+
+  @Override
+  public CompletableFuture<QuotaStatus> setQuota(long bytes) {
+    return quota(Effect.ONCE, fields -> fields.number("quota", bytes));
+  }
+
+  @Override
+  public CompletableFuture<QuotaStatus> resetQuota() {
+    return quota(Effect.ONCE, fields -> fields.flag("default", true));
+  }
+
+  private CompletableFuture<QuotaStatus> quota(Effect effect, Consumer<JsonBody> content) {
+    String description = effect == Effect.READ ? "get the quota" : "set the quota";
+    return admin(AdminProtocol.QUOTA, description, effect, content).thenApply(AdminProtocol::quota);
+  }
+
+  /**
+   * Saves all buckets as of one instant, with every write acknowledged before this call. The data
+   * is streamed, and the file appears only once it is complete, verified and synced.
+   *
+   * @param file the file to create, which must not exist
+   * @param progress receives the number of bytes downloaded
+   * @return the size of the file
+   * @throws IOException if the file cannot be written
+   * @throws InterruptedException if interrupted
+   */
+  public long backup(Path file, ProgressListener progress)
+      throws IOException, InterruptedException {
+    try (var draft = new BackupDraft(file)) {
+      JsonFields started =
+          Waiting.on(admin(AdminProtocol.BACKUP, "start a backup", Effect.READ, fields -> {}));
+      String id = started.text("id");
+      OutputStream sink = draft.sink();
+      long offset = 0;
+      for (Bytes chunk = chunk(id, 0); !chunk.isEmpty(); chunk = chunk(id, offset)) {
+        sink.write(chunk.toArray());
+        offset += chunk.length();
+        progress.update(offset, Math.max(offset, started.number("estimated_bytes")));
+      }
+      return draft.commit();
+    }
+  }
+
+  private Bytes chunk(String id, long offset) throws InterruptedException {
+    return Waiting.on(
+            admin(
+                AdminProtocol.BACKUP,
+                "read the backup",
+                Effect.READ,
+                fields -> fields.text("id", id).number("offset", offset)))
+        .bytes("data");
+  }
+
+  private CompletableFuture<JsonFields> admin(
+      String subject, String description, Effect effect, Consumer<JsonBody> content) {
+    var message = new Outgoing(subject, body(content));
+    return make(
+        new Call(description, Lane.NORMAL, effect, left -> message),
+        "cannot " + description + ": this needs a newer Holdfast server");
+  }
+
   private CompletableFuture<JsonFields> change(ClusterVerb verb, String name, String description) {
     return change(verb, description + " node '" + name + "'", fields -> fields.text("node", name));
   }
@@ -111,14 +188,19 @@ public final class RemoteCluster implements ClusterControl, AutoCloseable {
   }
 
   private CompletableFuture<JsonFields> make(Call call) {
-    return ApiFutures.of(requester.send(call).thenApply(RemoteCluster::result))
+    return make(
+        call,
+        "this server is not a cluster node, or its version does not support cluster requests");
+  }
+
+  private CompletableFuture<JsonFields> make(Call call, String unsupported) {
+    return ApiFutures.of(requester.send(call).thenApply(reply -> result(reply, unsupported)))
         .toCompletableFuture();
   }
 
-  private static JsonFields result(Reply reply) {
+  private static JsonFields result(Reply reply, String unsupported) {
     if (reply.isNoResponders()) {
-      throw new NotFoundException(
-          "this server is not a cluster node, or its version does not support cluster requests");
+      throw new NotFoundException(unsupported);
     }
     reply
         .error()
@@ -131,6 +213,9 @@ public final class RemoteCluster implements ClusterControl, AutoCloseable {
 
   private static HoldfastException failure(WireError error) {
     String detail = error.description();
+    if (error.errCode() == ErrorCode.FORBIDDEN.number()) {
+      return new UnauthorisedException(detail);
+    }
     if (WireErrors.isOverload(error)) {
       return new OverloadedException(detail);
     }

@@ -1,14 +1,13 @@
 package io.holdfast.net.remote;
 
-import io.holdfast.net.json.JsonFields;
-import java.util.List;
-import io.holdfast.kv.Bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
 import io.holdfast.net.remote.internal.connection.Transport;
 import io.holdfast.testkit.Eventually;
@@ -17,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;

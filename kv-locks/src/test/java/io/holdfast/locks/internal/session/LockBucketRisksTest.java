@@ -2,11 +2,13 @@ package io.holdfast.locks.internal.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Test;
+
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.StorageKind;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+
 class LockBucketRisksTest {
   private static List<String> risks(
       BucketConfig.Builder bucket, Capabilities.TtlPrecision ttl, int recommended) {

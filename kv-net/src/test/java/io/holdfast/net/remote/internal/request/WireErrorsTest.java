@@ -1,8 +1,8 @@
 package io.holdfast.net.remote.internal.request;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.HoldfastException;

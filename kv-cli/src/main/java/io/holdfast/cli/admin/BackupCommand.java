@@ -1,0 +1,58 @@
+package io.holdfast.cli.admin;
+
+import io.holdfast.cli.ClientOptions;
+import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.Json;
+import io.holdfast.kv.time.ThreadScheduler;
+import io.holdfast.raft.storage.PlainReason;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Downloads a backup. */
+@Command(
+    name = "backup",
+    mixinStandardHelpOptions = true,
+    description = "Save a consistent copy of a running server or cluster.",
+    footer =
+        "%nThe file contains every bucket, unencrypted. A restricted user needs permission"
+            + " to publish to $HOLDFAST.API.ADMIN.BACKUP.")
+public final class BackupCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private ClientOptions client;
+
+  @Parameters(paramLabel = "FILE", description = "File to create; must not exist.")
+  private Path file;
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    long bytes;
+    try (var scheduler = ThreadScheduler.create("holdfast-client");
+        var admin = client.cluster(scheduler);
+        var progress = new ProgressBar("Backing up", spec.commandLine().getErr())) {
+      bytes = admin.backup(file, progress);
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot write backup %s: %s; check the directory and its free space"
+              .formatted(file, PlainReason.of(e)),
+          e);
+    }
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("file", file.toString());
+    fields.put("bytes", bytes);
+    spec.commandLine()
+        .getOut()
+        .println(json ? Json.line(fields) : "saved " + bytes + " bytes to " + file);
+    return ExitCode.DONE;
+  }
+}

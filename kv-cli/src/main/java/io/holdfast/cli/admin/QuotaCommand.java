@@ -1,0 +1,100 @@
+package io.holdfast.cli.admin;
+
+import io.holdfast.cli.ClientOptions;
+import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.Json;
+import io.holdfast.cli.SizeConverter;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.cluster.QuotaControl;
+import io.holdfast.kv.cluster.QuotaStatus;
+import io.holdfast.kv.time.ThreadScheduler;
+import io.holdfast.kv.watch.StateUsage;
+import java.util.LinkedHashMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** Shows or changes the memory quota. */
+@Command(
+    name = "quota",
+    mixinStandardHelpOptions = true,
+    description = "Show or change the memory quota of a running server or cluster.")
+public final class QuotaCommand implements Callable<Integer> {
+  /** Catches a forgotten unit, which would block all growth. */
+  private static final long MIN_BYTES = 4096;
+
+  @Spec private CommandSpec spec;
+  @Mixin private ClientOptions client;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "SIZE",
+      description = "New quota: a size such as 256m, 'default' (a quarter of the heap) or 'none'.")
+  private @Nullable String size;
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    var request = request();
+    try (var scheduler = ThreadScheduler.create("holdfast-client");
+        var admin = client.cluster(scheduler)) {
+      QuotaStatus status = Waiting.on(request.apply(admin));
+      spec.commandLine().getOut().println(json ? json(status) : text(status));
+    }
+    return ExitCode.DONE;
+  }
+
+  private Function<QuotaControl, CompletionStage<QuotaStatus>> request() {
+    if (size == null) {
+      return QuotaControl::quota;
+    }
+    if (size.equals("default")) {
+      return QuotaControl::resetQuota;
+    }
+    long bytes = size.equals("none") ? StateUsage.NO_QUOTA : parse(size);
+    return control -> control.setQuota(bytes);
+  }
+
+  private static long parse(String text) {
+    try {
+      long bytes = new SizeConverter().convert(text);
+      if (bytes < MIN_BYTES) {
+        throw new InvalidArgumentException(
+            "a quota of " + text + " is too small: use at least 4k, usually 64m or more");
+      }
+      return bytes;
+    } catch (TypeConversionException e) {
+      throw new InvalidArgumentException(e.getMessage() + ", or 'default' or 'none'", e);
+    }
+  }
+
+  private static String text(QuotaStatus status) {
+    return status.quota() == StateUsage.NO_QUOTA
+        ? status.used() + " bytes used, no quota"
+        : "%d of %d bytes used (%d%%), %s quota"
+            .formatted(
+                status.used(),
+                status.quota(),
+                100 * status.used() / Math.max(1, status.quota()),
+                status.isDefault() ? "default" : "explicit");
+  }
+
+  private static String json(QuotaStatus status) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("used", status.used());
+    fields.put("quota", status.quota());
+    fields.put("default", status.isDefault());
+    return Json.line(fields);
+  }
+}

@@ -1,0 +1,27 @@
+package io.holdfast.net.extension.internal;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.cluster.QuotaStatus;
+import io.holdfast.net.json.JsonBody;
+import io.holdfast.net.json.JsonFields;
+
+/** The subjects and shared encodings of backup and quota requests. */
+public final class AdminProtocol {
+  public static final String PREFIX = "$HOLDFAST.API.ADMIN.";
+  public static final String BACKUP = PREFIX + "BACKUP";
+  public static final String QUOTA = PREFIX + "QUOTA";
+
+  private AdminProtocol() {}
+
+  public static Bytes encode(QuotaStatus status) {
+    return JsonBody.of(
+        body ->
+            body.number("used", status.used())
+                .number("quota", status.quota())
+                .flag("default", status.isDefault()));
+  }
+
+  public static QuotaStatus quota(JsonFields fields) {
+    return new QuotaStatus(fields.number("used"), fields.number("quota"), fields.flag("default"));
+  }
+}

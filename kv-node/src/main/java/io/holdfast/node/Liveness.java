@@ -1,0 +1,31 @@
+package io.holdfast.node;
+
+import io.holdfast.net.http.Answer;
+import io.holdfast.net.http.Page;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Answers {@code /healthz} from before the store opens until it fails for good. Thread-safe. */
+final class Liveness implements Page {
+  private volatile boolean failed;
+
+  void fail() {
+    failed = true;
+  }
+
+  @Override
+  public CompletionStage<Answer> answer() {
+    return CompletableFuture.completedStage(
+        failed
+            ? Answer.text(503, "failed: the store has stopped; see the log")
+            : Answer.text(200, "alive"));
+  }
+
+  /** Returns the pages to serve while the data is loading. */
+  Map<String, Page> startupPages() {
+    Page starting =
+        () -> CompletableFuture.completedStage(Answer.text(503, "not ready: the node is starting"));
+    return Map.of("/healthz", this, "/readyz", starting, "/metrics", starting, "/status", starting);
+  }
+}

@@ -1,0 +1,201 @@
+package io.holdfast.node.internal;
+
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.StoreClosedException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.cluster.QuotaControl;
+import io.holdfast.kv.cluster.QuotaStatus;
+import io.holdfast.kv.command.Command;
+import io.holdfast.kv.store.LocalStore;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.kv.watch.QuotaSource;
+import io.holdfast.kv.watch.StateUsage;
+import io.holdfast.raft.DurableNode;
+import io.holdfast.raft.cluster.Cluster;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the default quota in line with the nodes' heaps and applies a configured one (guarantee
+ * G47). All changes go through the log, so every replica rejects the same writes. Thread-safe; the
+ * polling state is confined to one task at a time.
+ */
+public final class QuotaManager implements QuotaControl {
+  private static final Logger log = LoggerFactory.getLogger(QuotaManager.class);
+
+  /**
+   * Taking or installing a snapshot can hold the state twice. Buffers and garbage need the rest.
+   */
+  private static final int HEAP_DIVISOR = 4;
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+  private static final int QUICK_RETRIES = 10;
+
+  private final LocalStore store;
+  private final @Nullable Cluster cluster;
+  private final Scheduler scheduler;
+
+  /** The configured quota until it has been stored. */
+  private @Nullable Long configured;
+
+  private int failures;
+
+  /**
+   * Creates a manager.
+   *
+   * @param configured the quota to set, or null to keep the stored one
+   */
+  public QuotaManager(DurableNode node, @Nullable Long configured, Scheduler scheduler) {
+    this.store = node.store();
+    this.cluster = node.cluster().map(Cluster.class::cast).orElse(null);
+    this.configured = configured;
+    this.scheduler = scheduler;
+  }
+
+  /** Sets the quota: on a standalone node now, and in a cluster once it has a leader. */
+  public void start() {
+    if (cluster == null) {
+      poll();
+    } else {
+      scheduler.execute(this::poll);
+    }
+  }
+
+  private void poll() {
+    Duration pause = POLL_INTERVAL;
+    try {
+      boolean leader = cluster == null || cluster.isLeader();
+      try {
+        if (leader) {
+          applyDefault();
+        }
+      } finally {
+        applyConfigured();
+      }
+      if (cluster == null) {
+        warnIfFull();
+        return;
+      }
+      failures = 0;
+      pause = leader ? CHECK_INTERVAL : POLL_INTERVAL;
+    } catch (StoreClosedException e) {
+      return;
+    } catch (HoldfastException e) {
+      if (++failures == QUICK_RETRIES && isLegacy()) {
+        log.warn("The default quota is not in effect yet: {}", e.getMessage());
+      }
+      if (failures >= QUICK_RETRIES && (cluster == null || cluster.isLeader())) {
+        pause = CHECK_INTERVAL;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return;
+    }
+    scheduler.schedule(pause, this::poll);
+  }
+
+  private void applyDefault() throws InterruptedException {
+    if (store.view().quotaSource() == QuotaSource.EXPLICIT) {
+      return;
+    }
+    long bytes = Waiting.on(defaultBytes());
+    if (isLegacy() || status().quota() != bytes) {
+      QuotaStatus now = Waiting.on(submit(new Command.DefaultQuota(bytes, false)));
+      if (now.isDefault() && configured == null) {
+        log.info("Set the state quota to its default of {} bytes, a quarter of the heap", bytes);
+      }
+      if (cluster != null) {
+        warnIfFull();
+      }
+    }
+  }
+
+  private void applyConfigured() throws InterruptedException {
+    Long bytes = configured;
+    if (bytes == null) {
+      return;
+    }
+    Waiting.on(store.readBarrier());
+    boolean legacy = isLegacy();
+    QuotaStatus before = status();
+    if (before.isDefault() || before.quota() != bytes) {
+      Waiting.on(setQuota(bytes));
+    }
+    // The first release's state cannot record that the absence of a quota is deliberate.
+    if (!legacy || bytes != StateUsage.NO_QUOTA) {
+      configured = null;
+    }
+  }
+
+  private void warnIfFull() {
+    QuotaStatus now = status();
+    if (now.quota() != StateUsage.NO_QUOTA && now.used() >= now.quota()) {
+      log.warn(
+          "The state uses {} bytes and its quota is {}; growth is rejected until keys are"
+              + " deleted",
+          now.used(),
+          now.quota());
+    }
+  }
+
+  private boolean isLegacy() {
+    return store.view().quotaSource() == QuotaSource.LEGACY;
+  }
+
+  /** Succeeds only if every node can apply {@link Command.DefaultQuota}. */
+  private CompletableFuture<Long> defaultBytes() {
+    CompletableFuture<Long> heap =
+        cluster == null
+            ? CompletableFuture.completedFuture(Runtime.getRuntime().maxMemory())
+            : cluster.smallestHeap();
+    return heap.thenApply(bytes -> bytes / HEAP_DIVISOR);
+  }
+
+  @Override
+  public CompletableFuture<QuotaStatus> quota() {
+    return store.readBarrier().thenApply(passed -> status());
+  }
+
+  @Override
+  public CompletableFuture<QuotaStatus> setQuota(long bytes) {
+    long before = status().quota();
+    return submit(new Command.SetQuota(bytes))
+        .thenApply(
+            now -> {
+              log.info("Set the state quota to {} (was {})", text(bytes), text(before));
+              long heap = Runtime.getRuntime().maxMemory();
+              if (bytes > heap / 3) {
+                log.warn(
+                    "The quota exceeds a third of this node's heap of {} bytes; it may run out of memory",
+                    heap);
+              }
+              return now;
+            });
+  }
+
+  @Override
+  public CompletableFuture<QuotaStatus> resetQuota() {
+    return store
+        .readBarrier()
+        .thenCompose(passed -> defaultBytes())
+        .thenCompose(bytes -> submit(new Command.DefaultQuota(bytes, true)));
+  }
+
+  private CompletableFuture<QuotaStatus> submit(Command command) {
+    return store.submit(command).thenApply(outcome -> status());
+  }
+
+  private QuotaStatus status() {
+    StateUsage usage = store.view().usage();
+    return new QuotaStatus(
+        usage.bytes(), usage.quota(), store.view().quotaSource() == QuotaSource.DEFAULT);
+  }
+
+  private static String text(long bytes) {
+    return bytes == StateUsage.NO_QUOTA ? "none" : bytes + " bytes";
+  }
+}

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BucketState {
   /** The default TTL of a lease-ended marker, long enough for watchers to observe it. */
-  static final Ttl LEASE_MARKER_TTL = new Ttl(TimeUnit.SECONDS.toNanos(60));
+  private static final Ttl LEASE_MARKER_TTL = new Ttl(TimeUnit.SECONDS.toNanos(60));
 
   final BucketId id;
   final EntryTable table;

@@ -1,14 +1,11 @@
 package io.holdfast.kv.state;
 
+import java.util.Collection;
+import java.util.AbstractCollection;
 import io.holdfast.kv.BucketSource;
-import io.holdfast.kv.Bytes;
 import io.holdfast.kv.DamagedException;
-import io.holdfast.kv.Entry;
-import io.holdfast.kv.EntryKind;
 import io.holdfast.kv.FencingToken;
-import io.holdfast.kv.Headers;
 import io.holdfast.kv.LeaseRef;
-import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.WallTime;
@@ -49,9 +46,16 @@ public final class SnapshotRestore {
   /**
    * What the first pass found in a bucket.
    *
-   * @param ended the leases that end, and the keys they own
+   * @param ended the revisions of the leases that end, and of the keys they own
    */
-  private record Scanned(int position, long incarnation, Set<LeaseRef> ended) {}
+  private record Scanned(int position, long incarnation, Set<Long> ended) {}
+
+  /** An entry, and its identity as the owner of other keys. */
+  private record Leased(long revision, LeaseRef reference) {
+    Leased(StoredEntry entry) {
+      this(entry.revision(), new LeaseRef(entry.key(), entry.birth()));
+    }
+  }
 
   /** Scans a snapshot. */
   public SnapshotRestore(InputStream snapshot) throws IOException {
@@ -61,38 +65,35 @@ public final class SnapshotRestore {
   }
 
   private void scan(CapturedBucket bucket) {
-    var ending = new ArrayDeque<LeaseRef>();
-    var owned = new HashMap<LeaseRef, List<LeaseRef>>();
+    var ending = new ArrayDeque<Leased>();
+    var owned = new HashMap<LeaseRef, List<Leased>>();
     for (StoredEntry entry : bucket.entries()) {
       entries++;
       if (entry.birth() == 0) {
         continue;
       }
       if (entry.ttl().isFinite() && entry.headers().first(LEASE_HEADER).isPresent()) {
-        ending.add(reference(entry));
+        ending.add(new Leased(entry));
         longestLeaseNanos = Math.max(longestLeaseNanos, entry.ttl().nanos());
       }
       entry
           .owner()
           .ifPresent(
               owner ->
-                  owned.computeIfAbsent(owner, first -> new ArrayList<>()).add(reference(entry)));
+                  owned.computeIfAbsent(owner, first -> new ArrayList<>()).add(new Leased(entry)));
     }
     // The reader is sequential, so these must be consumed too.
     bucket.foreign().forEach(skipped -> {});
     bucket.clients().forEach(skipped -> {});
-    var ended = new HashSet<LeaseRef>();
-    for (LeaseRef next = ending.poll(); next != null; next = ending.poll()) {
-      if (ended.add(next)) {
-        ending.addAll(owned.getOrDefault(next, List.of()));
+    var ended = new HashSet<Long>();
+    for (Leased next = ending.poll(); next != null; next = ending.poll()) {
+      if (ended.add(next.revision())) {
+        ending.addAll(owned.getOrDefault(next.reference(), List.of()));
       }
     }
+    entries -= ended.size();
     lastRevision = Math.max(lastRevision, bucket.lastRevision());
     buckets.put(bucket.config().name(), new Scanned(buckets.size(), bucket.incarnation(), ended));
-  }
-
-  private static LeaseRef reference(StoredEntry entry) {
-    return new LeaseRef(entry.key(), entry.birth());
   }
 
   /** Returns the time of the last write in the snapshot. */
@@ -171,7 +172,7 @@ public final class SnapshotRestore {
 
   private CapturedBucket rewritten(CapturedBucket bucket, FencingToken base) {
     Scanned scanned = Objects.requireNonNull(buckets.get(bucket.config().name()));
-    Iterator<StoredEntry> stored = bucket.entries().iterator();
+    var kept = without(bucket.entries(), scanned.ended());
     // The trace floor makes every watch that resumes from an old revision resynchronize.
     return new CapturedBucket(
         bucket.config(),
@@ -181,29 +182,24 @@ public final class SnapshotRestore {
         bucket.lastMessageId(),
         base.revision(),
         positions(bucket, base),
-        new StreamedItems<>(
-            bucket.entries().size(), () -> rewritten(stored.next(), scanned.ended())),
+        kept,
         bucket.foreign(),
         bucket.clients());
   }
 
-  private StoredEntry rewritten(StoredEntry entry, Set<LeaseRef> ended) {
-    if (ended.isEmpty() || entry.birth() == 0 || !ended.contains(reference(entry))) {
-      return entry;
-    }
-    var marker =
-        new Entry(
-            entry.bucket(),
-            entry.key(),
-            EntryKind.PURGE,
-            MarkerReason.LEASE_ENDED,
-            Bytes.EMPTY,
-            Headers.NONE,
-            entry.revision(),
-            entry.createdEpochNanos(),
-            BucketState.LEASE_MARKER_TTL,
-            null);
-    return new StoredEntry(marker, null, entry.leaseNanos(), 0);
+  /** Omits entries. A marker in their place would keep the revision that a renewal expects. */
+  private static Collection<StoredEntry> without(Collection<StoredEntry> all, Set<Long> revisions) {
+    return new AbstractCollection<>() {
+      @Override
+      public Iterator<StoredEntry> iterator() {
+        return all.stream().filter(entry -> !revisions.contains(entry.revision())).iterator();
+      }
+
+      @Override
+      public int size() {
+        return all.size() - revisions.size();
+      }
+    };
   }
 
   private static long incarnation(Scanned bucket, FencingToken base) {

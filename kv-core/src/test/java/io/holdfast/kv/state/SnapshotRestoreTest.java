@@ -1,5 +1,7 @@
 package io.holdfast.kv.state;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
+import io.holdfast.kv.Condition;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +10,6 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.LeaseRef;
-import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Ttl;
 import io.holdfast.kv.command.Command;
@@ -60,15 +61,21 @@ class SnapshotRestoreTest {
 
   @Test
   void shouldEndOnlyTheLeasesOfLockClientsAndWhatTheyOwn() throws IOException {
-    session("idle");
+    LeaseRef idle = session("idle");
     state.putOwned("nested", new LeaseRef("lock", state.putOwned("lock", session("busy"))));
     state.putOwned("child", state.lease("parent", TTL));
 
     restore();
 
     for (String key : List.of("idle", "busy", "lock", "nested")) {
-      assertEquals(MarkerReason.LEASE_ENDED, state.latest(key).reason(), key);
+      assertNull(state.view().latest(key), key);
     }
+    var renewal =
+        Command.Write.of(
+            StateFixture.BUCKET,
+            Operation.Put.of("idle", Bytes.EMPTY),
+            new Condition.KeyAt("idle", idle.revision()));
+    StateFixture.assertRefused(Refusal.Code.CONDITION_FAILED, state.apply(renewal));
     assertEquals("owned", state.latest("child").value().utf8());
     state.tick(TTL);
     assertTrue(state.latest("child").isMarker());

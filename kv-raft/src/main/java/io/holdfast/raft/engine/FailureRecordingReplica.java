@@ -78,6 +78,11 @@ final class FailureRecordingReplica implements Replica {
   }
 
   @Override
+  public boolean answersQuickly(byte firstByte) {
+    return replica.answersQuickly(firstByte);
+  }
+
+  @Override
   public void asked(byte[] request, Consumer<byte[]> answer) {
     replica.asked(request, answer);
   }

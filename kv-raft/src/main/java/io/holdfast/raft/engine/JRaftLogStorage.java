@@ -23,6 +23,9 @@ final class JRaftLogStorage implements LogStorage {
   private final SoleVoter sole;
   private final GuardedLog guarded;
 
+  /** Cleared before the log is truncated, and extended only after an append is durable. */
+  private volatile RecentRecords recent = RecentRecords.NONE;
+
   JRaftLogStorage(SegmentedLog log, Replica replica, SoleVoter sole) {
     this.log = log;
     this.replica = replica;
@@ -77,7 +80,8 @@ final class JRaftLogStorage implements LogStorage {
 
   private @Nullable LogEntry read(long index) {
     try {
-      LogRecord found = log.read(index);
+      LogRecord cached = index < log.firstIndex() ? null : recent.find(index);
+      LogRecord found = cached != null ? cached : log.read(index);
       return found == null ? null : LogEntryCodec.entry(found);
     } catch (HoldfastException e) {
       replica.stopped(e);
@@ -102,11 +106,16 @@ final class JRaftLogStorage implements LogStorage {
   @Override
   public int appendEntries(List<LogEntry> entries) {
     entries.forEach(this::trackConfiguration);
-    return guarded.append(() -> records(entries)) ? entries.size() : 0;
+    var records = new ArrayList<LogRecord>(entries.size());
+    if (!guarded.append(() -> encode(entries, records))) {
+      return 0;
+    }
+    recent = recent.plus(records);
+    return entries.size();
   }
 
-  private static List<LogRecord> records(List<LogEntry> entries) {
-    var records = new ArrayList<LogRecord>(entries.size());
+  private static List<LogRecord> encode(List<LogEntry> entries, List<LogRecord> records) {
+    records.clear();
     entries.forEach(entry -> records.add(LogEntryCodec.record(entry)));
     return records;
   }
@@ -124,11 +133,13 @@ final class JRaftLogStorage implements LogStorage {
 
   @Override
   public boolean truncateSuffix(long lastKept) {
+    recent = RecentRecords.NONE;
     return guarded.truncateAfter(lastKept);
   }
 
   @Override
   public boolean reset(long nextIndex) {
+    recent = RecentRecords.NONE;
     return guarded.reset(nextIndex);
   }
 

@@ -17,10 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Dispatches peer requests to JRaft or the replica. Thread-safe. */
 final class JRaftRequestHandler implements PeerRequests {
+  private static final int MAX_QUICK_BYTES = 64 << 10;
   private final RaftServerService node;
   private final SnapshotChunks snapshots;
   private final Replica replica;
   private final LeaderMonitor monitor;
+
+  /**
+   * The term of the last append. Only a hint: a new term must be synced to disk, which is not
+   * quick.
+   */
+  private volatile long lastTerm;
 
   JRaftRequestHandler(
       RaftServerService node, SnapshotChunks snapshots, Replica replica, LeaderMonitor monitor) {
@@ -37,8 +44,25 @@ final class JRaftRequestHandler implements PeerRequests {
   }
 
   @Override
+  public boolean isQuick(Message request) {
+    if (request instanceof RpcRequests.AppendEntriesRequest append) {
+      return append.getTerm() == lastTerm && append.getData().size() <= MAX_QUICK_BYTES;
+    }
+    if (request instanceof BytesValue question) {
+      ByteString bytes = question.getValue();
+      return !bytes.isEmpty()
+          && bytes.size() <= MAX_QUICK_BYTES
+          && replica.answersQuickly(bytes.byteAt(0));
+    }
+    return request instanceof RpcRequests.ReadIndexRequest;
+  }
+
+  @Override
   public void handle(Message request, Consumer<Message> answer) {
     Message reply = begin(request, answer);
+    if (request instanceof RpcRequests.AppendEntriesRequest append) {
+      lastTerm = append.getTerm();
+    }
     monitor.observe(request, reply);
     if (reply != null) {
       answer.accept(reply);

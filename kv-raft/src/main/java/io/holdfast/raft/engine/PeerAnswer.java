@@ -10,4 +10,9 @@ public interface PeerAnswer {
 
   /** Reports that no response will arrive, although the peer may have received the request. */
   void lost(String reason);
+
+  /** Returns whether the callbacks never block, so that they may run on the event loop. */
+  default boolean isQuick() {
+    return false;
+  }
 }

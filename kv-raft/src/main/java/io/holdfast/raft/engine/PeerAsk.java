@@ -1,10 +1,13 @@
 package io.holdfast.raft.engine;
 
 import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import io.holdfast.raft.link.PeerLink;
 import java.time.Duration;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Sends requests to a peer's {@link Replica#asked}. */
 public final class PeerAsk {
@@ -17,16 +20,26 @@ public final class PeerAsk {
       link.send(
           peer.endpoint(),
           BytesValue.of(ByteString.copyFrom(request)),
-          (reply, failure) -> {
-            if (reply instanceof BytesValue bytes) {
-              answer.answered(bytes.getValue().toByteArray());
-            } else {
-              answer.lost(String.valueOf(failure == null ? reply : failure.getMessage()));
-            }
-          },
+          new Callback(answer),
           timeout);
     } catch (RemotingException e) {
       answer.notSent(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private record Callback(PeerAnswer answer) implements InvokeCallback {
+    @Override
+    public void complete(@Nullable Object reply, @Nullable Throwable failure) {
+      if (reply instanceof BytesValue bytes) {
+        answer.answered(bytes.getValue().toByteArray());
+      } else {
+        answer.lost(String.valueOf(failure == null ? reply : failure.getMessage()));
+      }
+    }
+
+    @Override
+    public @Nullable Executor executor() {
+      return answer.isQuick() ? Runnable::run : null;
     }
   }
 }

@@ -57,6 +57,11 @@ public interface Replica {
    */
   void asked(byte[] request, Consumer<byte[]> answer);
 
+  /** Returns whether {@link #asked} never blocks on a request that starts with this byte. */
+  default boolean answersQuickly(byte firstByte) {
+    return false;
+  }
+
   /** Captures the state as of the last applied entry. */
   AppliedState.Captured capture();
 

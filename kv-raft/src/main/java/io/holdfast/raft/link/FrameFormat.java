@@ -145,7 +145,7 @@ final class FrameFormat {
 
   private static String readText(ByteBuf in) {
     int length = in.readUnsignedShort();
-    return in.readString(length, StandardCharsets.UTF_8);
+    return in.readCharSequence(length, StandardCharsets.UTF_8).toString();
   }
 
   private static void writeEndpoint(Endpoint endpoint, ByteBuf out) {

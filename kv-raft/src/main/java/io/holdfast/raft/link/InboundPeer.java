@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An incoming peer connection. Requests are accepted only after the handshake has verified the
- * cluster and target node. Confined to its event loop; requests run in order on worker threads.
+ * cluster and target node. Confined to its event loop. Requests run in order: quick ones on the
+ * loop, the others on worker threads.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
@@ -148,8 +149,14 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
           new LinkFrame.Failure(request.id(), "the node is starting or shutting down"));
       return;
     }
-    Executor chosen = handler.takesLong(request.content()) ? threads : inOrder;
-    chosen.execute(() -> execute(channel, handler, request));
+    Runnable task = () -> execute(channel, handler, request);
+    if (handler.takesLong(request.content())) {
+      threads.execute(task);
+    } else if (handler.isQuick(request.content())) {
+      inOrder.run(task);
+    } else {
+      inOrder.execute(task);
+    }
   }
 
   private static void execute(Channel channel, PeerRequests handler, LinkFrame.Request request) {

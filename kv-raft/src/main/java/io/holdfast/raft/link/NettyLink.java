@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 public final class NettyLink implements PeerLink {
-  /** Two event loops suffice for four peers. */
-  private static final int LOOPS = 2;
+  /** One event loop serves all peers, so that one wake-up sends an entry to every follower. */
+  private static final int LOOPS = 1;
 
   /**
    * Exceeds JRaft's replication window, because a rejected request forces all later ones to be

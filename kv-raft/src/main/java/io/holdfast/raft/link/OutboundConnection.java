@@ -3,6 +3,7 @@ package io.holdfast.raft.link;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.holdfast.kv.time.DurationText;
@@ -20,9 +21,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One outgoing connection and its pending requests. Any thread may call {@link #send}; all state
@@ -44,7 +48,32 @@ final class OutboundConnection {
   }
 
   /** A pending request. */
-  private record Call(InvokeCallback callback, Executor executor, int bytes, long deadline) {}
+  private record Call(
+      InvokeCallback callback, Executor executor, boolean quick, int bytes, long deadline) {
+    void complete(@Nullable Message answer, @Nullable Throwable error) {
+      if (quick && answer != null) {
+        run(answer, null);
+        return;
+      }
+      try {
+        executor.execute(() -> run(answer, error));
+      } catch (RejectedExecutionException closing) {
+        logger.debug("Dropped the result of a peer request during shutdown", closing);
+      }
+    }
+
+    private void run(@Nullable Message answer, @Nullable Throwable error) {
+      try {
+        callback.complete(answer, error);
+      } catch (RuntimeException e) {
+        logger.warn("Failed to handle the result of a peer request", e);
+      }
+    }
+  }
+
+  private static final Logger logger = LoggerFactory.getLogger(OutboundConnection.class);
+  private static final int MAX_QUICK_ENTRIES = 8;
+  private static final int MAX_QUICK_BYTES = 64 << 10;
 
   private static final Duration TICK = Duration.ofMillis(50);
   private static final Duration HANDSHAKE_RETRY_DELAY = Duration.ofMillis(50);
@@ -121,12 +150,15 @@ final class OutboundConnection {
       Channel on, Message request, InvokeCallback callback, Executor executor, long deadline) {
     int bytes = request.getSerializedSize();
     if (over) {
-      fail(new Call(callback, executor, bytes, deadline), lost());
+      new Call(callback, executor, false, bytes, deadline).complete(null, lost());
       return;
     }
     long id = ++nextId;
     unansweredBytes += bytes;
-    calls.put(id, new Call(callback, executor, bytes, deadline + transferAllowance()));
+    calls.put(
+        id,
+        new Call(
+            callback, executor, hasQuickCallback(request), bytes, deadline + transferAllowance()));
     on.writeAndFlush(new LinkFrame.Request(id, request))
         .addListener(
             (ChannelFuture sent) -> {
@@ -149,12 +181,22 @@ final class OutboundConnection {
     Call call = calls.remove(id);
     if (call != null) {
       unansweredBytes -= call.bytes();
-      call.executor().execute(() -> call.callback().complete(answer, error));
+      call.complete(answer, error);
     }
   }
 
-  private static void fail(Call call, Throwable error) {
-    call.executor().execute(() -> call.callback().complete(null, error));
+  /**
+   * Returns whether JRaft may handle the response on the event loop. After a probe or a large
+   * append, the follower may be behind, and the callback reads the next entries from disk.
+   */
+  private static boolean hasQuickCallback(Message request) {
+    if (request instanceof RpcRequests.AppendEntriesRequest append) {
+      boolean probe = append.getEntriesCount() == 0 && append.hasData();
+      return !probe
+          && append.getEntriesCount() <= MAX_QUICK_ENTRIES
+          && append.getData().size() <= MAX_QUICK_BYTES;
+    }
+    return request instanceof RpcRequests.ReadIndexRequest;
   }
 
   private RemotingException lost() {
@@ -184,7 +226,7 @@ final class OutboundConnection {
     ready = null;
     var waiting = new ArrayList<>(calls.values());
     calls.clear();
-    waiting.forEach(call -> fail(call, lost()));
+    waiting.forEach(call -> call.complete(null, lost()));
     owner.ended(this, reason, rejected);
   }
 

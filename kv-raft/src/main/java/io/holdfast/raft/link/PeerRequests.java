@@ -18,4 +18,9 @@ public interface PeerRequests {
   default boolean takesLong(Message request) {
     return false;
   }
+
+  /** Returns whether the request normally needs no I/O, so that it may run on the event loop. */
+  default boolean isQuick(Message request) {
+    return false;
+  }
 }

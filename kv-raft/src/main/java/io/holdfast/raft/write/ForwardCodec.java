@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Encodes forwarded writes and the leader's replies. */
 final class ForwardCodec {
-  private static final int VERSION = 1;
+  static final int VERSION = 1;
   private static final int TYPICAL_COMMAND_BYTES = 128;
 
   private ForwardCodec() {}

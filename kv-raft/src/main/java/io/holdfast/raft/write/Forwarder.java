@@ -222,6 +222,9 @@ final class Forwarder {
   void expireOverdue() {
     List<PendingBatch> unknown;
     synchronized (this) {
+      if (pending.isEmpty()) {
+        return;
+      }
       unknown = take(each -> !each.isUnwritten() && waitLimit.isExpired(each.deadline));
     }
     failIndeterminate(
@@ -301,6 +304,11 @@ final class Forwarder {
           taken(taken.committed());
         }
       }
+    }
+
+    @Override
+    public boolean isQuick() {
+      return true;
     }
 
     @Override

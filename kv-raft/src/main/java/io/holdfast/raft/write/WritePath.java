@@ -98,6 +98,11 @@ public final class WritePath {
   public void asked(byte[] request, Consumer<byte[]> answer) {
     handler.handle(request, answer);
   }
+  /** Returns whether a peer request that starts with this byte is a forwarded write. */
+
+  public static boolean isForwardedWrite(byte firstByte) {
+    return firstByte == ForwardCodec.VERSION;
+  }
 
   /** Called when this node is leader and has applied all entries of earlier terms. */
   public void leading(long term) {

@@ -3,6 +3,7 @@ package io.holdfast.raft.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
@@ -61,6 +62,26 @@ class JRaftLogStorageTest {
       assertEquals(3, disk.lastIndex());
     }
     assertFalse(restarted.isSoleVoter());
+  }
+
+  @Test
+  void shouldNotServeRecentEntriesAfterTheyAreRemoved() {
+    try (var disk = open()) {
+      var log = new JRaftLogStorage(disk, new Unused(), new SoleVoter(SELF, voters -> {}));
+      log.appendEntries(List.of(data(1), data(2), data(3)));
+      log.getEntry(3).getData().getLong();
+      assertEquals(1000, log.getEntry(3).getData().remaining());
+      log.truncateSuffix(1);
+      assertNull(log.getEntry(3));
+      var replacement = data(2);
+      replacement.setId(new LogId(2, 5));
+      log.appendEntries(List.of(replacement));
+      assertEquals(5, log.getEntry(2).getId().getTerm());
+      log.truncatePrefix(3);
+      assertNull(log.getEntry(2));
+      log.reset(2);
+      assertNull(log.getEntry(2));
+    }
   }
 
   @Test

@@ -41,6 +41,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -90,6 +91,33 @@ class NettyLinkTest {
     last.get(20, TimeUnit.SECONDS);
 
     assertEquals(LongStream.range(0, many).boxed().toList(), seen);
+  }
+
+  @Test
+  void shouldKeepQuickRequestsInOrderWithTheOthers() throws Exception {
+    var seen = Collections.synchronizedList(new ArrayList<Long>());
+    var one = link(ONE);
+    link(TWO)
+        .serve(
+            new PeerRequests() {
+              @Override
+              public void handle(Message request, Consumer<Message> answer) {
+                seen.add(termOf(voteOf(request)));
+                answer.accept(voteOf(request));
+              }
+
+              @Override
+              public boolean isQuick(Message request) {
+                return termOf(voteOf(request)) % 10 != 5;
+              }
+            });
+    connect(one, TWO);
+    CompletableFuture<Message> last = new CompletableFuture<>();
+    for (long term = 0; term < 1_000; term++) {
+      last = ask(one, TWO, vote(term), LONG);
+    }
+    last.get(20, TimeUnit.SECONDS);
+    assertEquals(LongStream.range(0, 1_000).boxed().toList(), seen);
   }
 
   @Test

@@ -266,6 +266,11 @@ public final class AppliedReplica implements Replica {
   }
 
   @Override
+  public boolean answersQuickly(byte firstByte) {
+    return WritePath.isForwardedWrite(firstByte);
+  }
+
+  @Override
   public void asked(byte[] request, Consumer<byte[]> answer) {
     peerHandler.asked(request, answer);
   }

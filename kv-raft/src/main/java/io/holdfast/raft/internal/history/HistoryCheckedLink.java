@@ -64,6 +64,11 @@ public record HistoryCheckedLink(PeerLink link, HistoryGuard guard) implements P
           public boolean takesLong(Message request) {
             return handler.takesLong(request);
           }
+
+          @Override
+          public boolean isQuick(Message request) {
+            return handler.isQuick(request);
+          }
         });
   }
 

@@ -47,7 +47,8 @@ public final class ClientOptions {
         RemoteOptions.to(url.split(",", -1))
             .scheduler(scheduler)
             .requestTimeout(timeout)
-            .connectTimeout(timeout);
+            .connectTimeout(timeout)
+            .ignoreLeader();
     login.applyTo(options);
     return options.build();
   }

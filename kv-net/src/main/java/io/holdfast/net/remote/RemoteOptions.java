@@ -116,12 +116,17 @@ public final class RemoteOptions {
   }
 
   /**
-   * {@return whether the client connects to the Raft leader}
+   * {@return whether the client connects to the Raft leader even if its URL is not listed}
    *
    * @see Builder#preferLeader
    */
   public boolean prefersLeader() {
     return values.preferLeader;
+  }
+  /** {@return whether the client ever leaves a working connection for the Raft leader} */
+
+  public boolean followsLeader() {
+    return values.preferLeader || (!values.ignoreLeader && urls().size() > 1);
   }
 
   /** {@return the JetStream domain, or empty for that of the connected server} */
@@ -227,6 +232,7 @@ public final class RemoteOptions {
     private @Nullable SSLContext tls;
     private boolean tlsFirst;
     private boolean preferLeader;
+    private boolean ignoreLeader;
     private @Nullable String domain;
     private boolean connectInBackground;
     private @Nullable MeterRegistry meters;
@@ -450,13 +456,25 @@ public final class RemoteOptions {
     /**
      * Connects to the Raft leader of a Holdfast cluster whenever it is reachable, and follows
      * leader changes. This saves a network hop on writes and linearizable reads, which helps
-     * sequential workloads such as locks. By default clients spread over all nodes, which is better
-     * for many watches.
+     * sequential workloads such as locks. By default, a client does so only if the leader's
+     * advertised address is one of its URLs.
      *
      * @return this builder
      */
     public Builder preferLeader() {
       preferLeader = true;
+      return this;
+    }
+
+    /**
+     * Stays on the randomly chosen node instead of following the leader, to spread many connections
+     * or watches over a cluster.
+     *
+     * @return this builder
+     */
+    public Builder ignoreLeader() {
+      preferLeader = false;
+      ignoreLeader = true;
       return this;
     }
 

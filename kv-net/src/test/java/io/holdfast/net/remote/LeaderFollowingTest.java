@@ -1,6 +1,7 @@
 package io.holdfast.net.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
@@ -108,6 +109,35 @@ class LeaderFollowingTest {
       } finally {
         watch.close();
       }
+    }
+  }
+
+  @Test
+  void shouldFollowAListedLeaderByDefault() throws Exception {
+    var options =
+        RemoteOptions.to("nats://" + addressOf(one), "nats://" + addressOf(other))
+            .requestTimeout(Duration.ofSeconds(1))
+            .build();
+    lead(one);
+    try (var store = RemoteStore.connect(options)) {
+      awaitAt(one, other);
+      lead(other);
+      awaitAt(other, one);
+      assertEquals(1, store.createBucket(BucketConfig.of("B")).put("k", "v"));
+    }
+    assertFalse(RemoteOptions.to("nats://a", "nats://b").ignoreLeader().build().followsLeader());
+  }
+
+  @Test
+  void shouldNotConnectToAnUnlistedLeaderByDefault() throws Exception {
+    lead(one);
+    try (NatsServer third = serve();
+        var store =
+            RemoteStore.connect(
+                RemoteOptions.to("nats://" + addressOf(other), "nats://" + addressOf(third))
+                    .build())) {
+      store.createBucket(BucketConfig.of("B"));
+      assertEquals(0, one.connections());
     }
   }
 

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>A server rejects the login, which closes a jnats connection permanently. This class retries
  *       with backoff, so applications survive a temporary misconfiguration.
- *   <li>Leadership moves and the client {@linkplain RemoteOptions#prefersLeader prefers the
+ *   <li>Leadership moves and the client {@linkplain RemoteOptions#followsLeader follows the
  *       leader}. The old connection stays open until its pending replies have had time to arrive.
  * </ul>
  *
@@ -144,7 +144,7 @@ public final class ReconnectingTransport implements Transport {
       Collections.shuffle(order);
       switchTo(connect(order));
       refusal = "";
-      leaderMayHaveChanged.set(settings.options().prefersLeader());
+      leaderMayHaveChanged.set(settings.options().followsLeader());
     } catch (RuntimeException e) {
       // Any failure may be temporary, and only this loop retries.
       logFailure(e);
@@ -178,12 +178,18 @@ public final class ReconnectingTransport implements Transport {
   /** Tries once to move to the leader. The next leader change triggers another attempt. */
   private void followLeader() throws InterruptedException {
     leaderMayHaveChanged.set(false);
-    String address = settings.options().prefersLeader() ? current.leader() : "";
+    String address = settings.options().followsLeader() ? current.leader() : "";
     if (address.isEmpty()) {
       return;
     }
     try {
       ServerUrl leader = settings.servers().get(0).sibling(address);
+      if (!settings.options().prefersLeader()
+          && settings.servers().stream().noneMatch(leader::isSameServer)) {
+        // An address that the user did not list may be unreachable from here, or belong to another
+        // server.
+        return;
+      }
       if (current.isConnectedTo(leader)) {
         // The leader's advertised address points to this follower, so the leader is unreachable.
         return;
@@ -344,7 +350,7 @@ public final class ReconnectingTransport implements Transport {
 
     @Override
     public void serversDiscovered() {
-      if (settings.options().prefersLeader() && of == current) {
+      if (settings.options().followsLeader() && of == current) {
         leaderMayHaveChanged.set(true);
         workIfNeeded();
       }

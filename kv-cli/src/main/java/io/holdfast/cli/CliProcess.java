@@ -26,7 +26,7 @@ public final class CliProcess {
   public static ProcessBuilder server(Path log, List<String> arguments) {
     var all = new ArrayList<>(List.of("server"));
     all.addAll(arguments);
-    return command("HOLDFAST_SERVER_JVM", "-XX:+UseG1GC -Xmx512m", log, all);
+    return command("HOLDFAST_SERVER_JVM", "-XX:+UseG1GC -Xms36m", log, all);
   }
 
   /**

@@ -16,6 +16,9 @@ import java.util.function.Consumer;
 final class JnatsClient implements BenchClient {
   private static final int WRONG_LAST_SEQUENCE = 10071;
 
+  /** A NATS cluster reports a conflict with a write in flight under this code. */
+  private static final int WRONG_LAST_SEQUENCE_IN_FLIGHT = 10164;
+
   /** Supplies the locks that suit this server. */
   interface LockSource extends AutoCloseable {
     BenchLock lock(String name) throws Exception;
@@ -72,7 +75,8 @@ final class JnatsClient implements BenchClient {
 
   /** Returns false for a failed write precondition and rethrows any other error. */
   static boolean notRefused(JetStreamApiException failure) throws JetStreamApiException {
-    if (failure.getApiErrorCode() == WRONG_LAST_SEQUENCE) {
+    if (failure.getApiErrorCode() == WRONG_LAST_SEQUENCE
+        || failure.getApiErrorCode() == WRONG_LAST_SEQUENCE_IN_FLIGHT) {
       return false;
     }
     throw failure;

@@ -113,7 +113,7 @@ public final class NatsTarget implements BenchTarget {
   }
 
   private static RemoteOptions.Builder options(String url) {
-    return RemoteOptions.to(url.split(",")).connectTimeout(CONNECT_TIMEOUT).preferLeader();
+    return RemoteOptions.to(url.split(",")).connectTimeout(CONNECT_TIMEOUT);
   }
 
   /** Creates the bucket, retrying while a new cluster elects its leader. */
@@ -144,6 +144,11 @@ public final class NatsTarget implements BenchTarget {
     } finally {
       connection.close();
     }
+  }
+
+  /** Returns the servers' URLs, separated by commas. */
+  public String url() {
+    return url;
   }
 
   @Override

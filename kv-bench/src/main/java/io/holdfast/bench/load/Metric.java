@@ -28,6 +28,10 @@ public enum Metric {
   RECOVERY("recovery", "ms", Better.LESS),
   /** CPU cores used by the server. */
   SERVER_CPU("server cpu", "", Better.LESS),
+  /** CPU time of all server nodes per operation. */
+  CPU_PER_OPERATION("server cpu per operation", "µs", Better.LESS),
+  /** Voluntary context switches of all server nodes per operation. */
+  SWITCHES_PER_OPERATION("context switches per operation", "", Better.LESS),
   /** Resident memory of the server at the end of the round. */
   SERVER_MEMORY("server memory", "MiB", Better.LESS),
   /** CPU cores used by this process. */

@@ -1,16 +1,20 @@
 package io.holdfast.bench.machine;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /** Reads the combined CPU and memory use of processes from the operating system. Immutable. */
 public final class ProcessUsage {
   private static final String RESIDENT = "VmRSS:";
+  private static final String SWITCHES = "voluntary_ctxt_switches:";
   private static final double KIB_PER_MIB = 1_024;
 
   private final List<Long> pids;
@@ -58,6 +62,31 @@ public final class ProcessUsage {
       sum += one.getAsDouble();
     }
     return OptionalDouble.of(sum);
+  }
+
+  /** Returns the voluntary context switches of each live thread. Empty except on Linux. */
+  public Map<Path, Long> contextSwitches() {
+    var counts = new HashMap<Path, Long>();
+    for (long pid : pids) {
+      try (var threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
+        threads.forEach(
+            thread -> contextSwitches(thread).ifPresent(count -> counts.put(thread, count)));
+      } catch (IOException | UncheckedIOException unavailable) {
+        return Map.of();
+      }
+    }
+    return Map.copyOf(counts);
+  }
+
+  private static OptionalLong contextSwitches(Path thread) {
+    try {
+      return Files.readAllLines(thread.resolve("status")).stream()
+          .filter(line -> line.startsWith(SWITCHES))
+          .mapToLong(line -> Long.parseLong(line.substring(SWITCHES.length()).strip()))
+          .findFirst();
+    } catch (IOException ended) {
+      return OptionalLong.empty();
+    }
   }
 
   private static OptionalDouble residentMiB(long pid) {

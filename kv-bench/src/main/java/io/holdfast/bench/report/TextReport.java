@@ -60,6 +60,14 @@ public final class TextReport implements Report {
   }
 
   private void remarks(ServerResult server) {
+    if (server.figure(Metric.SWITCHES_PER_OPERATION).isPresent()) {
+      out.println(
+          "  %s: %s µs of server CPU and %s context switches per operation"
+              .formatted(
+                  server.server(),
+                  median(server, Metric.CPU_PER_OPERATION),
+                  median(server, Metric.SWITCHES_PER_OPERATION)));
+    }
     server
         .figure(Metric.RETRIES)
         .filter(retries -> retries.max() > 0)

@@ -40,7 +40,16 @@ record Executable(String name) {
     return start(place, data, port, command(arguments));
   }
 
+  /** Returns the first line that {@code --version} prints, or an empty string. */
+  String version() {
+    try (var output = command(List.of("--version")).start().inputReader()) {
+      return output.lines().findFirst().orElse("");
+    } catch (IOException unknown) {
+      return "";
+    }
+  }
   /** Builds the command line. */
+
   ProcessBuilder command(List<String> arguments) {
     Path program =
         path().orElseThrow(() -> new UnavailableException("no " + name + " on the PATH"));

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Starts nats-server with JetStream's default durability: it acknowledges from the page cache. */
-public final class NatsServer implements ServerKind {
-  private static final Executable PROGRAM = new Executable("nats-server");
+public class NatsServer implements ServerKind {
+  static final Executable PROGRAM = new Executable("nats-server");
 
   @Override
   public String name() {
@@ -57,6 +57,11 @@ public final class NatsServer implements ServerKind {
                   "127.0.0.1",
                   "--port",
                   Integer.toString(ports.get(i))));
+      if (durability() == Durability.FSYNC) {
+        Path config = own.resolve("sync.conf");
+        Files.writeString(config, "jetstream { sync_interval: always }\n");
+        arguments.addAll(List.of("--config", config.toString()));
+      }
       if (nodes > 1) {
         arguments.addAll(
             List.of(

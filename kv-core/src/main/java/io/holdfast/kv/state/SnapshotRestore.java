@@ -1,7 +1,5 @@
 package io.holdfast.kv.state;
 
-import java.util.Collection;
-import java.util.AbstractCollection;
 import io.holdfast.kv.BucketSource;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.FencingToken;
@@ -16,8 +14,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.AbstractCollection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;

@@ -1,12 +1,12 @@
 package io.holdfast.kv.state;
 
-import static org.junit.jupiter.api.Assertions.assertNull;
-import io.holdfast.kv.Condition;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Condition;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.LeaseRef;

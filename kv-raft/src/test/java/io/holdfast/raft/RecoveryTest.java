@@ -79,6 +79,7 @@ class RecoveryTest {
       assertEquals(
           List.of(history),
           bucket.history("k").items().stream().map(entry -> entry.value().utf8()).toList());
+      assertEquals(0, bucket.status().traceFloor(), "a rollback to any revision is still possible");
       bucket.put("k", "new");
       FencingToken next = bucket.get("k").orElseThrow().token();
       assertTrue(

@@ -173,14 +173,14 @@ public final class SnapshotRestore {
   private CapturedBucket rewritten(CapturedBucket bucket, FencingToken base) {
     Scanned scanned = Objects.requireNonNull(buckets.get(bucket.config().name()));
     var kept = without(bucket.entries(), scanned.ended());
-    // The trace floor makes every watch that resumes from an old revision resynchronize.
+    // The trace floor stays, so that history remains usable. Watches notice the new incarnation.
     return new CapturedBucket(
         bucket.config(),
         incarnation(scanned, base),
         bucket.createdWallNanos(),
         base.revision(),
         bucket.lastMessageId(),
-        base.revision(),
+        bucket.traceFloor(),
         positions(bucket, base),
         kept,
         bucket.foreign(),

@@ -419,6 +419,7 @@ final class ReplicatedLog implements CommandLog {
     }
     var reason = new StoreClosedException("the store is closed; open it again");
     maintenance.close();
+    history.close();
     if (cluster != null) {
       cluster.close();
     }
@@ -427,7 +428,6 @@ final class ReplicatedLog implements CommandLog {
     rounds.close();
     barrier.close(reason);
     groupHandle.closeGroup();
-    history.close();
     context.link().close();
     context.storage().close();
     context.listener().closed();

@@ -43,6 +43,7 @@ public final class EngineGroup implements ConsensusGroup {
   private final JRaftLogStorage log;
   private final SoleVoter sole;
   private final SnapshotFolder snapshots;
+  private final SnapshotChunks transfers;
   private final PeerLink link;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -52,12 +53,14 @@ public final class EngineGroup implements ConsensusGroup {
       JRaftLogStorage log,
       SoleVoter sole,
       SnapshotFolder snapshots,
+      SnapshotChunks transfers,
       PeerLink link) {
     this.node = node;
     this.self = self;
     this.log = log;
     this.sole = sole;
     this.snapshots = snapshots;
+    this.transfers = transfers;
     this.link = link;
   }
 
@@ -82,7 +85,8 @@ public final class EngineGroup implements ConsensusGroup {
     NodeManager.getInstance().addAddress(self.getEndpoint());
     loadEngine();
     Node node = RaftServiceFactory.createRaftNode(settings.group(), self);
-    var group = new EngineGroup(node, self, log, sole, storage.snapshots(), link);
+    var group =
+        new EngineGroup(node, self, log, sole, storage.snapshots(), snapshots.chunks(), link);
     if (!node.init(options)) {
       group.close();
       throw start.failure(settings);
@@ -182,6 +186,11 @@ public final class EngineGroup implements ConsensusGroup {
 
   @Override
   public void takeSnapshot(Runnable done) {
+    if (transfers.postponesSnapshot()) {
+      logger.info("Postponing a snapshot while a follower downloads the previous one");
+      done.run();
+      return;
+    }
     try {
       node.snapshot(
           status -> {

@@ -1,5 +1,6 @@
 package io.holdfast.raft.engine;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
@@ -21,7 +22,11 @@ final class SnapshotChunks {
   /** The maximum chunk size, which bounds memory use on both nodes. */
   static final int MAX_BYTES = 1 << 20;
 
+  /** Bounds the log's growth if a follower never completes its transfer. */
+  static final int MAX_POSTPONED = 3;
+
   private final SnapshotFolder folder;
+  private final AtomicInteger postponed = new AtomicInteger();
 
   /** One element per transfer. */
   private final List<Snapshot> offered = new CopyOnWriteArrayList<>();
@@ -33,6 +38,16 @@ final class SnapshotChunks {
   void offer(Snapshot snapshot) {
     snapshot.retain();
     offered.add(snapshot);
+  }
+
+  /**
+   * Returns whether to skip a snapshot that is due. It would compact the log that a follower needs
+   * after its transfer, and so force another transfer.
+   */
+  boolean postponesSnapshot() {
+    return postponed.updateAndGet(
+            times -> offered.isEmpty() || times == MAX_POSTPONED ? 0 : times + 1)
+        > 0;
   }
 
   void withdraw(Snapshot snapshot) {

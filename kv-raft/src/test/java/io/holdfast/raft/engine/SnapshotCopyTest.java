@@ -230,6 +230,19 @@ class SnapshotCopyTest {
     assertFalse(original.read(ByteBuffer.allocate(1), 1), "the file is closed with the offer");
   }
 
+  @Test
+  void shouldPostponeOnlyAFewSnapshotsForATransfer() {
+    var chunks = new SnapshotChunks(leaders);
+    var snapshot = leaders.latest().orElseThrow();
+    chunks.offer(snapshot);
+    for (int i = 0; i < SnapshotChunks.MAX_POSTPONED; i++) {
+      assertTrue(chunks.postponesSnapshot());
+    }
+    assertFalse(chunks.postponesSnapshot());
+    chunks.withdraw(snapshot);
+    assertFalse(chunks.postponesSnapshot());
+  }
+
   private void replace() {
     try {
       take(leaders, INDEX + 1, content(3));

@@ -64,7 +64,7 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <cron-utils.version>9.2.1</cron-utils.version>
+    <spring.version>7.0.9</spring.version>
     <shedlock.version>7.10.1</shedlock.version>
     <servlet-api.version>6.0.0</servlet-api.version>
 
@@ -346,12 +346,6 @@
         <groupId>jakarta.servlet</groupId>
         <artifactId>jakarta.servlet-api</artifactId>
         <version>${servlet-api.version}</version>
-      </dependency>
-      <!-- Reads cron expressions for kv-schedule; brings slf4j-api and nothing else. -->
-      <dependency>
-        <groupId>com.cronutils</groupId>
-        <artifactId>cron-utils</artifactId>
-        <version>${cron-utils.version}</version>
       </dependency>
       <!-- The interface that kv-shedlock implements, and what it is used by, for its tests. -->
       <dependency>

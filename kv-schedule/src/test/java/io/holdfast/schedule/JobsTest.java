@@ -15,12 +15,14 @@ import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Run.Cause;
 import io.holdfast.schedule.Run.Outcome;
+import io.holdfast.schedule.internal.model.CronTicks;
 import io.holdfast.schedule.internal.model.Ticks;
 import io.holdfast.testkit.LogText;
 import io.holdfast.testkit.simulation.ClientScheduler;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -500,5 +502,37 @@ class JobsTest {
         InvalidArgumentException.class, () -> Job.every("night.report", PERIOD, run -> {}));
     jobs.start(job());
     assertThrows(IllegalStateException.class, () -> jobs.start(job()));
+  }
+
+  private Job daily(int hour) {
+    return Job.of(
+            "bill",
+            CronTicks.of("bill", "0 " + hour + " * * *", ZoneOffset.UTC),
+            job().spec().starter())
+        .startingDeadline(Duration.ofHours(2));
+  }
+
+  @Test
+  void aChangedScheduleHasNoTicksFromBeforeTheChange() {
+    var old = process("old", daily(1));
+    passTo("01:10:00");
+    get(old.jobs.drainAsync(Duration.ZERO));
+    passTo("02:30:00");
+    var moved = process("moved", daily(2));
+    passTo("02:40:00");
+    assertEquals(ticks("01:00:00"), ticksOf(begun));
+    get(moved.jobs.drainAsync(Duration.ZERO));
+    pass(Duration.ofDays(1));
+    process("unchanged", daily(2));
+    assertEquals(ticks("01:00:00", "02:00:00"), ticksOf(begun));
+  }
+
+  @Test
+  void aJobStoredWithoutItsScheduleKeepsItsDueTick() {
+    get(process("old", daily(1)).jobs.drainAsync(Duration.ZERO));
+    get(get(store.bucketAsync(Jobs.BUCKET)).deleteAsync("job.bill.schedule"));
+    passTo("01:30:00");
+    process("upgraded", daily(1));
+    assertEquals(ticks("01:00:00"), ticksOf(begun));
   }
 }

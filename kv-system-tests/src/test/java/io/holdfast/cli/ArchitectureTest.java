@@ -84,16 +84,6 @@ class ArchitectureTest {
           .because("whoever does not use ShedLock does not get it");
 
   @ArchTest
-  static final ArchRule cronUtilsStaysInOneClass =
-      noClasses()
-          .that()
-          .doNotHaveSimpleName("CronTicks")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("com.cronutils..")
-          .because("what reads cron expressions can be replaced as long as one class knows it");
-
-  @ArchTest
   static final ArchRule ourApiSpeaksOurTypes =
       classes()
           .that()

@@ -1,55 +1,39 @@
 package io.holdfast.schedule.internal.model;
 
-import com.cronutils.model.Cron;
-import com.cronutils.model.CronType;
-import com.cronutils.model.definition.CronDefinitionBuilder;
-import com.cronutils.model.field.CronFieldName;
-import com.cronutils.model.time.ExecutionTime;
-import com.cronutils.parser.CronParser;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.schedule.Job;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
-import java.util.Optional;
 
 /**
  * The ticks of a cron expression in a time zone. Immutable.
  *
- * <p>The library only matches local times. This class handles daylight saving changes as cron does.
- * A job with fixed hours runs once: right after the change if its time is skipped, and at the first
- * occurrence if its time repeats. A job with a wildcard hour follows the wall clock.
+ * <p>Daylight saving changes are handled as cron does. A job with fixed hours runs once: right
+ * after the change if its time is skipped, and at the first occurrence if its time repeats. A job
+ * with a wildcard hour follows the wall clock.
  */
 public final class CronTicks implements Ticks {
-  private final ExecutionTime times;
+  private final CronPattern pattern;
   private final ZoneId zone;
-  private final boolean everyHour;
 
-  private CronTicks(Cron cron, ZoneId zone) {
-    this.times = ExecutionTime.forCron(cron);
+  private CronTicks(CronPattern pattern, ZoneId zone) {
+    this.pattern = pattern;
     this.zone = zone;
-    this.everyHour = cron.retrieve(CronFieldName.HOUR).getExpression().asString().startsWith("*");
   }
 
   /** Parses an expression as described in {@link Job#cron}. */
   public static Ticks of(String job, String expression, ZoneId zone) {
-    var type = expression.strip().split("\\s+", -1).length == 5 ? CronType.UNIX : CronType.SPRING53;
-    CronTicks ticks;
-    boolean matches;
+    CronPattern pattern;
     try {
-      var parser = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(type));
-      ticks = new CronTicks(parser.parse(expression), zone);
-      matches = ticks.match(LocalDateTime.of(2000, 1, 1, 0, 0)).isPresent();
-    } catch (RuntimeException error) {
-      // The library throws various exceptions for bad input, some only on first evaluation.
-      throw invalid(job, expression, String.valueOf(error.getMessage()));
+      pattern = new CronPattern(expression);
+    } catch (IllegalArgumentException e) {
+      throw invalid(job, expression, String.valueOf(e.getMessage()));
     }
-    if (!matches) {
+    if (pattern.after(LocalDateTime.of(2000, 1, 1, 0, 0)).isEmpty()) {
       throw invalid(job, expression, "it never matches any date");
     }
-    return ticks;
+    return new CronTicks(pattern, zone);
   }
 
   private static InvalidArgumentException invalid(String job, String expression, String why) {
@@ -67,7 +51,7 @@ public final class CronTicks implements Ticks {
 
   @Override
   public Instant after(Instant time) {
-    return everyHour ? nextByWallClock(time) : nextOncePerDay(time);
+    return pattern.hasWildcardHour() ? nextByWallClock(time) : nextOncePerDay(time);
   }
 
   private Instant nextOncePerDay(Instant time) {
@@ -100,13 +84,13 @@ public final class CronTicks implements Ticks {
   }
 
   private LocalDateTime next(LocalDateTime local) {
-    return match(local)
+    return pattern
+        .after(local)
         .orElseThrow(() -> new IllegalStateException("the cron expression has no future match"));
   }
 
-  /** Finds the next match. Truncates to seconds, since the library would keep the fraction. */
-  private Optional<LocalDateTime> match(LocalDateTime after) {
-    var second = after.truncatedTo(ChronoUnit.SECONDS).atZone(ZoneOffset.UTC);
-    return times.nextExecution(second).map(found -> found.toLocalDateTime());
+  @Override
+  public String description() {
+    return pattern + " in " + zone.normalized();
   }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code job.<name>.run.<slot>} is a ring buffer of runs. {@code job.<name>.trigger} exists
  * while a manual run is pending. {@code job.<name>.ticks} holds the time from which ticks count, or
- * {@code paused}.
+ * {@code paused}. {@code job.<name>.schedule} describes the schedule, to detect a change.
  */
 public final class JobState {
   /** Matches the keys of all jobs. */
@@ -135,6 +135,27 @@ public final class JobState {
     return put(triggerKey(), Bytes.EMPTY);
   }
 
+  boolean hasSchedule(Ticks ticks) {
+    return entry(scheduleKey())
+        .filter(stored -> stored.value().utf8().equals(ticks.description()))
+        .isPresent();
+  }
+
+  /**
+   * Returns a transaction that stores a new schedule, whose ticks count from {@code now}. A job
+   * from a version that stored no schedule keeps its start time.
+   */
+  Transaction adopt(Ticks ticks, Instant now) {
+    var change =
+        Transaction.when(unchanged(scheduleKey()))
+            .and(unchanged(ticksKey()))
+            .then(Operation.Put.of(scheduleKey(), Bytes.utf8(ticks.description())));
+    if (!isKnown() || (entry(scheduleKey()).isPresent() && !isPaused())) {
+      change.then(Operation.Put.of(ticksKey(), Bytes.utf8(now.toString())));
+    }
+    return change.build();
+  }
+
   private Transaction put(String key, Bytes value) {
     return Transaction.when(unchanged(key)).then(Operation.Put.of(key, value)).build();
   }
@@ -175,5 +196,9 @@ public final class JobState {
 
   private String slot(String number) {
     return "job." + job + ".run." + number;
+  }
+
+  private String scheduleKey() {
+    return "job." + job + ".schedule";
   }
 }

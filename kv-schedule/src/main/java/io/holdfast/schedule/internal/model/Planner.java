@@ -53,6 +53,9 @@ public record Planner(JobSpec job, FencingToken epoch, String by) {
         return change(state, begun(newest, Cause.RERUN, newest.scheduled(), now, 0));
       }
     }
+    if (!state.hasSchedule(job.ticks())) {
+      return new Step.Change(state.adopt(job.ticks(), now), 0);
+    }
     Instant since = state.since();
     // The start time is unset, or came from a fast clock and would delay the job.
     if (!state.isPaused() && (since == null || since.isAfter(now))) {

@@ -7,13 +7,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** A job's schedule. Ticks are the same in every process and at least a second apart. Immutable. */
-@FunctionalInterface
 public interface Ticks {
   /** Caps counting, so that a frequent job is cheap to resume after a long outage. */
   int MAX_COUNTED = 1_000;
 
   /** Returns the first tick strictly after {@code time}. */
   Instant after(Instant time);
+
+  /** Describes the schedule. The text is stored, and a different one counts as a new schedule. */
+  String description();
 
   /**
    * Returns ticks at multiples of {@code period} since the epoch, so that all processes agree
@@ -28,7 +30,17 @@ public interface Ticks {
               + DurationText.of(period));
     }
     long millis = period.toMillis();
-    return time -> Instant.ofEpochMilli((Math.floorDiv(time.toEpochMilli(), millis) + 1) * millis);
+    return new Ticks() {
+      @Override
+      public Instant after(Instant time) {
+        return Instant.ofEpochMilli((Math.floorDiv(time.toEpochMilli(), millis) + 1) * millis);
+      }
+
+      @Override
+      public String description() {
+        return "every " + period;
+      }
+    };
   }
 
   /** Counts the ticks in {@code (from, to]}, up to {@link #MAX_COUNTED}. */

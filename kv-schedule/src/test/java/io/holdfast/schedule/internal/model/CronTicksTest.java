@@ -107,13 +107,15 @@ class CronTicksTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0 25 * * *, 'Value 25 not in range [0, 23]'",
-    "every day, 'contains 2 parts'",
-    "'', Empty expression",
+    "0 25 * * *, the hour must be 0 to 23",
+    "every day, 'expected 5 or 6 fields, got 2'",
+    "'', it is empty",
+    "0 0 12 1/1 * ? *, leave out Quartz's year",
+    "*/0 * * * *, must be at least 1",
     "0 0 31 2 *, it never matches any date",
     "0 3|4 * * *, ''",
     "0 3 * 2 1-/, ''",
-    "0 0 1 31W 6 *, JUNE 31"
+    "0 0 1 31W 6 *, it never matches any date"
   })
   void shouldNameTheJobTheExpressionAndWhatIsAccepted(String expression, String why) {
     var refusal =

@@ -40,6 +40,11 @@ final class TaskLock implements SimpleLock {
     if (used.get()) {
       throw alreadyUsed();
     }
+    if (lockAtLeastFor.isNegative() || lockAtLeastFor.compareTo(lockAtMostFor) > 0) {
+      throw new IllegalArgumentException(
+          "cannot extend %s: lockAtLeastFor must be between zero and lockAtMostFor (%s), got %s"
+              .formatted(this, lockAtMostFor, lockAtLeastFor));
+    }
     try {
       if (!hold.extend(lockAtMostFor, lockAtLeastFor)) {
         return Optional.empty();

@@ -239,4 +239,12 @@ class HoldfastLockProviderTest {
       assertTrue(alice.mayBegin());
     }
   }
+
+  @Test
+  void shouldRefuseAnExtensionWhoseMinimumExceedsItsMaximum() {
+    var lock = begun(alice, HOUR, NONE);
+    assertThrows(IllegalArgumentException.class, () -> lock.extend(SOON, HOUR));
+    lock.unlock();
+    assertTrue(bob.mayBegin());
+  }
 }

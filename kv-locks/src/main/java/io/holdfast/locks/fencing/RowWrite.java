@@ -20,6 +20,8 @@ final class RowWrite {
   /** The SQL state class of constraint violations. */
   private static final String CONSTRAINT = "23";
 
+  private static final String UNIQUE = "23505";
+
   private final Connection connection;
   private final JdbcFence names;
   private final Object row;
@@ -77,6 +79,22 @@ final class RowWrite {
         "INSERT INTO %s (%s, %s) VALUES (?%s)"
             .formatted(
                 names.table, String.join(", ", columns), names.id, ", ?".repeat(columns.size()));
+    try {
+      return insert(sql);
+    } catch (SQLException e) {
+      if (!UNIQUE.equals(e.getSQLState())
+          || !connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")
+          || connection.getTransactionIsolation() < Connection.TRANSACTION_REPEATABLE_READ) {
+        throw e;
+      }
+      // The snapshot hides a concurrent insert. With this clause PostgreSQL reports one as 40001,
+      // and a conflict in any other column as before.
+      insert(sql + " ON CONFLICT (" + names.id + ") DO NOTHING");
+      return false;
+    }
+  }
+
+  private boolean insert(String sql) throws SQLException {
     Savepoint before = connection.getAutoCommit() ? null : connection.setSavepoint();
     try {
       execute(sql, parameters);

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -151,5 +152,32 @@ class JdbcFenceTest {
 
   private String state(int invoice) throws SQLException {
     return Database.text(connection, "SELECT state FROM invoice WHERE id = " + invoice);
+  }
+
+  @Test
+  void shouldAskForARetryIfTheSnapshotHidesAConcurrentInsert() throws SQLException {
+    Assumptions.assumeTrue(
+        database.url().startsWith("jdbc:postgresql:"),
+        "needs -Dholdfast.jdbc with a PostgreSQL URL");
+    try (var late = database.connect()) {
+      late.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+      late.setAutoCommit(false);
+      assertEquals("", Database.text(late, "SELECT id FROM invoice"));
+      connection.setAutoCommit(false);
+      FenceTable.admit(connection, "ledger", OLD);
+      invoices.put(connection, 1, OLD, Map.of("note", "taken"));
+      connection.commit();
+      assertEquals(
+          "23505",
+          assertThrows(
+                  SQLException.class, () -> invoices.put(late, 2, NEW, Map.of("note", "taken")))
+              .getSQLState());
+      assertEquals(
+          "40001",
+          assertThrows(SQLException.class, () -> FenceTable.admit(late, "ledger", NEW))
+              .getSQLState());
+      late.rollback();
+      FenceTable.admit(late, "ledger", NEW);
+    }
   }
 }

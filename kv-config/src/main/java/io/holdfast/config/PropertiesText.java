@@ -28,7 +28,7 @@ public final class PropertiesText {
   public static SortedMap<String, String> read(String source, String text) {
     var read = new Properties();
     try {
-      read.load(new StringReader(text));
+      read.load(new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text));
     } catch (IllegalArgumentException | IOException e) {
       throw new InvalidArgumentException(source + ": " + e.getMessage(), e);
     }

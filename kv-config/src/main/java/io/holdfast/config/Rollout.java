@@ -31,6 +31,9 @@ import java.util.function.BiFunction;
  * concurrently.
  */
 public final class Rollout {
+  /** Every version can promote this many keys in one transaction. */
+  private static final int MAX_KEYS = 127;
+
   private final Bucket bucket;
 
   private Rollout(Bucket bucket) {
@@ -58,12 +61,9 @@ public final class Rollout {
    */
   public CompletionStage<Long> stageAsync(ConfigEdit edit, Audience audience) {
     var values = edit.values();
-    if (values.isEmpty() || values.size() >= Transaction.MAX_OPERATIONS) {
+    if (values.isEmpty() || values.size() > MAX_KEYS) {
       throw new InvalidArgumentException(
-          "a staged change must have 1 to "
-              + (Transaction.MAX_OPERATIONS - 1)
-              + " keys, got "
-              + values.size());
+          "a staged change must have 1 to " + MAX_KEYS + " keys, got " + values.size());
     }
     var conditions = new ArrayList<Condition>(edit.conditions());
     conditions.add(new Condition.KeyAbsent(StagedChanges.KEY));

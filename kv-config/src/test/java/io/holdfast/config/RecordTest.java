@@ -290,4 +290,32 @@ class RecordTest {
     var refusal = assertThrows(InvalidArgumentException.class, binding::run);
     assertTrue(String.valueOf(refusal.getMessage()).contains(reason), refusal::getMessage);
   }
+
+  record Retry(@Default("3") int maxRetries) {}
+
+  @Test
+  void shouldBindEverySpellingAndPreferTheExactOne() {
+    world.putAll(
+        "a.max-retries",
+        "4",
+        "mail-out.max_retries",
+        "5",
+        "c.max-retries",
+        "6",
+        "c.maxRetries",
+        "7",
+        "d.max-retries",
+        "8",
+        "d.max_retries",
+        "9");
+    var view = world.view();
+    assertEquals(new Retry(4), view.bind("a", Retry.class).get());
+    assertEquals(new Retry(5), view.bind("mailOut", Retry.class).get());
+    assertEquals(new Retry(7), view.bind("c", Retry.class).get());
+    assertEquals(6, view.value("c.max-retries", 0).get());
+    assertEquals(4, view.value("a.max_retries", 0).get());
+    assertEquals(
+        "'d.max-retries' and 'd.max_retries' are one setting with different values: delete one",
+        view.bind("d", Retry.class).rejection().orElseThrow().reason());
+  }
 }

@@ -11,8 +11,11 @@ import java.util.List;
  * @param operations 1 to {@value #MAX_OPERATIONS} operations; only the last may be a hand-over
  */
 public record Transaction(List<Condition> conditions, List<Operation> operations) {
-  /** The maximum number of operations, and of conditions, in a transaction. */
-  public static final int MAX_OPERATIONS = 128;
+  /** The maximum number of operations in a transaction. */
+  public static final int MAX_OPERATIONS = 4096;
+
+  /** The maximum number of conditions in a transaction. */
+  public static final int MAX_CONDITIONS = 128;
 
   /**
    * Copies the lists.
@@ -24,11 +27,13 @@ public record Transaction(List<Condition> conditions, List<Operation> operations
     operations = List.copyOf(operations);
     if (operations.isEmpty()
         || operations.size() > MAX_OPERATIONS
-        || conditions.size() > MAX_OPERATIONS) {
+        || conditions.size() > MAX_CONDITIONS) {
       throw new InvalidArgumentException(
           "a transaction takes 1 to "
               + MAX_OPERATIONS
-              + " operations and at most as many conditions, got "
+              + " operations and at most "
+              + MAX_CONDITIONS
+              + " conditions, got "
               + operations.size()
               + " and "
               + conditions.size());

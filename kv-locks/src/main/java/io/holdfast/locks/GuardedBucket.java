@@ -50,7 +50,7 @@ public final class GuardedBucket {
    * WrongRevisionException} if the holder changed its value during each of {@value #MAX_ATTEMPTS}
    * attempts. Nothing is written in either case.
    *
-   * @param transaction the transaction; two of the {@value Transaction#MAX_OPERATIONS} allowed
+   * @param transaction the transaction; two of the {@value Transaction#MAX_CONDITIONS} allowed
    *     conditions are reserved for the guard
    * @return the result, as for {@link Bucket#commitAsync}
    */

@@ -41,7 +41,7 @@ final class GetCommand extends BucketCommand {
       names = "--format",
       paramLabel = "FORM",
       converter = SettingsFormat.Converter.class,
-      description = "Output format: properties (default), yaml or json.")
+      description = "Output format: properties (default), yaml, json or env.")
   private SettingsFormat form = SettingsFormat.PROPERTIES;
 
   @Option(

@@ -1,19 +1,26 @@
 package io.holdfast.cli.settings;
 
 import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.TerminalText;
 import io.holdfast.cli.kv.BucketCommand;
+import io.holdfast.config.ConfigChange;
 import io.holdfast.config.ConfigDiff;
 import io.holdfast.config.ConfigEdit;
 import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.LimitExceededException;
 import io.holdfast.kv.Names;
+import io.holdfast.kv.Transaction;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.raft.storage.PlainReason;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,14 +44,15 @@ final class ImportCommand extends BucketCommand {
   @Parameters(
       index = "1",
       paramLabel = "FILE",
-      description = "A .properties, .yaml, .yml or .json file, or - for standard input.")
+      description = "A .properties, .yaml, .yml, .json or .env file, or - for standard input.")
   private String file;
 
   @Option(
       names = "--format",
       paramLabel = "FORM",
       converter = SettingsFormat.Converter.class,
-      description = "Input format: properties, yaml or json (default: from the file extension).")
+      description =
+          "Input format: properties, yaml, json or env (default: from the file extension).")
   private @Nullable SettingsFormat form;
 
   @Option(
@@ -58,7 +66,7 @@ final class ImportCommand extends BucketCommand {
       description = "Delete keys that are not in the file; with --under, only keys under PREFIX.")
   private boolean replace;
 
-  @Option(names = "--dry-run", description = "Only show what would change.")
+  @Option(names = "--dry-run", description = "Check the import and show what would change.")
   private boolean dryRun;
 
   private final SortedMap<String, String> settings = new TreeMap<>();
@@ -70,7 +78,7 @@ final class ImportCommand extends BucketCommand {
       Names.checkKey(under);
     }
     written
-        .read(file.equals("-") ? "standard input" : file, content())
+        .read(source(), SettingsText.decode(source(), content()))
         .forEach((key, value) -> settings.put(Names.checkKey(prefix() + key), value));
     if (settings.isEmpty()) {
       throw new InvalidArgumentException(file + " has no settings: nothing was changed");
@@ -81,14 +89,16 @@ final class ImportCommand extends BucketCommand {
     return under.isEmpty() ? "" : under + ".";
   }
 
-  private String content() {
+  private String source() {
+    return file.equals("-") ? "standard input" : file;
+  }
+
+  private byte[] content() {
     if (file.equals("-")) {
-      return value(file).utf8();
+      return value(file).toArray();
     }
     try {
-      return Files.readString(Path.of(file));
-    } catch (CharacterCodingException e) {
-      throw new InvalidArgumentException(file + " is not valid UTF-8: convert it first", e);
+      return Files.readAllBytes(Path.of(file));
     } catch (IOException e) {
       throw new InvalidArgumentException("cannot read " + file + ": " + PlainReason.of(e), e);
     }
@@ -100,13 +110,18 @@ final class ImportCommand extends BucketCommand {
     ConfigSnapshot now = writer.now();
     ConfigEdit edit = edit(writer, now);
     ConfigDiff change = edit.preview();
-    long revision = dryRun || change.isEmpty() ? now.revision() : edit.commit();
+    if (!change.isEmpty()) {
+      checkLimits(bucket, edit, change);
+    }
+    long revision =
+        dryRun || change.isEmpty() ? now.revision() : edit.onlyAt(now.revision()).commit();
+    notePlaceholders();
     difference.print(out(), json(), change, revision);
     return ExitCode.DONE;
   }
 
   private ConfigEdit edit(ConfigWriter writer, ConfigSnapshot now) {
-    var edit = writer.edit().onlyAt(now.revision());
+    var edit = writer.edit();
     settings.forEach(
         (key, value) -> {
           if (!now.get(key).equals(Optional.of(value))) {
@@ -119,5 +134,60 @@ final class ImportCommand extends BucketCommand {
           .forEach(edit::delete);
     }
     return edit;
+  }
+
+  /** Runs before a real import too, so that a dry run reaches the same verdict. */
+  private void checkLimits(Bucket bucket, ConfigEdit edit, ConfigDiff change)
+      throws InterruptedException {
+    int count = change.changes().size();
+    if (count > Transaction.MAX_OPERATIONS) {
+      throw new InvalidArgumentException(
+          "%s changes %d settings, but one import can change at most %d: split the file"
+              .formatted(source(), count, Transaction.MAX_OPERATIONS));
+    }
+    long limit = bucket.status().config().maxValueBytes();
+    for (ConfigChange each : change.changes()) {
+      int size = Names.utf8Length(each.after().orElse(""));
+      if (limit >= 0 && size > limit) {
+        throw new LimitExceededException(
+            "%s: '%s' has %d bytes, but the bucket allows %d: shorten it or raise the limit"
+                .formatted(source(), each.key(), size, limit),
+            limit,
+            size);
+      }
+    }
+    try {
+      edit.onlyAt(Long.MAX_VALUE).commit();
+    } catch (WrongRevisionException expected) {
+      // The server accepts the request; only the impossible condition kept it from being applied.
+    } catch (LimitExceededException e) {
+      throw new LimitExceededException(
+          "%s: %d settings are too large for one import: split the file or raise the limit (%s)"
+              .formatted(source(), count, e.getMessage()),
+          e.limit(),
+          e.found());
+    } catch (UnauthorisedException e) {
+      if (!dryRun) {
+        throw e;
+      }
+      err().println("note: this user may preview the import, but not apply it");
+    }
+  }
+
+  private void notePlaceholders() {
+    List<String> keys =
+        settings.entrySet().stream()
+            .filter(each -> each.getValue().contains("${"))
+            .map(Map.Entry::getKey)
+            .toList();
+    if (!keys.isEmpty()) {
+      err()
+          .println(
+              TerminalText.line(
+                  "note: ${...} is stored as written and not resolved, in '"
+                      + keys.get(0)
+                      + "'"
+                      + (keys.size() == 1 ? "" : " and " + (keys.size() - 1) + " more")));
+    }
   }
 }

@@ -12,8 +12,8 @@ enum SettingsFormat {
   /** Java properties, with one line per key. */
   PROPERTIES {
     @Override
-    SortedMap<String, String> read(String source, String text) {
-      return PropertiesText.read(source, text);
+    void parse(String text, SettingsCollector into) {
+      new PropertiesReader(into).read(text);
     }
 
     @Override
@@ -25,8 +25,8 @@ enum SettingsFormat {
   /** YAML 1.2, with dotted keys as nested mappings. */
   YAML {
     @Override
-    SortedMap<String, String> read(String source, String text) {
-      return TreeReader.read(source, text);
+    void parse(String text, SettingsCollector into) {
+      new YamlReader(into).read(text);
     }
 
     @Override
@@ -35,16 +35,28 @@ enum SettingsFormat {
     }
   },
 
-  /** JSON, which is parsed as YAML. */
+  /** JSON, with dotted keys as nested objects. */
   JSON {
     @Override
-    SortedMap<String, String> read(String source, String text) {
-      return TreeReader.read(source, text);
+    void parse(String text, SettingsCollector into) {
+      new JsonReader(into).read(text);
     }
 
     @Override
     String write(SortedMap<String, String> settings) {
       return TreeWriter.json(settings);
+    }
+  },
+  /** Environment variables, as in a {@code .env} file. */
+  ENV {
+    @Override
+    void parse(String text, SettingsCollector into) {
+      EnvFile.read(text, into);
+    }
+
+    @Override
+    String write(SortedMap<String, String> settings) {
+      return EnvFile.write(settings);
     }
   };
 
@@ -54,7 +66,13 @@ enum SettingsFormat {
    * @param source the name of the input, for error messages
    * @throws InvalidArgumentException if the text is invalid; the message names the source and line
    */
-  abstract SortedMap<String, String> read(String source, String text);
+  SortedMap<String, String> read(String source, String text) {
+    var settings = new SettingsCollector(source);
+    parse(text, settings);
+    return settings.finish();
+  }
+
+  abstract void parse(String text, SettingsCollector into);
 
   /** Formats settings as newline-terminated text. */
   abstract String write(SortedMap<String, String> settings);
@@ -67,7 +85,7 @@ enum SettingsFormat {
         return valueOf(name.toUpperCase(Locale.ROOT));
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(
-            "'" + name + "' is not a format: use properties, yaml or json");
+            "'" + name + "' is not a format: use properties, yaml, json or env");
       }
     }
   }
@@ -84,7 +102,10 @@ enum SettingsFormat {
     if (name.endsWith(".json")) {
       return JSON;
     }
+    if (name.matches(".*\\.env(\\.[\\w.-]+)?")) {
+      return ENV;
+    }
     throw new InvalidArgumentException(
-        "cannot detect the format of '" + file + "': use --format properties, yaml or json");
+        "cannot detect the format of '" + file + "': use --format properties, yaml, json or env");
   }
 }

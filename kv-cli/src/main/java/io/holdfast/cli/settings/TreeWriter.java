@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
 
-/** Writes dotted keys as nested mappings that {@link TreeReader} reads back unchanged. */
+/** Writes dotted keys as nested mappings that read back unchanged. */
 final class TreeWriter {
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}(\\.[0-9]{1,6})?");
 
@@ -21,7 +22,11 @@ final class TreeWriter {
 
   static String yaml(SortedMap<String, String> settings) {
     var form =
-        DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).setSplitLines(false).build();
+        DumpSettings.builder()
+            .setSchema(new CoreSchema())
+            .setDefaultFlowStyle(FlowStyle.BLOCK)
+            .setSplitLines(false)
+            .build();
     return new Dump(form).dumpToString(tree(settings));
   }
 

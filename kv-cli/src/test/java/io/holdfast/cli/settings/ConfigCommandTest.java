@@ -15,8 +15,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -192,11 +196,69 @@ class ConfigCommandTest {
     config.refused(ExitCode.USAGE, "--format", "import", "app", file("x.txt", "a=2"));
     config.refused(ExitCode.USAGE, "has no settings", "import", "app", file("x.yaml", "# none\n"));
     config.refused(ExitCode.USAGE, "no such file", "import", "app", "nowhere.yaml");
-    config.refused(ExitCode.USAGE, "use properties, yaml or json", "get", "app", "--format", "xml");
+    config.refused(
+        ExitCode.USAGE, "use properties, yaml, json or env", "get", "app", "--format", "xml");
     config.refused(ExitCode.USAGE, "'bytes' is not text", "get", "app");
     config.refused(ExitCode.USAGE, "up to 2, got 9", "rollback", "app", "9");
     config.refused(ExitCode.REFUSED, "no key that matches 'nope'", "get", "app", "nope");
     config.refused(ExitCode.REFUSED, "does not exist", "watch", "nowhere");
     assertEquals("a=1\n", config.done("get", "app", "a"));
+  }
+
+  private String many(int count, String value) throws IOException {
+    return file(
+        "many.properties",
+        IntStream.range(0, count)
+            .mapToObj(i -> "shop.item-" + i + "=" + value + "\n")
+            .collect(Collectors.joining()));
+  }
+
+  @Test
+  void shouldImportTwoThousandSettingsAsOneChange() throws Exception {
+    String file = many(2000, "x");
+    try (var store = RemoteStore.connect(RemoteOptions.to(config.url()).build());
+        var view = ConfigView.on(store.bucket("app"))) {
+      view.ready(Duration.ofSeconds(20));
+      var first = new CompletableFuture<Integer>();
+      view.onChange(">", diff -> first.complete(diff.changes().size()));
+      assertTrue(config.done("import", "app", file, "--dry-run").endsWith("at revision 0\n"));
+      assertTrue(config.done("import", "app", file).endsWith("at revision 2000\n"));
+      assertEquals(2000, first.get());
+    }
+    assertTrue(config.done("rollback", "app", "0").endsWith("at revision 4000\n"));
+  }
+
+  @Test
+  void shouldGiveTheSameVerdictInADryRun() throws Exception {
+    config.store().createBucket(BucketConfig.builder("small").maxValueBytes(4).build());
+    for (String mode : List.of("--dry-run", "--dry-run=false")) {
+      config.refused(
+          ExitCode.USAGE, "changes 4097 settings", "import", "app", many(4097, "x"), mode);
+      config.refused(
+          ExitCode.REFUSED,
+          "20 settings are too large",
+          "import",
+          "app",
+          many(20, "x".repeat(50_000)),
+          mode);
+      config.refused(
+          ExitCode.REFUSED, "'shop.item-0' has 5 bytes", "import", "small", many(1, "12345"), mode);
+    }
+    assertEquals(0, config.store().bucket("app").status().lastRevision());
+  }
+
+  @Test
+  void shouldKeepTheFirstKeyOfAFileWithAByteOrderMark() throws Exception {
+    config.done("set", "app", "shop.name=a");
+    assertEquals(
+        "no changes\n",
+        config.done("import", "app", file("a.properties", "\uFEFFshop.name=a\r\n"), "--replace"));
+  }
+
+  @Test
+  void shouldNoteThatPlaceholdersAreNotResolved() throws Exception {
+    config.refused(
+        ExitCode.DONE, "not resolved, in 'home'", "import", "app", file("a.yml", "home: ${HOME}"));
+    assertEquals("home=${HOME}\n", config.done("get", "app"));
   }
 }

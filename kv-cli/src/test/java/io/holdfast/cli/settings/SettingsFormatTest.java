@@ -90,7 +90,7 @@ class SettingsFormatTest {
   void shouldNameTheLineOfAMistake() {
     assertWrong("it:3: 'a.b' is defined twice", "a:\n  b: 1\n  b: 2\n");
     assertWrong("it:2: 'a.b' is defined twice", "a.b: 1\na: {b: 2}\n");
-    assertWrong("it:2: 'a.b' has no value", "a:\n  b:\n");
+    assertWrong("it:2: 'a.b' has no value", "a:\n  b: null\n");
     assertWrong("it:2: expected ',' or ']'", "a: [1\n");
     assertWrong(
         "it:1: sections are nested more than 32 deep, or contain themselves", "a: &x {b: *x}");

@@ -11,13 +11,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes the value of one key.
  *
+ * @param spellings the name, then the spellings that are read if it has no value
  * @param fallback the value to use if the key is missing, or null if the key is required
  */
-public record KeyReader<T>(String name, Codec<T> codec, @Nullable T fallback)
+public record KeyReader<T>(
+    String name, List<String> spellings, Codec<T> codec, @Nullable T fallback)
     implements ValueReader<T> {
   /** Treats the value as secret if the key's name suggests it. */
   public KeyReader {
     codec = SecretKeys.isSecret(name) ? codec.secret() : codec;
+  }
+
+  public KeyReader(String name, Codec<T> codec, @Nullable T fallback) {
+    this(name, KeySpellings.of(name), codec, fallback);
   }
 
   @Override
@@ -27,7 +33,13 @@ public record KeyReader<T>(String name, Codec<T> codec, @Nullable T fallback)
 
   @Override
   public @Nullable T read(ConfigSnapshot from, ValidationErrors errors) {
-    StoredValue item = Snapshots.items(from).get(name);
+    List<String> present = spellings.stream().filter(from.keys()::contains).toList();
+    String key = present.isEmpty() ? name : present.get(0);
+    if (!key.equals(name) && present.stream().map(from::bytes).distinct().count() > 1) {
+      errors.ambiguous(present);
+      return null;
+    }
+    StoredValue item = Snapshots.items(from).get(key);
     if (item == null) {
       if (fallback == null) {
         errors.missing(name, codec);
@@ -47,7 +59,7 @@ public record KeyReader<T>(String name, Codec<T> codec, @Nullable T fallback)
       }
       return value;
     } catch (Throwable e) { // Includes Errors: one bad setting must not block the others.
-      errors.invalidValue(name, item.value(), codec, e);
+      errors.invalidValue(key, item.value(), codec, e);
       return null;
     }
   }

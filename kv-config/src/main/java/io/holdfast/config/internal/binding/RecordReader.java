@@ -50,4 +50,9 @@ final class RecordReader<T extends Record> implements ValueReader<T> {
       throw new IllegalStateException("cannot call record constructor " + constructor, e);
     }
   }
+
+  @Override
+  public List<String> spellings() {
+    return components.stream().flatMap(component -> component.spellings().stream()).toList();
+  }
 }

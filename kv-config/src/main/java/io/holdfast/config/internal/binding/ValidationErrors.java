@@ -32,6 +32,11 @@ public final class ValidationErrors {
     }
   }
 
+  void ambiguous(List<String> keys) {
+    messages.add(
+        "'" + String.join("' and '", keys) + "' are one setting with different values: delete one");
+  }
+
   void missing(String key, Codec<?> codec) {
     messages.add("'" + key + "' is missing and must be " + codec.form());
   }

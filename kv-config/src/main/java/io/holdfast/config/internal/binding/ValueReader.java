@@ -16,6 +16,9 @@ public interface ValueReader<T> {
   /** Returns the keys that it reads. */
   List<String> keys();
 
+  /** Returns those keys in every spelling that it accepts. */
+  List<String> spellings();
+
   /** Returns the value, or null after adding the reasons to {@code errors}. */
   @Nullable T read(ConfigSnapshot from, ValidationErrors errors);
 }

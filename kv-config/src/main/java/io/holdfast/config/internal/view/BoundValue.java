@@ -74,12 +74,12 @@ final class BoundValue<T> implements ConfigValue<T> {
 
   /** Returns the keys that this value is decoded from. */
   List<String> keys() {
-    return reader.keys();
+    return reader.spellings();
   }
 
   /** Restores the value that a previous run accepted, for use until the store replies. */
   void restore(ConfigSnapshot accepted) {
-    var source = Snapshots.only(accepted, reader.keys());
+    var source = Snapshots.only(accepted, reader.spellings());
     T value =
         Snapshots.items(source).isEmpty() ? null : reader.read(source, new ValidationErrors());
     if (value != null) {
@@ -94,7 +94,7 @@ final class BoundValue<T> implements ConfigValue<T> {
    */
   Runnable update(ConfigSnapshot now) {
     var before = state;
-    var source = Snapshots.only(now, reader.keys());
+    var source = Snapshots.only(now, reader.spellings());
     if (before.source != null && Snapshots.items(source).equals(Snapshots.items(before.source))) {
       return () -> {};
     }

@@ -1,0 +1,131 @@
+package io.holdfast.cli.settings;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+
+/** Flattens YAML into dotted keys. Values keep their original text, so 1.10 stays 1.10. */
+final class YamlReader {
+  private static final Set<String> NULLS = Set.of("~", "null", "Null", "NULL");
+
+  private final SettingsCollector settings;
+
+  YamlReader(SettingsCollector settings) {
+    this.settings = settings;
+  }
+
+  void read(String text) {
+    // The collector bounds the expansion; the default of 50 aliases is too few for real files.
+    var options = LoadSettings.builder().setMaxAliasesForCollections(Integer.MAX_VALUE).build();
+    try {
+      new Compose(options).composeAllFromString(text).forEach(this::document);
+    } catch (MarkedYamlEngineException e) {
+      throw settings.error(
+          line(e.getProblemMark()),
+          e.getProblem() + "; check the indentation, and quote values with special characters");
+    } catch (ReaderException e) {
+      int at = Math.max(0, text.indexOf(e.getCodePoint()));
+      throw settings.error(
+          SettingsText.lineAt(text, at),
+          "YAML does not allow the character U+%04X: remove it".formatted(e.getCodePoint()));
+    } catch (YamlEngineException e) {
+      throw settings.error(1, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void document(Node root) {
+    if (root instanceof ScalarNode scalar && scalar.getValue().isEmpty()) {
+      return;
+    }
+    if (!settings.isEmpty()) {
+      throw settings.secondDocument(line(root));
+    }
+    if (!(root instanceof MappingNode)) {
+      throw settings.error(line(root), "the top level must be a mapping, as in 'limits:'");
+    }
+    flatten("", root, line(root), 0);
+  }
+
+  private void flatten(String key, Node node, int line, int depth) {
+    settings.visit(depth, line);
+    Tag tag = node.getTag();
+    if (tag.equals(Tag.BINARY) || (tag.getValue().startsWith("!") && !tag.equals(Tag.ENV_TAG))) {
+      throw settings.error(
+          line,
+          "'" + key + "' has the tag " + tag.getValue() + ": write the value itself, in quotes");
+    }
+    if (node instanceof MappingNode mapping) {
+      entries(key, mapping, depth)
+          .forEach(
+              (name, entry) ->
+                  flatten(
+                      child(key, name), entry.getValueNode(), line(entry.getKeyNode()), depth + 1));
+    } else if (node instanceof SequenceNode sequence) {
+      List<Node> elements = sequence.getValue();
+      if (elements.isEmpty()) {
+        settings.add(key, "", line);
+      }
+      for (int i = 0; i < elements.size(); i++) {
+        flatten(key + "[" + i + "]", elements.get(i), line(elements.get(i)), depth + 1);
+      }
+    } else if (node instanceof ScalarNode scalar) {
+      if (scalar.isPlain() && NULLS.contains(scalar.getValue())) {
+        throw settings.nullValue(key, line);
+      }
+      settings.add(key, scalar.getValue(), line);
+    }
+  }
+
+  /** Resolves merge keys. A mapping's own entries win, then those of the first merged mapping. */
+  private Map<String, NodeTuple> entries(String key, MappingNode mapping, int depth) {
+    settings.visit(depth, line(mapping));
+    var entries = new LinkedHashMap<String, NodeTuple>();
+    var merged = new ArrayList<Node>();
+    for (NodeTuple entry : mapping.getValue()) {
+      if (!(entry.getKeyNode() instanceof ScalarNode name)) {
+        throw settings.error(
+            line(entry.getKeyNode()), "a key must be a scalar: quote a value that starts with {{");
+      }
+      if (name.isPlain() && name.getValue().equals("<<")) {
+        Node value = entry.getValueNode();
+        merged.addAll(value instanceof SequenceNode list ? list.getValue() : List.of(value));
+      } else if (entries.put(name.getValue(), entry) != null) {
+        throw settings.duplicate(child(key, name.getValue()), line(name));
+      }
+    }
+    for (Node node : merged) {
+      if (!(node instanceof MappingNode other)) {
+        throw settings.error(line(node), "only mappings can be merged, as in '<<: *defaults'");
+      }
+      entries(key, other, depth + 1).forEach(entries::putIfAbsent);
+    }
+    return entries;
+  }
+
+  private static String child(String key, String name) {
+    return key.isEmpty() ? name : key + "." + name;
+  }
+
+  private static int line(Node node) {
+    return line(node.getStartMark());
+  }
+
+  private static int line(Optional<Mark> mark) {
+    return mark.map(Mark::getLine).orElse(0) + 1;
+  }
+}

@@ -1,0 +1,114 @@
+package io.holdfast.cli.settings;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.InvalidArgumentException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Files as people write them are read as they were meant, or refused with a line and a remedy. */
+class OrdinaryFilesTest {
+  private static String read(String file, byte[] bytes) {
+    return SettingsFormat.of(file).read(file, SettingsText.decode(file, bytes)).toString();
+  }
+
+  private static void reads(String file, String text, String expected) {
+    for (String lineEnd : List.of("\n", "\r\n", "\r")) {
+      String saved = text.replace("\n", lineEnd);
+      assertEquals(expected, read(file, saved.getBytes(UTF_8)));
+      for (var charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
+        assertEquals(expected, read(file, ("\uFEFF" + saved).getBytes(charset)));
+      }
+    }
+  }
+
+  private static void refuses(String file, String text, int line, String remedy) {
+    String message =
+        assertThrows(InvalidArgumentException.class, () -> read(file, text.getBytes(ISO_8859_1)))
+            .getMessage();
+    assertTrue(message.startsWith(file + ":" + line + ": ") && message.contains(remedy), message);
+  }
+
+  @Test
+  void mergeKeys() {
+    reads(
+        "a.yml",
+        "x: &x {size: 1, idle: 2}\ndb:\n  size: 9\n  <<: *x\n",
+        "{db.idle=2, db.size=9, x.idle=2, x.size=1}");
+    reads(
+        "a.yml",
+        "x: &x {a: 1}\ny: &y {a: 2, b: 3}\nz:\n  <<: [*x, *y]\n",
+        "{x.a=1, y.a=2, y.b=3, z.a=1, z.b=3}");
+    refuses("a.yml", "db:\n  <<: base\n", 2, "'<<: *defaults'");
+    refuses("a.yml", "db: &db {<<: *db}", 1, "contain themselves");
+  }
+
+  @Test
+  void nulls() {
+    for (String none : List.of("~", "null", "Null", "NULL")) {
+      refuses("a.yml", "db:\n  user: " + none, 2, "use \"\"");
+      reads("a.yml", "user: '" + none + "'", "{user=" + none + "}");
+    }
+    refuses("a.json", "{\n\"user\": null}", 2, "use \"\"");
+    reads("a.yml", "user:\nsize: 2\n", "{size=2, user=}");
+  }
+
+  @Test
+  void profiles() {
+    refuses("a.yml", "size: 1\n---\nsize: 2\n", 3, "its own bucket");
+    refuses("a.properties", "size=1\n#---\nidle=2\n", 2, "its own bucket");
+    refuses("a.properties", "spring.config.activate.on-profile=qa\n", 1, "its own bucket");
+    refuses("a.properties", "size=1\nsize=2\n", 2, "remove one");
+    reads("a.properties", "a=1\n#---\n# pool\n#---\nb=2\n", "{a=1, b=2}");
+    reads("a.yml", "---\nsize: 1\n---\n", "{size=1}");
+  }
+
+  @Test
+  void listsAndBrackets() {
+    reads(
+        "a.properties",
+        "zones[1]=b\nzones[0]=a\npools[0].size=3\n",
+        "{pools.0.size=3, zones=a, b}");
+    reads(
+        "a.yml",
+        "pools:\n- name: x\n  zones: [a, b]\n- name: y\n",
+        "{pools.0.name=x, pools.0.zones=a, b, pools.1.name=y}");
+    reads("a.yml", "rate:\n  '[us.east]': 7\n  '[404]': 1\n", "{rate.404=1, rate.us.east=7}");
+    refuses("a.properties", "zones[0]=a\nzones[2]=c\n", 2, "from 0");
+    refuses("a.yml", "pools:\n- x\n- name: y\n", 2, "only sections");
+  }
+
+  @Test
+  void keysThatCannotBeMeant() {
+    refuses("a.yml", "shops:\n  Rome: 1\n  San Jose: 2\n", 3, "a key is made of");
+    refuses("a.properties", "a=1,\\\n  2\nSan Jose=2\n", 3, "use '-'");
+    refuses("a.properties", "[pool]\nsize=1\n", 1, "key prefixes");
+    refuses("a.properties", "a=1\n\\uFEFFb=2\n", 2, "U+FEFF");
+    refuses("a.properties", "export SIZE=1\n", 1, "--format env");
+  }
+
+  @Test
+  void values() {
+    reads("a.json", "{\n\t\"size\": 12 // per node\n}", "{size=12}");
+    reads("a.yml", "a: ${HOME}\nb: ${PORT:80}\n", "{a=${HOME}, b=${PORT:80}}");
+    reads("a.properties", "a=1,\\\n  2\nb=C:\\\\\nc=é\n", "{a=1,2, b=C:\\, c=é}");
+    refuses("a.yml", "a: !vault abc\n", 1, "in quotes");
+    refuses("a.properties", "a=1\nb=é\n", 2, "save the file as UTF-8");
+  }
+
+  @Test
+  void envFiles() {
+    reads(
+        ".env.local",
+        "# shop\nexport A=1 # one\nB=\"x \\\"y\\\"\"\nC='$x\n#'\nD=\nE=a#b\n",
+        "{A=1, B=x \"y\", C=$x\n#, D=, E=a#b}");
+    refuses("a.env", "A='1\n2'\nB=\"open\n", 3, "one pair of quotes");
+    refuses("a.env", "A=1\nsource other\n", 2, "NAME=VALUE");
+  }
+}

@@ -1,7 +1,6 @@
 /** Scheduled jobs. */
 module io.holdfast.schedule {
   requires transitive io.holdfast.election;
-  requires com.cronutils;
   requires static micrometer.core;
   requires org.slf4j;
 

@@ -30,6 +30,7 @@
     <module>kv-shedlock</module>
     <module>kv-node</module>
     <module>kv-junit</module>
+    <module>holdfast-spring-boot-starter</module>
     <module>kv-console</module>
     <module>kv-bench</module>
     <module>kv-cli</module>
@@ -576,6 +577,7 @@
               <includes>
                 <include>src/*/java/**/*.java</include>
                 <include>build/*.java</include>
+                <include>order-service/src/**/*.java</include>
               </includes>
               <googleJavaFormat>
                 <version>${google-java-format.version}</version>

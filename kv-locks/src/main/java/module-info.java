@@ -14,5 +14,6 @@ module io.holdfast.locks {
       io.holdfast.console;
   exports io.holdfast.locks.internal.protocol to
       io.holdfast.cli,
-      io.holdfast.console;
+      io.holdfast.console,
+      io.holdfast.spring;
 }

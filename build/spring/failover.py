@@ -1,0 +1,192 @@
+"""Runs three order services on a three-node cluster, and kills one instance and one node.
+
+Usage: failover.py CLIENT_JAR EMBEDDED_JAR EMBEDDED_NODES, from the repository's root; see .ci/spring.
+"""
+
+import contextlib
+import io
+import json
+import os
+import re
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import urllib.error
+import urllib.request
+import zipfile
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+HOME = os.environ.get("JAVA_HOME")
+JAVA = [f"{HOME}/bin/java" if HOME else "java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+HOLDFAST = ["-cp", "kv-cli/target/classes:kv-cli/target/lib/*", "io.holdfast.cli.Holdfast"]
+HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+TIMEOUT_SECONDS = 120
+
+
+class Process:
+    def __init__(self, log, arguments):
+        self.log = log
+        with log.open("w") as output:
+            self.child = subprocess.Popen(JAVA + arguments, stdout=output, stderr=subprocess.STDOUT)
+
+    def printed(self, pattern):
+        return re.findall(pattern, self.log.read_text())
+
+    def started(self):
+        assert self.child.poll() is None, f"{self.log.stem} has exited"
+        return self.printed("Started OrderService")
+
+    def call(self, path, method="GET"):
+        port = self.printed(r"Tomcat started on port (\d+)")[0]
+        request = urllib.request.Request(f"http://127.0.0.1:{port}{path}", method=method)
+        try:
+            return json.load(HTTP.open(request, timeout=TIMEOUT_SECONDS))
+        except urllib.error.HTTPError as reply:
+            return json.load(reply)
+
+    def health(self, part):
+        return self.call(f"/actuator/health/{part}")["status"]
+
+    def add_item(self, millis=20):
+        receipt = self.call(f"/orders/1/items?workMillis={millis}", "POST")
+        assert "token" in receipt, receipt
+        return receipt["token"], receipt["items"]
+
+    def kill(self):
+        self.child.kill()
+        self.child.wait()
+
+
+def until(what, condition):
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while not condition():
+        assert time.monotonic() < deadline, f"timed out waiting for {what}"
+        time.sleep(0.1)
+
+
+def libraries(jar):
+    """Returns the names of a fat jar's libraries, after checking that no two have the same class."""
+    owners = {}
+    with zipfile.ZipFile(jar) as fat:
+        for library in (name for name in fat.namelist() if name.endswith(".jar")):
+            for name in zipfile.ZipFile(io.BytesIO(fat.read(library))).namelist():
+                if name.endswith(".class") and not name.endswith("-info.class"):
+                    assert owners.setdefault(name, library) == library, f"{name} is in {library} and {owners[name]}"
+    return " ".join(set(owners.values()))
+
+
+def reserve_port(cleanup):
+    """Bound but not listening, the port stays free for its node and is not given to a client."""
+    reserved = cleanup.enter_context(socket.socket())
+    reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reserved.bind(("127.0.0.1", 0))
+    port = reserved.getsockname()[1]
+    if sys.platform != "linux":  # Elsewhere the node could not bind it.
+        reserved.close()
+    return port
+
+
+def start(directory, cleanup, client_jar, embedded_jar, embedded):
+    """Starts everything at once, so instances may be up before their cluster is."""
+
+    def launch(name, arguments):
+        process = Process(directory / f"{name}.log", arguments)
+        cleanup.callback(process.kill)
+        return process
+
+    ports = [reserve_port(cleanup) for _ in range(3)]
+    peers = [f"n{i}=127.0.0.1:{reserve_port(cleanup)}" for i in range(3)]
+    url = ",".join(f"nats://127.0.0.1:{port}" for port in ports)
+    common = ["--server.port=0", "--holdfast.lease-ttl=5s", f"--server.tomcat.basedir={directory}"]
+    instances, nodes = [], []
+    for i, port in enumerate(ports):
+        if i < embedded:
+            settings = [f"data-dir={directory}/n{i}", f"node=n{i}", f"port={port}", "new-cluster=true"]
+            settings += [f"cluster.{peer}" for peer in peers]
+            nodes.append(launch(f"instance{i}", ["-jar", embedded_jar, *common, *(f"--holdfast.embedded.{s}" for s in settings)]))
+            instances.append(nodes[-1])
+        else:
+            flags = [f"--data={directory}/n{i}", f"--node=n{i}", f"--port={port}", "--new-cluster", "--cluster", ",".join(peers)]
+            nodes.append(launch(f"server{i}", [*HOLDFAST, "server", *flags]))
+            instances.append(launch(f"instance{i}", ["-jar", client_jar, *common, f"--holdfast.url={url}"]))
+    return instances, nodes, url
+
+
+def exercise(instances, nodes, url, pool):
+    def holdfast(*arguments):
+        return subprocess.check_output([*JAVA, *HOLDFAST, *arguments, "--url", url], text=True, timeout=TIMEOUT_SECONDS)
+
+    def await_health(among):
+        until("health", lambda: all(each.health("holdfast") == "UP" for each in among))
+
+    def change_discount(value, among):
+        holdfast("config", "set", "order-settings", f"orders.discount={value}")
+        until("the new discount", lambda: all(each.call("/discount") == value for each in among))
+
+    def ticks():
+        return [tick for each in instances for tick in each.printed(r"invoicing (\S+Z)")]
+
+    def terms(instance):
+        return set(instance.printed(r"expiring carts in term (\S+)\n"))
+
+    def leader():
+        return max(instances, key=lambda each: max(terms(each), default=""))
+
+    until("start-up", lambda: all([each.started() for each in instances]))
+    await_health(instances)
+    holdfast("kv", "add", "order-settings", "--history", "20")
+    receipts = list(pool.map(Process.add_item, instances * 10))
+    change_discount(5, instances)
+    until("scheduled work", lambda: ticks() and terms(leader()))
+    assert any(name.startswith("holdfast.lock") for name in instances[0].call("/actuator/metrics")["names"])
+
+    # The victims are the leading instance, while it holds the lock, and the Raft leader or its own node.
+    victim = leader()
+    raft_leader = nodes[int(json.loads(holdfast("cluster", "status", "--json"))["leader"][1:])]
+    node = victim if victim in nodes else raft_leader if raft_leader not in instances else nodes[-1]
+    survivors = [each for each in instances if each is not victim]
+    pool.submit(victim.add_item, 100_000)
+    until("the victim's hold", lambda: victim.printed("for 100000 ms"))
+    waiting = pool.map(Process.add_item, survivors * 10)
+    victim.kill()
+    node.kill()
+    before = len(ticks())
+
+    receipts += waiting
+    counts = [items for _, items in sorted(receipts)]
+    assert counts == list(range(1, 51)), f"updates were lost or out of token order: {counts}"
+    change_discount(7, survivors)
+    until("scheduled work on a survivor", lambda: len(ticks()) >= before + 2 and leader() is not victim)
+    await_health(survivors)
+    assert len(ticks()) == len(set(ticks())), f"a tick ran twice: {sorted(ticks())}"
+    all_terms = [term for each in instances for term in terms(each)]
+    assert len(all_terms) == len(set(all_terms)), "two instances worked in one term"
+
+    second = next(each for each in reversed(nodes) if each is not node)
+    second.kill()
+    last = next(each for each in survivors if each is not second)
+    until("health to show the lost quorum", lambda: last.health("holdfast") == "DOWN")
+    assert last.health("liveness") == "UP"
+    print(f"killed {victim.log.stem} and the node in {node.log.stem}: {len(counts)} updates in token order,"
+          f" {len(ticks())} ticks once each, {len(all_terms)} terms, 2 config changes followed")
+
+
+def main(client_jar, embedded_jar, embedded):
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    assert not re.search("netty|jraft", libraries(client_jar)), "a client must not get Netty or JRaft"
+    assert len(set(re.findall(r"netty\S*?-(4\.\d+\.\d+)", libraries(embedded_jar)))) == 1, "mixed Netty versions"
+    with tempfile.TemporaryDirectory() as directory, ThreadPoolExecutor(6) as pool, contextlib.ExitStack() as cleanup:
+        try:
+            exercise(*start(Path(directory), cleanup, client_jar, embedded_jar, int(embedded)), pool)
+        except BaseException:
+            for log in sorted(Path(directory).glob("*.log")):
+                print(f"--- {log.name}\n{log.read_text()}", file=sys.stderr)
+            raise
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,130 @@
+package io.holdfast.spring.internal;
+
+import io.holdfast.config.ConfigOptions;
+import io.holdfast.config.ConfigView;
+import io.holdfast.election.Elections;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.time.ThreadScheduler;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.LocksOptions;
+import io.holdfast.locks.internal.protocol.HostLabel;
+import io.holdfast.schedule.Jobs;
+import io.holdfast.spring.internal.config.LiveConfig;
+import io.holdfast.spring.internal.health.HealthConfiguration;
+import io.holdfast.spring.internal.method.MethodConfiguration;
+import io.holdfast.spring.internal.store.HoldfastProperties;
+import io.holdfast.spring.internal.store.SetupException;
+import io.holdfast.spring.internal.store.StoreConfiguration;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Objects;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+
+/** Provides the store and the recipes. Each backs off if the application defines its own bean. */
+@AutoConfiguration
+@EnableConfigurationProperties(HoldfastProperties.class)
+@Import({
+  StoreConfiguration.class,
+  MethodConfiguration.class,
+  HealthConfiguration.class,
+  IntegrationsConfiguration.class
+})
+public class HoldfastAutoConfiguration {
+  /**
+   * Options for all recipes. Their scheduler is no bean, because an {@code Executor} bean would
+   * turn off Spring Boot's task executor.
+   */
+  record Defaults(ThreadScheduler scheduler, LocksOptions options) implements AutoCloseable {
+    @Override
+    public void close() {
+      scheduler.close();
+    }
+  }
+
+  @Bean
+  Defaults holdfastDefaults(HoldfastProperties properties, ObjectProvider<MeterRegistry> meters) {
+    var scheduler = ThreadScheduler.create("holdfast-spring");
+    // In containers, all instances have the same process ID.
+    String owner =
+        Objects.requireNonNullElse(
+            properties.owner(), ProcessHandle.current().pid() + "@" + HostLabel.HERE);
+    var options = LocksOptions.on(scheduler).owner(owner).leaseTtl(properties.leaseTtl());
+    MeterRegistry registry = meters.getIfUnique();
+    return new Defaults(scheduler, registry == null ? options : options.meters(registry));
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  Locks holdfastLocks(KeyValueStore store, Defaults defaults, HoldfastProperties properties) {
+    return Locks.on(store, defaults.options().bucket(properties.locks().bucket()));
+  }
+
+  @Bean
+  LockDrain holdfastLockDrain(Locks locks, Defaults defaults, HoldfastProperties properties) {
+    return new LockDrain(locks, properties.shutdownTimeout(), defaults.options().closeTimeout());
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  Elections holdfastElections(KeyValueStore store, Defaults defaults) {
+    return Elections.on(store, defaults.options());
+  }
+
+  /** Lazy, because a standard NATS server cannot run jobs. */
+  @Bean
+  @Lazy
+  @ConditionalOnMissingBean
+  Jobs holdfastJobs(
+      KeyValueStore store,
+      Defaults defaults,
+      HoldfastProperties properties,
+      Environment environment) {
+    String bucket = properties.jobs().bucket();
+    if (bucket == null) {
+      // A bucket has one leader, which runs only the jobs that it knows.
+      String application = environment.getProperty("spring.application.name", "");
+      if (application.isEmpty()) {
+        throw new SetupException(
+            "Jobs need a bucket that no other application uses.",
+            "Set spring.application.name or holdfast.jobs.bucket.");
+      }
+      bucket = "jobs-" + application.replaceAll("[^\\w-]", "-");
+    }
+    return Jobs.on(store, defaults.options().bucket(bucket));
+  }
+
+  @Bean
+  JobsLifecycle holdfastJobsLifecycle(
+      ConfigurableApplicationContext context, HoldfastProperties properties) {
+    return new JobsLifecycle(context, properties.shutdownTimeout());
+  }
+
+  @Bean
+  LiveConfig holdfastLiveConfig(
+      KeyValueStore store,
+      Defaults defaults,
+      HoldfastProperties properties,
+      ConfigurableApplicationContext context) {
+    var options = ConfigOptions.on(defaults.scheduler());
+    return new LiveConfig(
+        store,
+        defaults.options().meters().map(options::meters).orElse(options),
+        properties.config(),
+        context);
+  }
+
+  /** Lazy, so that an application without live configuration needs no bucket. */
+  @Bean(destroyMethod = "")
+  @Lazy
+  @ConditionalOnMissingBean
+  ConfigView holdfastConfig(LiveConfig config) {
+    return config.defaultView();
+  }
+}

@@ -1,0 +1,68 @@
+package io.holdfast.spring.internal;
+
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.locks.Locks;
+import io.holdfast.shedlock.HoldfastLockProvider;
+import io.holdfast.spring.ConfigChangedEvent;
+import io.holdfast.spring.internal.method.LockName;
+import io.holdfast.spring.internal.store.HoldfastProperties;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** Connects Holdfast to the libraries that are on the class path. */
+@Configuration(proxyBeanMethods = false)
+class IntegrationsConfiguration {
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(LockProvider.class)
+  static class ShedLock {
+    @Bean
+    @ConditionalOnMissingBean(LockProvider.class)
+    HoldfastLockProvider holdfastLockProvider(
+        KeyValueStore store,
+        HoldfastAutoConfiguration.Defaults defaults,
+        HoldfastProperties properties) {
+      return HoldfastLockProvider.on(store, defaults.options().bucket(properties.locks().bucket()));
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(LockRegistry.class)
+  static class SpringIntegration {
+    @Bean
+    @ConditionalOnMissingBean
+    LockRegistry holdfastLockRegistry(Locks locks) {
+      return key -> locks.mutex(LockName.textOf(key, "the lock key")).asLock();
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(RefreshScope.class)
+  static class SpringCloud {
+    private final ApplicationContext context;
+
+    SpringCloud(ApplicationContext context) {
+      this.context = context;
+    }
+
+    /** Runs first, so that the application's listeners see refreshed beans. */
+    @EventListener
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    void refresh(ConfigChangedEvent event) {
+      try {
+        context.publishEvent(new EnvironmentChangeEvent(context, event.keys()));
+      } finally {
+        context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
+      }
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package io.holdfast.spring.internal;
+
+import io.holdfast.locks.DrainReport;
+import io.holdfast.locks.Locks;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactoryInitializer;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ListableBeanFactory;
+
+/**
+ * Lets lock holders finish on shutdown. As an initializer it is created before the application's
+ * beans, so it is destroyed after them, and they can use locks until the end.
+ */
+record LockDrain(Locks locks, Duration timeout, Duration closeTimeout)
+    implements BeanFactoryInitializer<ListableBeanFactory>, DisposableBean {
+  private static final Logger log = LoggerFactory.getLogger(LockDrain.class);
+
+  @Override
+  public void initialize(ListableBeanFactory beans) {}
+
+  @Override
+  public void destroy() throws InterruptedException, ExecutionException {
+    try {
+      DrainReport report =
+          locks
+              .drainAsync(timeout)
+              .get(timeout.plus(closeTimeout).toMillis(), TimeUnit.MILLISECONDS);
+      if (!report.isComplete()) {
+        log.warn("These locks were still held at shutdown: {}", report.left());
+      }
+    } catch (TimeoutException e) {
+      log.warn("Timed out releasing the locks; they will expire with their lease", e);
+    }
+  }
+}

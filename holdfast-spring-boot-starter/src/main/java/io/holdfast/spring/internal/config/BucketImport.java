@@ -1,0 +1,58 @@
+package io.holdfast.spring.internal.config;
+
+import io.holdfast.config.ConfigSnapshot;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Marks where a bucket is imported, and so its precedence. The values are a separate source in
+ * front of it: a Spring Cloud refresh replaces the marker and must leave them alone.
+ */
+final class BucketImport extends PropertySource.StubPropertySource {
+  static final String PREFIX = "holdfast:";
+
+  final String bucket;
+  final boolean optional;
+
+  BucketImport(String bucket, boolean optional) {
+    super("import of " + PREFIX + bucket);
+    this.bucket = bucket;
+    this.optional = optional;
+  }
+
+  /** Returns the imports, highest precedence first. */
+  static List<BucketImport> in(ConfigurableEnvironment environment) {
+    return environment.getPropertySources().stream()
+        .filter(BucketImport.class::isInstance)
+        .map(BucketImport.class::cast)
+        .toList();
+  }
+
+  boolean isApplied(ConfigurableEnvironment environment) {
+    return environment.getPropertySources().contains(PREFIX + bucket);
+  }
+
+  /** Replaces all values at once, and returns the keys that changed. */
+  Set<String> apply(ConfigSnapshot snapshot, ConfigurableEnvironment environment) {
+    var values = new TreeMap<String, Object>();
+    snapshot.keys().forEach(key -> values.put(key, snapshot.get(key).orElseThrow()));
+    var next = new MapPropertySource(PREFIX + bucket, values);
+    var sources = environment.getPropertySources();
+    var changed = new TreeSet<>(values.keySet());
+    if (sources.get(next.getName()) instanceof EnumerablePropertySource<?> before) {
+      changed.addAll(List.of(before.getPropertyNames()));
+      changed.removeIf(key -> Objects.equals(before.getProperty(key), values.get(key)));
+      sources.replace(next.getName(), next);
+    } else {
+      sources.addBefore(getName(), next);
+    }
+    return changed;
+  }
+}

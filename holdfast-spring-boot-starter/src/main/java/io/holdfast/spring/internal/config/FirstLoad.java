@@ -1,0 +1,80 @@
+package io.holdfast.spring.internal.config;
+
+import io.holdfast.config.ConfigOptions;
+import io.holdfast.config.ConfigView;
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.RemoteStore;
+import io.holdfast.spring.internal.store.ClientSettings;
+import io.holdfast.spring.internal.store.HoldfastProperties;
+import io.holdfast.spring.internal.store.SetupException;
+import java.io.File;
+import java.time.Duration;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.logging.LoggingApplicationListener;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.Ordered;
+
+/**
+ * Reads imported buckets over a temporary connection, before logging and beans are configured.
+ * Without a URL, {@link LiveConfig} reads them from the store bean instead.
+ */
+final class FirstLoad implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
+  private static final long POLL_MILLIS = 50;
+
+  @Override
+  public int getOrder() {
+    return LoggingApplicationListener.DEFAULT_ORDER - 1;
+  }
+
+  @Override
+  public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
+    var environment = event.getEnvironment();
+    for (BucketImport imported : BucketImport.in(environment)) {
+      var properties = Binder.get(environment).bindOrCreate("holdfast", HoldfastProperties.class);
+      if (properties.url().isEmpty()) {
+        return;
+      }
+      RemoteOptions client = ClientSettings.of(properties).build();
+      try (var view =
+          ConfigView.connecting(
+              () -> RemoteStore.connect(client),
+              imported.bucket,
+              options -> withLocalCopy(options, imported.bucket, properties.config()))) {
+        await(view, imported, properties.config().timeout());
+        imported.apply(view.snapshot(), environment);
+      }
+    }
+  }
+
+  static ConfigOptions withLocalCopy(
+      ConfigOptions options, String bucket, HoldfastProperties.ConfigSettings settings) {
+    File directory = settings.localCopyDir();
+    return directory == null
+        ? options
+        : options.localCopy(directory.toPath().resolve(bucket + ".copy"));
+  }
+
+  /** Waits for the first values, or only for the first failure if there is a fallback. */
+  static void await(ConfigView view, BucketImport imported, Duration timeout) {
+    boolean fallback = imported.optional || view.state() == ConfigView.State.RESTORED;
+    var ready = view.readyAsync(timeout).toCompletableFuture();
+    try {
+      while (!ready.isDone() && !(fallback && view.problem().isPresent())) {
+        Thread.sleep(POLL_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    if (!imported.optional && view.state() == ConfigView.State.LOADING) {
+      throw new SetupException(
+          "Cannot import holdfast:%s: %s."
+              .formatted(
+                  imported.bucket, view.problem().orElse("the store did not answer in time")),
+          "Check the store and the bucket. To start without them, set"
+              + " holdfast.config.local-copy-dir or import optional:holdfast:"
+              + imported.bucket
+              + ".");
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** The Actuator health indicator. */
+@NullMarked
+package io.holdfast.spring.internal.health;
+
+import org.jspecify.annotations.NullMarked;

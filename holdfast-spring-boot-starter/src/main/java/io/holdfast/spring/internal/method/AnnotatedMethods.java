@@ -1,0 +1,97 @@
+package io.holdfast.spring.internal.method;
+
+import io.holdfast.spring.DistributedLock;
+import io.holdfast.spring.LeaderOnly;
+import io.holdfast.spring.LeadershipEvent;
+import io.holdfast.spring.internal.store.SetupException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Checks the annotated methods of all beans at start-up, because a proxy silently ignores those
+ * that it cannot intercept.
+ */
+final class AnnotatedMethods implements SmartInitializingSingleton {
+  private final ConfigurableListableBeanFactory beans;
+  private final LockInterceptor locks;
+  private boolean usesLeadership;
+
+  AnnotatedMethods(ConfigurableListableBeanFactory beans, LockInterceptor locks) {
+    this.beans = beans;
+    this.locks = locks;
+  }
+
+  /** Returns whether a bean has a leader-only method or listens for leadership. */
+  boolean usesLeadership() {
+    return usesLeadership;
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    for (String name : beans.getBeanNamesForType(Object.class)) {
+      Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
+      if (type != null && !type.getName().startsWith("org.springframework.")) {
+        methodsOf(ClassUtils.getUserClass(type)).forEach(this::inspect);
+      }
+    }
+  }
+
+  private static List<Method> methodsOf(Class<?> type) {
+    try {
+      return List.of(
+          ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS));
+    } catch (IllegalStateException unresolvable) {
+      return List.of(); // A library bean whose signatures name optional dependencies.
+    }
+  }
+
+  private void inspect(Method method) {
+    if (AnnotatedElementUtils.hasAnnotation(method, DistributedLock.class)) {
+      requireInterceptable(method);
+      Class<?> result = method.getReturnType();
+      if (KotlinDetector.isSuspendingFunction(method)
+          || (!CompletionStage.class.isAssignableFrom(result)
+              && ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null)) {
+        throw new SetupException(
+            "@DistributedLock cannot protect the reactive method " + method + ".",
+            "Use Mutex.acquireAsync, or return a CompletableFuture.");
+      }
+      locks.prepare(method);
+    }
+    if (AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)) {
+      requireInterceptable(method);
+      if (method.getReturnType() != void.class) {
+        throw new SetupException(
+            "The @LeaderOnly method " + method + " has no result on a follower.", "Make it void.");
+      }
+      usesLeadership = true;
+    }
+    EventListener listener =
+        AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
+    if (listener != null) {
+      usesLeadership |=
+          Stream.concat(Stream.of(listener.classes()), Stream.of(method.getParameterTypes()))
+              .anyMatch(LeadershipEvent.class::isAssignableFrom);
+    }
+  }
+
+  private static void requireInterceptable(Method method) {
+    if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
+      throw new SetupException(
+          "Spring cannot intercept " + method + ", so it would run unprotected.",
+          "Remove private, static or final, and call it from another bean.");
+    }
+  }
+}

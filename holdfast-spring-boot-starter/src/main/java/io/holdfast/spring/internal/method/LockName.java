@@ -1,0 +1,75 @@
+package io.holdfast.spring.internal.method;
+
+import io.holdfast.kv.InvalidArgumentException;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.context.expression.BeanFactoryResolver;
+import org.springframework.context.expression.MethodBasedEvaluationContext;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.expression.Expression;
+import org.springframework.expression.ParserContext;
+import org.springframework.expression.common.CompositeStringExpression;
+import org.springframework.expression.common.LiteralExpression;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+
+/**
+ * A lock name with expressions. Rejects values that would not identify the same lock everywhere.
+ */
+public final class LockName {
+  private static final DefaultParameterNameDiscoverer PARAMETERS =
+      new DefaultParameterNameDiscoverer();
+  private static final Pattern BARE_VARIABLE = Pattern.compile("#\\p{Alpha}");
+
+  private final Method method;
+  private final List<Expression> parts;
+
+  LockName(Method method, String template) {
+    this.method = method;
+    Expression parsed =
+        new SpelExpressionParser().parseExpression(template, ParserContext.TEMPLATE_EXPRESSION);
+    parts =
+        parsed instanceof CompositeStringExpression composite
+            ? List.of(composite.getExpressions())
+            : List.of(parsed);
+    if (template.isEmpty()
+        || parts.stream()
+            .anyMatch(
+                part ->
+                    part instanceof LiteralExpression
+                        && BARE_VARIABLE.matcher(part.getExpressionString()).find())) {
+      throw new IllegalArgumentException(
+          "'" + template + "' is not a name such as \"order:#{#id}\"");
+    }
+  }
+
+  String evaluate(MethodInvocation call, BeanFactory beans) {
+    var context =
+        new MethodBasedEvaluationContext(call.getThis(), method, call.getArguments(), PARAMETERS);
+    context.setBeanResolver(new BeanFactoryResolver(beans));
+    var name = new StringBuilder();
+    for (Expression part : parts) {
+      Object value = part.getValue(context);
+      String what = "'" + part.getExpressionString() + "' in the lock name of " + method.getName();
+      if (value == null) {
+        throw new InvalidArgumentException(
+            what + " is null: check the argument and its name, and compile with -parameters");
+      }
+      name.append(textOf(value, what));
+    }
+    return name.toString();
+  }
+
+  /** Returns the text of a value, unless it is that of {@link Object#toString}. */
+  public static String textOf(Object value, String what) {
+    String text = value.toString();
+    if (text.startsWith(value.getClass().getName() + "@")) {
+      throw new InvalidArgumentException(
+          "%s is a %s, whose text differs between processes: use its ID"
+              .formatted(what, value.getClass().getSimpleName()));
+    }
+    return text;
+  }
+}

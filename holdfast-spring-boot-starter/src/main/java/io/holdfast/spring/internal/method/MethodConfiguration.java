@@ -1,0 +1,89 @@
+package io.holdfast.spring.internal.method;
+
+import io.holdfast.election.Elections;
+import io.holdfast.spring.DistributedLock;
+import io.holdfast.spring.LeaderOnly;
+import io.holdfast.spring.internal.store.HoldfastProperties;
+import java.lang.annotation.Annotation;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.config.AopConfigUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.Ordered;
+import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Registers the advisors. They look up their collaborators on first use, because Spring creates
+ * advisors before it can configure other beans.
+ */
+@Configuration(proxyBeanMethods = false)
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+@Import(MethodConfiguration.Proxies.class)
+public class MethodConfiguration {
+  /** Outside transactions, even if the application has given them an order. */
+  private static final int LOCK_ORDER = Ordered.HIGHEST_PRECEDENCE + 100;
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  LockInterceptor holdfastLockInterceptor(ConfigurableListableBeanFactory beans) {
+    return new LockInterceptor(beans);
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  Advisor holdfastLockAdvisor(LockInterceptor interceptor) {
+    return advisor(DistributedLock.class, LOCK_ORDER, interceptor);
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  Advisor holdfastLeaderAdvisor(ObjectProvider<ApplicationLeader> provider) {
+    SingletonSupplier<ApplicationLeader> leader = SingletonSupplier.of(() -> provider.getObject());
+    return advisor(LeaderOnly.class, LOCK_ORDER - 1, call -> leader.obtain().invokeIfLeader(call));
+  }
+
+  @Bean
+  AnnotatedMethods holdfastAnnotatedMethods(
+      ConfigurableListableBeanFactory beans, LockInterceptor locks) {
+    return new AnnotatedMethods(beans, locks);
+  }
+
+  @Bean
+  ApplicationLeader holdfastLeader(
+      Elections elections,
+      HoldfastProperties properties,
+      AnnotatedMethods methods,
+      ApplicationContext context) {
+    return new ApplicationLeader(elections, properties, methods, context);
+  }
+
+  private static Advisor advisor(
+      Class<? extends Annotation> annotation, int order, MethodInterceptor interceptor) {
+    var advisor =
+        new DefaultPointcutAdvisor(
+            new AnnotationMatchingPointcut(null, annotation, true), interceptor);
+    advisor.setOrder(order);
+    return advisor;
+  }
+
+  /** Keeps the annotations working with {@code spring.aop.auto=false}. */
+  static final class Proxies implements ImportBeanDefinitionRegistrar {
+    @Override
+    public void registerBeanDefinitions(
+        AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
+      AopConfigUtils.registerAutoProxyCreatorIfNecessary(registry);
+    }
+  }
+}

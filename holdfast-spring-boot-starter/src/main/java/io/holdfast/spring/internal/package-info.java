@@ -1,0 +1,5 @@
+/** Spring Boot auto-configuration. */
+@NullMarked
+package io.holdfast.spring.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,40 @@
+package io.holdfast.spring.internal.store;
+
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.net.remote.RemoteStore;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+
+/** Provides the store. There is no default, because process-local locks would protect nothing. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnMissingBean(KeyValueStore.class)
+@Import(EmbeddedConfiguration.class)
+public class StoreConfiguration {
+  @Bean
+  @ConditionalOnMissingBean
+  KeyValueStore holdfastStore(HoldfastProperties properties, ObjectProvider<MeterRegistry> meters)
+      throws InterruptedException {
+    if (properties.embedded() != null) {
+      throw new SetupException(
+          "holdfast.embedded.* is set, but the node is not on the class path.",
+          "Add the dependency io.holdfast:kv-node, or use holdfast.url instead.");
+    }
+    if (properties.url().isEmpty()) {
+      throw new SetupException(
+          "Holdfast has no store.",
+          "Set holdfast.url, such as nats://127.0.0.1:4222. To run a node in this process, add"
+              + " io.holdfast:kv-node and set holdfast.embedded.data-dir, or"
+              + " holdfast.embedded.memory=true in tests.");
+    }
+    var options = ClientSettings.of(properties);
+    meters.ifUnique(options::meters);
+    if (!properties.failFast()) {
+      options.connectInBackground();
+    }
+    return RemoteStore.connect(options.build());
+  }
+}

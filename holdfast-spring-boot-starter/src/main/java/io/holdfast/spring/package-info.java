@@ -1,0 +1,5 @@
+/** The annotations and events of the Spring Boot starter; see {@code docs/spring.md}. */
+@NullMarked
+package io.holdfast.spring;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,40 @@
+package io.holdfast.spring;
+
+import io.holdfast.node.HoldfastNode;
+import io.holdfast.spring.internal.HoldfastAutoConfiguration;
+import io.holdfast.testkit.Eventually;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Starts applications with the starter, using only API that both Spring Boot lines have. */
+final class Applications {
+  static final String MEMORY = "holdfast.embedded.memory=true";
+
+  private Applications() {}
+
+  static ConfigurableApplicationContext start(Class<?> beans, String... properties) {
+    return new SpringApplicationBuilder(beans, Starter.class)
+        .web(WebApplicationType.NONE)
+        .registerShutdownHook(false)
+        .properties("spring.application.name=shop", "spring.main.banner-mode=off")
+        .properties(properties)
+        .run();
+  }
+
+  static String url(HoldfastNode node) {
+    return "holdfast.url=" + node.url().orElseThrow();
+  }
+
+  static void await(String what, BooleanSupplier condition) throws Exception {
+    Eventually.until(Duration.ofSeconds(20), what, condition::getAsBoolean);
+  }
+
+  @ImportAutoConfiguration(HoldfastAutoConfiguration.class)
+  static class Starter {}
+
+  static class Empty {}
+}

@@ -1,0 +1,131 @@
+package io.holdfast.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.holdfast.config.ConfigView;
+import io.holdfast.config.ConfigWriter;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.node.HoldfastNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+
+@Timeout(60)
+class ConfigImportTest {
+  @TempDir Path directory;
+
+  record Route(String id, List<String> zones) {}
+
+  static class Greeter {
+    @Value("${greeting}")
+    String greeting;
+  }
+
+  @ImportAutoConfiguration(RefreshAutoConfiguration.class)
+  static class Refreshing {
+    final BlockingQueue<ConfigChangedEvent> events = new LinkedBlockingQueue<>();
+
+    @Bean
+    @RefreshScope
+    Supplier<String> greeter(@Value("${greeting}") String greeting) {
+      return () -> greeting;
+    }
+
+    @EventListener
+    void on(ConfigChangedEvent event) {
+      events.add(event);
+    }
+  }
+
+  @Test
+  void followsTheBucketOfTheActiveProfile() throws Exception {
+    try (var node = HoldfastNode.builder().memory().listen(0).start()) {
+      var writer = ConfigWriter.on(node.store().createBucket(BucketConfig.of("shop")));
+      writer
+          .edit()
+          .put("greeting", "hello")
+          .put("size", 2)
+          .put("routes.0.id", "x")
+          .put("routes.0.zones", "a, b")
+          .commit();
+      Files.writeString(
+          directory.resolve("application.properties"),
+          "spring.config.import=holdfast:shop\nsize=1\n");
+      Files.writeString(directory.resolve("application-live.properties"), Applications.url(node));
+      try (var context =
+          Applications.start(
+              Refreshing.class,
+              "spring.config.location=" + directory.toUri(),
+              "spring.profiles.active=live")) {
+        var environment = context.getEnvironment();
+        Supplier<?> greeter = context.getBean("greeter", Supplier.class);
+        assertEquals(Set.of(), context.getBean(ContextRefresher.class).refresh());
+        assertEquals("hello", greeter.get());
+        assertEquals("2", environment.getProperty("size"));
+        assertEquals(
+            List.of(new Route("x", List.of("a", "b"))),
+            Binder.get(environment).bind("routes", Bindable.listOf(Route.class)).get());
+
+        writer.edit().put("greeting", "ciao").delete("size").put("maxRetries", 4).commit();
+
+        assertEquals(
+            new ConfigChangedEvent("shop", Set.of("greeting", "size", "maxRetries")),
+            context.getBean(Refreshing.class).events.take());
+        assertEquals("ciao", greeter.get());
+        assertEquals("1", environment.getProperty("size"));
+        assertEquals("4", environment.getProperty("max-retries"));
+        assertEquals(Optional.of("ciao"), context.getBean(ConfigView.class).get("greeting"));
+      }
+    }
+  }
+
+  @Test
+  void startsFromTheLocalCopyDuringAnOutage() throws Exception {
+    String[] properties;
+    try (var node = HoldfastNode.builder().memory().listen(0).start()) {
+      node.store().createBucket(BucketConfig.of("shop")).put("greeting", "hello");
+      properties =
+          new String[] {
+            Applications.url(node),
+            "spring.config.import=holdfast:shop",
+            "holdfast.config.local-copy-dir=" + directory
+          };
+      Applications.start(Greeter.class, properties).close();
+    }
+    try (var context = Applications.start(Greeter.class, properties)) {
+      assertEquals("hello", context.getBean(Greeter.class).greeting);
+    }
+  }
+
+  @Test
+  void anEmbeddedNodeIsReadBeforeTheApplicationsBeans() throws Exception {
+    try (var node = HoldfastNode.builder().data(directory).start()) {
+      node.store().createBucket(BucketConfig.of("shop")).put("greeting", "hello");
+    }
+    try (var context =
+        Applications.start(
+            Greeter.class,
+            "holdfast.url=",
+            "holdfast.embedded.data-dir=" + directory,
+            "spring.config.import=holdfast:shop")) {
+      assertEquals("hello", context.getBean(Greeter.class).greeting);
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package io.holdfast.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.election.Elections;
+import io.holdfast.node.HoldfastNode;
+import io.holdfast.schedule.Job;
+import io.holdfast.schedule.Jobs;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.event.EventListener;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+@Timeout(60)
+class ShutdownTest {
+  static class Journal {
+    final List<String> events = new CopyOnWriteArrayList<>();
+    final CompletableFuture<Void> finish = new CompletableFuture<>();
+
+    @EventListener
+    void on(LeadershipEvent event) {
+      events.add(event.getClass().getSimpleName());
+    }
+
+    @Bean
+    Job first() {
+      return Job.every("first", Duration.ofDays(1), run -> {});
+    }
+  }
+
+  static class Worker {
+    private final Journal journal;
+
+    Worker(Journal journal) {
+      this.journal = journal;
+    }
+
+    @Scheduled(fixedDelay = 20)
+    @LeaderOnly
+    void sweep() {
+      journal.events.add("sweep");
+      journal.finish.join();
+    }
+
+    @DistributedLock(name = "last")
+    void flush() {
+      journal.events.add("flush");
+    }
+  }
+
+  @EnableScheduling
+  @Import({Journal.class, Worker.class})
+  static class Shop {
+    @Bean
+    Job second() {
+      return Job.every("second", Duration.ofDays(1), run -> {});
+    }
+
+    @Bean
+    DisposableBean flusher(Worker worker) {
+      return worker::flush;
+    }
+  }
+
+  @Test
+  void leadershipPassesOnAfterTheRunningMethodAndNoThreadRemains() throws Exception {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    try (var node = HoldfastNode.builder().memory().listen(0).start()) {
+      String[] properties = {
+        Applications.url(node),
+        "holdfast.lease-ttl=10m",
+        "spring.config.import=optional:holdfast:shop"
+      };
+      var first = Applications.start(Shop.class, properties);
+      Journal leader = first.getBean(Journal.class);
+      Applications.await("the first run", () -> leader.events.contains("sweep"));
+      try (var second = Applications.start(Shop.class, properties)) {
+        Journal follower = second.getBean(Journal.class);
+        follower.finish.complete(null);
+        Applications.await(
+            "both jobs", () -> second.getBean(Jobs.class).statusesAsync().join().size() == 2);
+        var election = second.getBean(Elections.class).election("shop");
+        var epoch = election.leader().orElseThrow().epoch();
+        var closer = new Thread(first::close);
+        closer.start();
+        Applications.await("the event", () -> leader.events.contains("Revoked"));
+        closer.join(200);
+        assertEquals(epoch, election.leader().orElseThrow().epoch());
+        assertEquals(List.of(), follower.events);
+        leader.finish.complete(null);
+        closer.join();
+        assertTrue(leader.events.contains("flush"));
+        Applications.await(
+            "the successor", () -> follower.events.containsAll(List.of("Granted", "sweep")));
+      } finally {
+        leader.finish.complete(null);
+        first.close();
+      }
+    }
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (!before.contains(thread) && !thread.getName().startsWith("ForkJoinPool.common")) {
+        thread.join(10_000);
+        assertFalse(thread.isAlive(), thread.getName());
+      }
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.holdfast.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.locks.Locks;
+import io.holdfast.node.HoldfastNode;
+import io.holdfast.spring.internal.health.StoreHealth;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.NestedExceptionUtils;
+import reactor.core.publisher.Mono;
+
+@Timeout(60)
+class StartUpTest {
+  static class FinalMethod {
+    @DistributedLock(name = "a")
+    final void run() {}
+  }
+
+  static class BareExpression {
+    @DistributedLock(name = "'order:' + #id")
+    void run(int id) {}
+  }
+
+  static class Reactive {
+    @DistributedLock(name = "a")
+    Mono<String> run() {
+      return Mono.empty();
+    }
+  }
+
+  static class Leading {
+    @LeaderOnly
+    void run() {}
+  }
+
+  static class OwnStore {
+    @Bean
+    KeyValueStore store() {
+      return InMemoryStore.open();
+    }
+  }
+
+  private static void fails(String advice, Class<?> beans, String... properties) {
+    var failure =
+        assertThrows(RuntimeException.class, () -> Applications.start(beans, properties).close());
+    String message = NestedExceptionUtils.getMostSpecificCause(failure).getMessage();
+    assertTrue(message.contains(advice), message);
+  }
+
+  @Test
+  void theStoreMustBeChosen() {
+    fails("Set holdfast.url", Applications.Empty.class);
+    fails("Remove one", Applications.Empty.class, Applications.MEMORY, "holdfast.url=127.0.0.1:1");
+    fails("Set either", Applications.Empty.class, "holdfast.embedded.port=0");
+  }
+
+  @Test
+  void aMethodThatWouldRunUnprotectedIsRefused() {
+    fails("Remove private, static or final", FinalMethod.class, Applications.MEMORY);
+    fails("order:#{#id}", BareExpression.class, Applications.MEMORY);
+    fails("acquireAsync", Reactive.class, Applications.MEMORY);
+    fails(
+        "holdfast.leader.election", Leading.class, Applications.MEMORY, "spring.application.name=");
+  }
+
+  @Test
+  void theApplicationsOwnStoreIsUsedAndNothingUnusedIsCreated() throws Exception {
+    try (var context = Applications.start(OwnStore.class, Applications.MEMORY)) {
+      assertEquals(List.of(), context.getBean(KeyValueStore.class).buckets());
+      assertEquals(Map.of(), context.getBeansOfType(HoldfastNode.class));
+      assertEquals(Map.of(), context.getBeansOfType(Executor.class));
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void startsDuringAnOutageAndReportsIt() throws Exception {
+    var gone = HoldfastNode.builder().memory().listen(0).start();
+    String url = Applications.url(gone);
+    int port = gone.address().orElseThrow().getPort();
+    gone.close();
+    fails("nothing listens", Applications.Empty.class, url, "holdfast.fail-fast=true");
+    fails(
+        "optional:holdfast:shop",
+        Applications.Empty.class,
+        url,
+        "spring.config.import=holdfast:shop",
+        "holdfast.config.timeout=200ms");
+    try (var context =
+        Applications.start(
+            Leading.class,
+            url,
+            "spring.config.import=optional:holdfast:shop",
+            "holdfast.lease-ttl=6s",
+            "holdfast.request-timeout=500ms")) {
+      var health = context.getBean(StoreHealth.class);
+      assertEquals("DOWN", health.check().status());
+      var waiting = context.getBean(Locks.class).mutex("a").acquireAsync(Duration.ofSeconds(30));
+      try (var node = HoldfastNode.builder().memory().listen(port).start()) {
+        node.store().createBucket(BucketConfig.of("shop")).put("size", "3");
+        assertTrue(waiting.get().held());
+        Applications.await(
+            "the setting", () -> "3".equals(context.getEnvironment().getProperty("size")));
+        Applications.await(
+            "the election", () -> health.check().details().get("leadership").equals("held"));
+        assertEquals("UP", health.check().status());
+      }
+      Applications.await("the risk", () -> health.check().details().get("lease").equals("at risk"));
+      assertEquals("DOWN", health.check().status());
+    }
+  }
+}

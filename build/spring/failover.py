@@ -24,7 +24,7 @@ HOME = os.environ.get("JAVA_HOME")
 JAVA = [f"{HOME}/bin/java" if HOME else "java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
 HOLDFAST = ["-cp", "kv-cli/target/classes:kv-cli/target/lib/*", "io.holdfast.cli.Holdfast"]
 HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-TIMEOUT_SECONDS = 120
+TIMEOUT_SECONDS = 90
 
 
 class Process:

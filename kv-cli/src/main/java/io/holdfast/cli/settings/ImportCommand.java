@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -115,7 +116,8 @@ final class ImportCommand extends BucketCommand {
     }
     long revision =
         dryRun || change.isEmpty() ? now.revision() : edit.onlyAt(now.revision()).commit();
-    notePlaceholders();
+    note("${...} is stored as written and not resolved", value -> value.contains("${"));
+    note("the quotes are part of the value", value -> value.matches("(['\"]).*\\1"));
     difference.print(out(), json(), change, revision);
     return ExitCode.DONE;
   }
@@ -174,17 +176,19 @@ final class ImportCommand extends BucketCommand {
     }
   }
 
-  private void notePlaceholders() {
+  private void note(String text, Predicate<String> applies) {
     List<String> keys =
         settings.entrySet().stream()
-            .filter(each -> each.getValue().contains("${"))
+            .filter(each -> applies.test(each.getValue()))
             .map(Map.Entry::getKey)
             .toList();
     if (!keys.isEmpty()) {
       err()
           .println(
               TerminalText.line(
-                  "note: ${...} is stored as written and not resolved, in '"
+                  "note: "
+                      + text
+                      + ", in '"
                       + keys.get(0)
                       + "'"
                       + (keys.size() == 1 ? "" : " and " + (keys.size() - 1) + " more")));

@@ -35,6 +35,11 @@ final class YamlReader {
     try {
       new Compose(options).composeAllFromString(text).forEach(this::document);
     } catch (MarkedYamlEngineException e) {
+      int pasted = text.indexOf(":\u00A0");
+      if (pasted >= 0) {
+        throw settings.error(
+            SettingsText.lineAt(text, pasted), "a no-break space follows ':': use a plain space");
+      }
       throw settings.error(
           line(e.getProblemMark()),
           e.getProblem() + "; check the indentation, and quote values with special characters");

@@ -261,4 +261,14 @@ class ConfigCommandTest {
         ExitCode.DONE, "not resolved, in 'home'", "import", "app", file("a.yml", "home: ${HOME}"));
     assertEquals("home=${HOME}\n", config.done("get", "app"));
   }
+
+  @Test
+  void shouldNoteThatPropertiesKeepTheirQuotes() throws Exception {
+    config.refused(
+        ExitCode.DONE,
+        "quotes are part of the value, in 'a'",
+        "import",
+        "app",
+        file("a.properties", "a=\"b\""));
+  }
 }

@@ -95,6 +95,12 @@ class OrdinaryFilesTest {
 
   @Test
   void values() {
+    refuses("a.yml", "a: 1\nb: [2\n", 3, "check the indentation");
+    var pasted =
+        assertThrows(
+            InvalidArgumentException.class,
+            () -> read("a.yml", "a:\u00A01\nb: 2\n".getBytes(UTF_8)));
+    assertTrue(pasted.getMessage().startsWith("a.yml:1: a no-break space"));
     reads("a.json", "{\n\t\"size\": 12 // per node\n}", "{size=12}");
     reads("a.yml", "a: ${HOME}\nb: ${PORT:80}\n", "{a=${HOME}, b=${PORT:80}}");
     reads("a.properties", "a=1,\\\n  2\nb=C:\\\\\nc=é\n", "{a=1,2, b=C:\\, c=é}");

@@ -146,7 +146,8 @@ def exercise(instances, nodes, url, pool):
 
     # The victims are the leading instance, while it holds the lock, and the Raft leader or its own node.
     victim = leader()
-    raft_leader = nodes[int(json.loads(holdfast("cluster", "status", "--json"))["leader"][1:])]
+    members = json.loads(holdfast("cluster", "status", "--json"))["nodes"]
+    raft_leader = next((nodes[int(each["name"][1:])] for each in members if each["role"] == "leader"), nodes[-1])
     node = victim if victim in nodes else raft_leader if raft_leader not in instances else nodes[-1]
     survivors = [each for each in instances if each is not victim]
     pool.submit(victim.add_item, 100_000)

@@ -136,9 +136,11 @@ def exercise(instances, nodes, url, pool):
     def leader():
         return max(instances, key=lambda each: max(terms(each), default=""))
 
+    add_bucket = [*JAVA, *HOLDFAST, "kv", "add", "order-settings", "--history", "20", "--url", url]
+    until("the nodes", lambda: all(each.started() or each.printed("Ready after") for each in nodes))
+    until("the bucket", lambda: subprocess.run(add_bucket, capture_output=True).returncode == 0)
     until("start-up", lambda: all([each.started() for each in instances]))
     await_health(instances)
-    holdfast("kv", "add", "order-settings", "--history", "20")
     receipts = list(pool.map(Process.add_item, instances * 10))
     change_discount(5, instances)
     until("scheduled work", lambda: ticks() and terms(leader()))

@@ -4,6 +4,7 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Operation;
+import io.holdfast.kv.StoredConsumer;
 import io.holdfast.kv.watch.StateUsage;
 import java.util.List;
 
@@ -163,6 +164,58 @@ public sealed interface Command {
         throw new InvalidArgumentException(
             "invalid default quota of " + bytes + " bytes: expected 0 or more");
       }
+    }
+  }
+
+  /**
+   * Changes a durable consumer. Creation requires that the name is free, and the other actions that
+   * the creation time matches. An update keeps the configuration if the new one is empty, and never
+   * moves the position back.
+   */
+  record SetConsumer(String bucket, String name, Action action, StoredConsumer consumer)
+      implements Command {
+    /** The kinds of change. Their order is part of the binary format. */
+    public enum Action {
+      CREATE,
+      UPDATE,
+      DELETE
+    }
+  }
+
+  /**
+   * Writes entries with the revisions and ages that they have in another bucket.
+   *
+   * @param mirror whether the bucket must be a mirror, or must not be one
+   * @param after the expected last revision
+   * @param upTo the new last revision
+   * @param items the entries, with ascending revisions in that range
+   */
+  record Import(String bucket, boolean mirror, long after, long upTo, List<Item> items)
+      implements Command {
+    /** One entry. */
+    public record Item(long revision, long createdEpochNanos, Operation operation) {}
+
+    /** Copies the list and checks the order. */
+    public Import {
+      items = List.copyOf(items);
+      long previous = after;
+      boolean valid = after >= 0 && upTo > after;
+      for (Item item : items) {
+        valid &=
+            item.revision() > previous
+                && item.revision() <= upTo
+                && !(item.operation() instanceof Operation.HandOver);
+        previous = item.revision();
+      }
+      if (!valid) {
+        throw new InvalidArgumentException(
+            "an import into bucket '" + bucket + "' needs ascending revisions and no hand-over");
+      }
+    }
+
+    /** Returns the operations of the items. */
+    public List<Operation> operations() {
+      return items.stream().map(Item::operation).toList();
     }
   }
 }

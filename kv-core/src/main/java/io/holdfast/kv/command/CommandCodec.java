@@ -3,6 +3,7 @@ package io.holdfast.kv.command;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.InvalidArgumentException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Encodes commands and command batches (ADR 002). Every batch round-trips exactly. Malformed or
@@ -16,6 +17,9 @@ public final class CommandCodec {
   private static final int WITHOUT_ORIGIN = 1;
 
   private static final int TYPICAL_COMMAND_BYTES = 128;
+
+  private static final ByteTable<Command.SetConsumer.Action> ACTIONS =
+      new ByteTable<>("consumer action", List.of(Command.SetConsumer.Action.values()));
 
   private CommandCodec() {}
 
@@ -111,6 +115,15 @@ public final class CommandCodec {
       out.u8(12);
       out.fixed64(set.bytes());
       out.bool(set.reset());
+    } else if (command instanceof Command.SetConsumer set) {
+      out.u8(13);
+      out.string(set.bucket());
+      out.string(set.name());
+      ACTIONS.write(out, set.action());
+      StoredConsumerCodec.write(out, set.consumer());
+    } else if (command instanceof Command.Import entries) {
+      out.u8(14);
+      writeImport(out, entries);
     } else {
       throw new IllegalArgumentException("cannot encode unknown command: " + command);
     }
@@ -144,7 +157,19 @@ public final class CommandCodec {
               in.list(() -> OperationCodec.read(in)));
       case 11 -> new Command.SetMembers(in.varint(), in.string());
       case 12 -> new Command.DefaultQuota(in.fixed64(), in.bool());
-      default -> throw in.unknown("command tag", 1, tag, "1 to 12");
+      case 13 ->
+          new Command.SetConsumer(
+              in.string(), in.string(), ACTIONS.read(in), StoredConsumerCodec.read(in));
+      case 14 ->
+          new Command.Import(
+              in.string(),
+              in.bool(),
+              in.varint(),
+              in.varint(),
+              in.list(
+                  () ->
+                      new Command.Import.Item(in.varint(), in.fixed64(), OperationCodec.read(in))));
+      default -> throw in.unknown("command tag", 1, tag, "1 to 14");
     };
   }
 
@@ -163,5 +188,19 @@ public final class CommandCodec {
         in.list(() -> OperationCodec.read(in)),
         MessageIdCodec.read(in),
         new LeaseTime(in.fixed64()));
+  }
+
+  private static void writeImport(BinaryWriter out, Command.Import entries) {
+    out.string(entries.bucket());
+    out.bool(entries.mirror());
+    out.varint(entries.after());
+    out.varint(entries.upTo());
+    out.list(
+        entries.items(),
+        item -> {
+          out.varint(item.revision());
+          out.fixed64(item.createdEpochNanos());
+          OperationCodec.write(out, item.operation());
+        });
   }
 }

@@ -87,6 +87,8 @@ public record CommandRules(int maxCommandBytes) {
       check(write.id());
     } else if (command instanceof Command.Copy copy) {
       check(copy.operations());
+    } else if (command instanceof Command.Import entries) {
+      check(entries.operations());
     } else if (command instanceof Command.CreateBucket create) {
       check(create.config());
     } else if (command instanceof Command.UpdateBucket update) {

@@ -28,7 +28,8 @@ public final class OutcomeCodec {
               Code.REQUEST_ID_REUSED,
               Code.QUOTA_EXCEEDED,
               Code.MEMBERS_CHANGED,
-              Code.RESTORING));
+              Code.RESTORING,
+              Code.READ_ONLY));
 
   private OutcomeCodec() {}
 

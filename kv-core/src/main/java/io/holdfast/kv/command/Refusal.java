@@ -45,7 +45,9 @@ public record Refusal(Code code, String subject, int conditionIndex, long expect
     /** The member list is not at the expected version. */
     MEMBERS_CHANGED,
     /** The store was restored, and accepts owned keys only after {@code expected} milliseconds. */
-    RESTORING
+    RESTORING,
+    /** The bucket is sealed or a mirror. */
+    READ_ONLY
   }
 
   /** Creates a rejection without a condition index, revision or size. */

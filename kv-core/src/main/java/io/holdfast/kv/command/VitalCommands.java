@@ -19,7 +19,10 @@ public final class VitalCommands {
     }
     return !(command instanceof Command.CreateBucket
         || command instanceof Command.UpdateBucket
-        || command instanceof Command.Copy);
+        || command instanceof Command.Copy
+        || command instanceof Command.Import
+        || (command instanceof Command.SetConsumer set
+            && set.action() != Command.SetConsumer.Action.DELETE));
   }
 
   /**

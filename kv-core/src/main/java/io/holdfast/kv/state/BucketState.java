@@ -14,6 +14,7 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.MessageId;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.WallTime;
+import io.holdfast.kv.internal.BucketMode;
 import io.holdfast.kv.watch.EntryTable;
 import io.holdfast.kv.watch.KeyTrace;
 import io.holdfast.kv.watch.Republication;
@@ -41,6 +42,7 @@ final class BucketState {
   final WriteProcessor writes;
   final Quota.Share share;
   final SourcePositions sources;
+  final StoredConsumers consumers;
 
   private final Republishing republishing;
   private final WallTime created;
@@ -76,6 +78,7 @@ final class BucketState {
     this.writes = new WriteProcessor(this, new WriteCheck(this, new CapacityCheck(this, quota)));
     this.share = quota.share();
     this.sources = new SourcePositions(this);
+    this.consumers = new StoredConsumers(table, quota);
     share.configured(config);
   }
 
@@ -96,6 +99,7 @@ final class BucketState {
     bucket.lastRevision = captured.lastRevision();
     bucket.lastMessageId = captured.lastMessageId();
     bucket.ids.restore(captured.foreign(), captured.clients());
+    bucket.consumers.restore(captured.consumers());
     bucket.sources.restore(captured.sourcePositions());
     for (StoredEntry stored : captured.entries()) {
       bucket.expiry.written(stored);
@@ -114,6 +118,7 @@ final class BucketState {
         lastMessageId,
         table.traceFloor(),
         sources.capture(),
+        consumers.capture(),
         table.capture(),
         ids.captureForeign(),
         ids.captureClients());
@@ -121,6 +126,10 @@ final class BucketState {
 
   BucketConfig config() {
     return config;
+  }
+
+  BucketMode mode() {
+    return BucketMode.of(config);
   }
 
   long lastRevision() {
@@ -155,6 +164,30 @@ final class BucketState {
     if (operation instanceof Operation.Put put && put.rollup() == Rollup.BUCKET) {
       removeBelow(stored.revision());
     }
+  }
+
+  /**
+   * Applies a validated import. Each entry is written as if in the past, so that its TTL keeps
+   * running.
+   */
+  Outcome.Written importEntries(Command.Import entries, ApplyTime now) {
+    for (Command.Import.Item item : entries.items()) {
+      // Searches by time and the bucket TTL rely on times that do not decrease.
+      StoredEntry previous = table.stored(lastRevision);
+      long created =
+          Math.min(
+              now.wallNanos(),
+              Math.max(
+                  item.createdEpochNanos(), previous == null ? 0 : previous.createdEpochNanos()));
+      lastRevision = item.revision() - 1;
+      perform(
+          item.operation(),
+          "",
+          new ApplyTime(created, now.leaseNanos() - (now.wallNanos() - created), now.grantsFrom()));
+    }
+    lastRevision = entries.upTo();
+    finishCommand(now);
+    return new Outcome.Written(id.incarnation(), entries.upTo(), 1, false);
   }
 
   /** Writes the marker of a key that expired. */
@@ -229,7 +262,7 @@ final class BucketState {
 
   /** Updates this bucket's quota usage. */
   void count() {
-    share.count(table, ids);
+    share.count(table, ids.bytes() + consumers.bytes());
   }
 
   /** Applies a validated configuration. */

@@ -72,6 +72,20 @@ final class Buckets {
     return new Outcome.BucketReady(bucket.id.incarnation(), false);
   }
 
+  Outcome setConsumer(Command.SetConsumer command) {
+    BucketState bucket = find(command.bucket());
+    if (bucket == null) {
+      return notFound(command.bucket());
+    }
+    Outcome outcome = bucket.consumers.apply(command);
+    bucket.count();
+    if (command.action() != Command.SetConsumer.Action.UPDATE
+        || !command.consumer().config().isEmpty()) {
+      tables.changed();
+    }
+    return outcome;
+  }
+
   Outcome delete(BucketState bucket) {
     byName.remove(bucket.id.name());
     tables.remove(bucket.id.name());

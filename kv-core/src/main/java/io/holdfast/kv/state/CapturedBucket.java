@@ -1,6 +1,7 @@
 package io.holdfast.kv.state;
 
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.StoredConsumer;
 import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.watch.SourcePosition;
 import java.util.Collection;
@@ -23,6 +24,7 @@ record CapturedBucket(
     String lastMessageId,
     long traceFloor,
     SortedMap<String, SourcePosition> sourcePositions,
+    SortedMap<String, StoredConsumer> consumers,
     Collection<StoredEntry> entries,
     Collection<DeduplicationTable.Accepted> foreign,
     List<ClientOutcomes.Captured> clients) {}

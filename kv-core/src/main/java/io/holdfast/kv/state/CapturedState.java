@@ -27,6 +27,11 @@ public final class CapturedState implements AppliedState.Captured {
     return header.appliedIndex();
   }
 
+  boolean needsVersion5() {
+    return header.needsVersion5()
+        || buckets.stream().anyMatch(bucket -> !bucket.consumers().isEmpty());
+  }
+
   SnapshotHeader header() {
     return header;
   }
@@ -38,7 +43,7 @@ public final class CapturedState implements AppliedState.Captured {
 
   @Override
   public int form() {
-    return header.needsVersion5() ? SnapshotWriter.VERSION : SnapshotWriter.WITH_MEMBERS;
+    return needsVersion5() ? SnapshotWriter.VERSION : SnapshotWriter.WITH_MEMBERS;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.holdfast.kv.state;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.internal.BucketMode;
 import org.jspecify.annotations.Nullable;
 
 /** Validates bucket configuration changes using the rules for NATS stream updates. */
@@ -11,7 +12,18 @@ final class ConfigChange {
   /** Returns the reason the change is forbidden, or null if it is allowed. */
   static @Nullable Refusal refusal(BucketConfig before, BucketConfig after) {
     String field = null;
-    if (before.storage() != after.storage()) {
+    BucketMode from = BucketMode.of(before);
+    BucketMode to = BucketMode.of(after);
+    if (from == BucketMode.SEALED
+        && (to != from
+            || after.history() < before.history()
+            || !after.ttl().isZero()
+            || !after.flags().discardNew())) {
+      field = "seal";
+    } else if (to == BucketMode.MIRROR
+        && (to != from || !before.sources().equals(after.sources()))) {
+      field = "mirror";
+    } else if (before.storage() != after.storage()) {
       field = "storage";
     } else if (before.flags().perKeyTtl() && !after.flags().perKeyTtl()) {
       field = "perKeyTtl";

@@ -121,12 +121,12 @@ final class Quota {
     }
 
     /** Recomputes the bucket's usage in constant time. */
-    void count(EntryTable table, DeduplicationTable ids) {
+    void count(EntryTable table, long otherBytes) {
       count(
           config
               + StateUsage.ofEntries(table.entries(), table.bytes())
               + (isLegacy() ? 0 : table.surcharge())
-              + ids.bytes());
+              + otherBytes);
     }
 
     long bytes() {

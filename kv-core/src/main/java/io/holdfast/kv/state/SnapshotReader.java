@@ -6,6 +6,7 @@ import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.StoredConsumer;
 import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.Ttl;
 import io.holdfast.kv.command.BinaryReader;
@@ -13,6 +14,7 @@ import io.holdfast.kv.command.BucketConfigCodec;
 import io.holdfast.kv.command.LeaseRefCodec;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.OutcomeCodec;
+import io.holdfast.kv.command.StoredConsumerCodec;
 import io.holdfast.kv.log.MemberList;
 import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.kv.watch.SourcePosition;
@@ -70,6 +72,7 @@ final class SnapshotReader {
         bucket.lastMessageId(),
         bucket.traceFloor(),
         bucket.sourcePositions(),
+        bucket.consumers(),
         load(bucket.entries()),
         load(bucket.foreign()),
         load(bucket.clients()));
@@ -151,6 +154,12 @@ final class SnapshotReader {
         sourcePositions.put(in.string(), new SourcePosition(in.unsigned(), in.unsigned()));
       }
     }
+    var consumers = new TreeMap<String, StoredConsumer>();
+    if (version > SnapshotWriter.WITH_MEMBERS) {
+      for (int left = in.unsignedInt(); left > 0; left--) {
+        consumers.put(in.string(), StoredConsumerCodec.read(in));
+      }
+    }
     int entries = in.unsignedInt();
     int foreign = in.unsignedInt();
     int clients = in.unsignedInt();
@@ -164,6 +173,7 @@ final class SnapshotReader {
         lastMessageId,
         traceFloor,
         sourcePositions,
+        consumers,
         readItems(entries, () -> checkOrder(readEntry(id), lastRevision)),
         readItems(foreign, this::readAccepted),
         readItems(clients, this::readClient));

@@ -7,6 +7,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.WallTime;
+import io.holdfast.kv.internal.BucketMode;
 import io.holdfast.kv.log.MemberList;
 import io.holdfast.kv.watch.SourcePosition;
 import java.io.IOException;
@@ -173,15 +174,21 @@ public final class SnapshotRestore {
   private CapturedBucket rewritten(CapturedBucket bucket, FencingToken base) {
     Scanned scanned = Objects.requireNonNull(buckets.get(bucket.config().name()));
     var kept = without(bucket.entries(), scanned.ended());
+    // A mirror continues after its last revision, and follows its origin's jump by itself.
+    long revision =
+        BucketMode.of(bucket.config()) == BucketMode.MIRROR
+            ? bucket.lastRevision()
+            : base.revision();
     // The trace floor stays, so that history remains usable. Watches notice the new incarnation.
     return new CapturedBucket(
         bucket.config(),
         incarnation(scanned, base),
         bucket.createdWallNanos(),
-        base.revision(),
+        revision,
         bucket.lastMessageId(),
         bucket.traceFloor(),
         positions(bucket, base),
+        bucket.consumers(),
         kept,
         bucket.foreign(),
         bucket.clients());

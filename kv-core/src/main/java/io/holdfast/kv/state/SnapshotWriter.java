@@ -5,6 +5,7 @@ import io.holdfast.kv.command.BinaryWriter;
 import io.holdfast.kv.command.BucketConfigCodec;
 import io.holdfast.kv.command.LeaseRefCodec;
 import io.holdfast.kv.command.OutcomeCodec;
+import io.holdfast.kv.command.StoredConsumerCodec;
 import java.io.IOException;
 import java.io.OutputStream;
 
@@ -54,7 +55,7 @@ final class SnapshotWriter {
   }
 
   private static int oldestVersionFor(CapturedState state) {
-    if (state.header().needsVersion5()) {
+    if (state.needsVersion5()) {
       return VERSION;
     }
     if (state.header().members().version() > 0) {
@@ -109,6 +110,14 @@ final class SnapshotWriter {
                 out.varint(position.incarnation());
                 out.varint(position.revision());
               });
+    }
+    if (version > WITH_MEMBERS) {
+      out.list(
+          bucket.consumers().entrySet(),
+          each -> {
+            out.string(each.getKey());
+            StoredConsumerCodec.write(out, each.getValue());
+          });
     }
     out.varint(bucket.entries().size());
     out.varint(bucket.foreign().size());

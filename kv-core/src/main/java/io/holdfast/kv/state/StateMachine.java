@@ -227,6 +227,12 @@ public final class StateMachine implements AppliedState {
           ? advance(now, tick.most(), Expiry::expireWithOwned)
           : new Outcome.Advanced(0);
     }
+    if (command instanceof Command.SetConsumer set) {
+      return buckets.setConsumer(set);
+    }
+    if (command instanceof Command.Import entries) {
+      return importEntries(entries, now);
+    }
     if (command instanceof Command.Copy copy) {
       return copy(copy, now);
     }
@@ -275,6 +281,15 @@ public final class StateMachine implements AppliedState {
     }
     touched.add(bucket.table);
     return bucket.writes.apply(write, now);
+  }
+
+  private Outcome importEntries(Command.Import entries, ApplyTime now) {
+    BucketState bucket = buckets.find(entries.bucket());
+    if (bucket == null) {
+      return Buckets.notFound(entries.bucket());
+    }
+    touched.add(bucket.table);
+    return bucket.writes.importEntries(entries, now);
   }
 
   private Outcome copy(Command.Copy copy, ApplyTime now) {

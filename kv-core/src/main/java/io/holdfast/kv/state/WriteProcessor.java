@@ -5,6 +5,8 @@ import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.MessageId;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.internal.BucketMode;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Deduplicates, validates and applies the writes to one bucket. */
@@ -42,14 +44,40 @@ final class WriteProcessor {
    */
   @Nullable Refusal refusalWithoutTrace(Command.Write write, ApplyTime now) {
     boolean limited = !write.conditions().isEmpty() || !write.notAfter().equals(LeaseTime.NEVER);
-    return limited && write.id() instanceof MessageId.None
+    return limited && bucket.mode() == BucketMode.NORMAL && write.id() instanceof MessageId.None
         ? check.refusal(write, HandOvers.resolved(write, bucket), now)
         : null;
   }
 
   private Outcome perform(Command.Write asked, ApplyTime now) {
     Command.Write write = HandOvers.resolved(asked, bucket);
-    Refusal refusal = check.refusal(asked, write, now);
+    Refusal refusal =
+        bucket.mode() == BucketMode.NORMAL ? check.refusal(asked, write, now) : readOnly();
     return refusal == null ? bucket.perform(write, now) : new Outcome.Refused(refusal);
+  }
+
+  Outcome importEntries(Command.Import entries, ApplyTime now) {
+    Refusal refusal = null;
+    if (bucket.mode() != (entries.mirror() ? BucketMode.MIRROR : BucketMode.NORMAL)) {
+      refusal = readOnly();
+    } else if (bucket.lastRevision() != entries.after()) {
+      refusal =
+          new Refusal(
+              Refusal.Code.CONDITION_FAILED,
+              entries.bucket(),
+              -1,
+              entries.after(),
+              bucket.lastRevision());
+    } else if (!entries.items().isEmpty()) {
+      var write =
+          new Command.Write(
+              entries.bucket(), List.of(), entries.operations(), MessageId.NONE, LeaseTime.NEVER);
+      refusal = check.refusal(write, write, now);
+    }
+    return refusal == null ? bucket.importEntries(entries, now) : new Outcome.Refused(refusal);
+  }
+
+  private Refusal readOnly() {
+    return Refusal.of(Refusal.Code.READ_ONLY, bucket.mode().name());
   }
 }

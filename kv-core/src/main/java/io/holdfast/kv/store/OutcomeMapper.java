@@ -146,6 +146,9 @@ final class OutcomeMapper {
           new UnavailableException(
               "the member list was modified concurrently; this change was not applied: try "
                   + "again");
+      case READ_ONLY ->
+          new InvalidArgumentException(
+              "cannot write to bucket '" + bucket + "': it is sealed or a mirror");
       case RESTORING -> new UnavailableException(refusal.restoringMessage());
       case TOO_LATE ->
           new UnavailableException(

@@ -4,6 +4,7 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketId;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.StoredConsumer;
 import io.holdfast.kv.WatchOptions;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,11 @@ public interface BucketView {
 
   /** Returns the copy positions, keyed by {@link io.holdfast.kv.BucketSource#id}. */
   Map<String, SourcePosition> sourcePositions();
+
+  /** Returns the durable consumers by name. The map may reflect later changes. */
+  default Map<String, StoredConsumer> consumers() {
+    return Map.of();
+  }
 
   /** Returns the last revision visible to readers. */
   long lastRevision();

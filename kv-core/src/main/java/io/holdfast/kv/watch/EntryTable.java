@@ -5,10 +5,12 @@ import io.holdfast.kv.BucketId;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.StoreClosedException;
+import io.holdfast.kv.StoredConsumer;
 import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.WatchOptions;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
@@ -37,6 +39,7 @@ public final class EntryTable implements BucketView {
   private volatile boolean gone;
   private volatile @Nullable Throwable failure;
   private volatile Map<String, SourcePosition> sourcePositions = Map.of();
+  private volatile Map<String, StoredConsumer> consumers = Map.of();
 
   /** Updated before an entry is removed, so that a check after scanning detects the removal. */
   private volatile Losses losses = Losses.NONE;
@@ -83,6 +86,16 @@ public final class EntryTable implements BucketView {
   @Override
   public Map<String, SourcePosition> sourcePositions() {
     return sourcePositions;
+  }
+
+  @Override
+  public Map<String, StoredConsumer> consumers() {
+    return consumers;
+  }
+
+  /** Publishes a thread-safe map of the durable consumers. */
+  public void consumers(Map<String, StoredConsumer> byName) {
+    consumers = Collections.unmodifiableMap(byName);
   }
 
   @Override

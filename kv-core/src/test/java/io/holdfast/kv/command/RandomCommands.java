@@ -9,6 +9,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Republish;
 import io.holdfast.kv.StorageKind;
+import io.holdfast.kv.StoredConsumer;
 import io.holdfast.kv.Ttl;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class RandomCommands {
   }
 
   Command command() {
-    return switch (random.nextInt(12)) {
+    return switch (random.nextInt(14)) {
       case 0 -> new Command.CreateBucket(config());
       case 1 -> new Command.UpdateBucket(config());
       case 2 -> new Command.DeleteBucket(name());
@@ -62,6 +63,19 @@ final class RandomCommands {
           new Command.Copy(name(), name(), number(), number(), number(), some(1, this::operation));
       case 9 -> new Command.SetMembers(number(), name());
       case 10 -> new Command.DefaultQuota(positive(), random.nextBoolean());
+      case 11 ->
+          new Command.SetConsumer(
+              name(),
+              name(),
+              List.of(Command.SetConsumer.Action.values()).get(random.nextInt(3)),
+              new StoredConsumer(number(), Bytes.utf8(name()), number(), number(), number()));
+      case 12 ->
+          new Command.Import(
+              name(),
+              random.nextBoolean(),
+              random.nextInt(9),
+              Long.MAX_VALUE,
+              List.of(new Command.Import.Item(9, number(), Operation.Delete.of("k"))));
       default -> new Command.AdvanceTime(number());
     };
   }

@@ -1,0 +1,38 @@
+package io.holdfast.kv.cluster;
+
+import io.holdfast.kv.Internal;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Lets the server of a node talk to the servers of the other nodes, apart from consensus traffic.
+ * Thread-safe and non-blocking.
+ */
+@Internal
+public interface ClusterLink {
+  /** Returns this node's name. */
+  String self();
+
+  /**
+   * Returns the leader's name, or an empty string. Names this node only once it has applied all
+   * earlier terms.
+   */
+  String leader();
+
+  /** Returns the names of the other members. */
+  List<String> peers();
+
+  /** Returns the membership controls. */
+  ClusterControl control();
+
+  /**
+   * Sends a request, which fails within a few seconds if there is no response. The first release
+   * cannot handle it.
+   */
+  CompletableFuture<byte[]> send(String peer, byte[] request);
+
+  /** Sets the handler of the other nodes' requests, which must not block. */
+  void serve(Function<byte[], CompletionStage<byte[]>> handler);
+}

@@ -1,0 +1,24 @@
+package io.holdfast.kv.command;
+
+import io.holdfast.kv.Internal;
+import io.holdfast.kv.StoredConsumer;
+
+/** Encodes a durable consumer in commands and snapshots. */
+@Internal
+public final class StoredConsumerCodec {
+  private StoredConsumerCodec() {}
+
+  /** Writes {@code consumer}. */
+  public static void write(BinaryWriter out, StoredConsumer consumer) {
+    out.fixed64(consumer.createdEpochNanos());
+    out.bytes(consumer.config());
+    out.varint(consumer.newestOnlyUpTo());
+    out.varint(consumer.delivered());
+    out.varint(consumer.position());
+  }
+
+  /** Reads a consumer. */
+  public static StoredConsumer read(BinaryReader in) {
+    return new StoredConsumer(in.fixed64(), in.bytes(), in.varint(), in.varint(), in.varint());
+  }
+}

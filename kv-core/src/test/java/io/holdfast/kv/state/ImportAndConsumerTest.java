@@ -1,0 +1,95 @@
+package io.holdfast.kv.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Operation;
+import io.holdfast.kv.StoredConsumer;
+import io.holdfast.kv.command.BinaryReader;
+import io.holdfast.kv.command.BinaryWriter;
+import io.holdfast.kv.command.Command;
+import io.holdfast.kv.command.Command.SetConsumer.Action;
+import io.holdfast.kv.command.CommandCodec;
+import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.command.Refusal;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ImportAndConsumerTest {
+  private static final StoredConsumer CONSUMER = new StoredConsumer(7, Bytes.utf8("{}"), 3, 0, 0);
+  private final StateFixture state =
+      StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).ttl(Duration.ofSeconds(60)));
+
+  /** Applies a command as it would come back from the log. */
+  private Outcome apply(Command command) {
+    var out = new BinaryWriter(64);
+    CommandCodec.write(out, command);
+    Command decoded =
+        CommandCodec.read(new BinaryReader("command", ByteBuffer.wrap(out.toArray())));
+    assertEquals(command, decoded);
+    return state.apply(decoded);
+  }
+
+  private Outcome set(String name, Action action, StoredConsumer consumer) {
+    return apply(new Command.SetConsumer(StateFixture.BUCKET, name, action, consumer));
+  }
+
+  @Test
+  void shouldImportOnceAndKeepTheAge() {
+    long created = state.machine.wallTime().epochNanos() - Duration.ofSeconds(50).toNanos();
+    var command =
+        new Command.Import(
+            StateFixture.BUCKET,
+            false,
+            0,
+            5_000_000,
+            List.of(
+                new Command.Import.Item(4_000_000, created, Operation.Put.of("k", Bytes.EMPTY))));
+    apply(command);
+
+    StateFixture.assertRefused(Refusal.Code.CONDITION_FAILED, apply(command));
+    assertEquals(4_000_000, state.latest("k").revision());
+    assertEquals(5_000_001, state.put("next", "v"));
+    assertEquals(0, state.tick(Duration.ofSeconds(9)));
+    assertEquals(1, state.tick(Duration.ofSeconds(11)));
+  }
+
+  @Test
+  void shouldKeepTheHighestPositionInASnapshot() throws IOException {
+    set("c", Action.CREATE, CONSUMER);
+    set("c", Action.UPDATE, CONSUMER.with(Bytes.EMPTY, 5, 9));
+    set("c", Action.UPDATE, CONSUMER.with(Bytes.EMPTY, 2, 4));
+    StateFixture.assertRefused(
+        Refusal.Code.CONDITION_FAILED,
+        set("c", Action.UPDATE, new StoredConsumer(6, Bytes.EMPTY, 0, 99, 99)));
+
+    var snapshot = new ByteArrayOutputStream();
+    state.machine.capture().writeTo(snapshot);
+    var restored = new StateMachine();
+    restored.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+
+    assertEquals(
+        Map.of("c", CONSUMER.with(CONSUMER.config(), 5, 9)),
+        restored.view().bucket(StateFixture.BUCKET).consumers());
+    assertEquals(state.machine.usedBytes(), restored.usedBytes());
+  }
+
+  @Test
+  void shouldBoundTheConsumersOfABucket() {
+    for (int i = 0; i < StoredConsumers.MAX_PER_BUCKET; i++) {
+      set("c" + i, Action.CREATE, CONSUMER);
+    }
+    StateFixture.assertRefused(Refusal.Code.BUCKET_FULL, set("more", Action.CREATE, CONSUMER));
+
+    set("c0", Action.DELETE, CONSUMER);
+    apply(new Command.SetQuota(state.machine.usedBytes()));
+    StateFixture.assertRefused(Refusal.Code.QUOTA_EXCEEDED, set("more", Action.CREATE, CONSUMER));
+  }
+}

@@ -1,6 +1,7 @@
 package io.holdfast.raft;
 
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.store.LocalStore;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,20 +16,22 @@ import java.util.function.IntSupplier;
  * @param cutOff permanently drops all peer connections to simulate a crash; the store must still be
  *     closed
  * @param clusterSize returns the current member count without blocking; 1 if standalone
+ * @param link the connection to the other nodes' servers, or empty for a standalone store
  */
 public record DurableNode(
     LocalStore store,
     Optional<ClusterControl> cluster,
     Consumer<String> announce,
     Runnable cutOff,
-    IntSupplier clusterSize) {
+    IntSupplier clusterSize,
+    Optional<ClusterLink> link) {
   /** Creates a node that reports a cluster size of 1. */
   public DurableNode(
       LocalStore store,
       Optional<ClusterControl> cluster,
       Consumer<String> announce,
       Runnable cutOff) {
-    this(store, cluster, announce, cutOff, () -> 1);
+    this(store, cluster, announce, cutOff, () -> 1, Optional.empty());
   }
 
   /**

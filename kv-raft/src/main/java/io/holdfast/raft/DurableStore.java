@@ -181,6 +181,11 @@ public final class DurableStore {
             options.meters(),
             afterClose);
     return new DurableNode(
-        store, log.cluster(), log::announce, spec.link()::close, log::clusterSize);
+        store,
+        log.cluster(),
+        log::announce,
+        spec.link()::close,
+        log::clusterSize,
+        log.serverLink());
   }
 }

@@ -6,6 +6,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.Outcome;
@@ -194,6 +195,10 @@ final class ReplicatedLog implements CommandLog {
   /** Returns the cluster controls, or empty for a standalone node. */
   Optional<ClusterControl> cluster() {
     return Optional.ofNullable(cluster).map(MembershipService::control);
+  }
+
+  Optional<ClusterLink> serverLink() {
+    return Optional.ofNullable(cluster).map(MembershipService::messages);
   }
 
   int clusterSize() {

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Maintains two connections to a peer: one for urgent requests (see {@link RequestPriority}) and
- * one for bulk data, so that large entries cannot delay heartbeats and cause an election.
+ * one for bulk data, so that large entries cannot delay heartbeats and cause an election. A third
+ * carries client messages between the servers.
  *
  * <p>The bulk connection opens first, and the urgent one uses the same address. Losing the urgent
  * connection closes both; the bulk connection can reconnect alone.
@@ -56,6 +57,9 @@ final class OutboundPeer implements OutboundConnection.Owner {
 
   private volatile @Nullable OutboundConnection urgent;
 
+  /** Opened on demand for client messages. Its failure does not affect the other two. */
+  private volatile @Nullable OutboundConnection messages;
+
   private boolean closed;
   private boolean bulkConnected;
   private boolean pausing;
@@ -87,9 +91,10 @@ final class OutboundPeer implements OutboundConnection.Owner {
   }
 
   void send(Message request, InvokeCallback callback, Duration timeout) throws RemotingException {
-    OutboundConnection chosen = RequestPriority.of(request) ? urgent : bulk;
+    boolean forServer = RequestPriority.isServerMessage(request);
+    OutboundConnection chosen = forServer ? messages : RequestPriority.of(request) ? urgent : bulk;
     if (chosen == null || !chosen.isReady()) {
-      loop.execute(this::connect);
+      loop.execute(forServer ? this::connectMessages : this::connect);
       throw new RemotingException("no connection to " + options.nameOf(peer) + " at this moment");
     }
     chosen.send(request, callback, timeout);
@@ -105,7 +110,17 @@ final class OutboundPeer implements OutboundConnection.Owner {
         () -> {
           closed = true;
           drop();
+          close(messages);
         });
+  }
+
+  private void connectMessages() {
+    OutboundConnection known = urgent;
+    if (!closed && messages == null && known != null && known.isReady()) {
+      var third = new OutboundConnection(peer, known.address(), options, callbacks, this);
+      messages = third;
+      third.open(bootstrap);
+    }
   }
 
   private void drop() {
@@ -180,6 +195,9 @@ final class OutboundPeer implements OutboundConnection.Owner {
 
   @Override
   public void handshakeCompleted(OutboundConnection which) {
+    if (which == messages) {
+      return;
+    }
     bulkConnected |= which == bulk;
     if (which != bulk) {
       reached();
@@ -205,6 +223,10 @@ final class OutboundPeer implements OutboundConnection.Owner {
 
   @Override
   public void ended(OutboundConnection which, String reason, boolean rejected) {
+    if (which == messages) {
+      messages = null;
+      return;
+    }
     if (rejected) {
       logError(reason);
     } else if (!closed && (which == urgent || urgent == null)) {

@@ -13,6 +13,11 @@ import java.time.Duration;
  */
 public interface PeerLink extends AutoCloseable {
   /**
+   * The first byte of a request that carries client messages. These use a connection of their own.
+   */
+  byte SERVER_MESSAGE = (byte) 0xC7;
+
+  /**
    * Returns whether the peer is connected, and starts connecting in the background if not. Called
    * under JRaft's lock, so it must not block.
    */

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
 
 /**
@@ -25,5 +26,12 @@ final class RequestPriority {
   /** Distinguishes heartbeats, which have no data, from JRaft's probes, which have empty data. */
   private static boolean isHeartbeat(AppendEntriesRequest append) {
     return append.getEntriesCount() == 0 && !append.hasData();
+  }
+
+  /** Returns whether a request carries client messages, which must not delay replication. */
+  static boolean isServerMessage(Message request) {
+    return request instanceof BytesValue bytes
+        && !bytes.getValue().isEmpty()
+        && bytes.getValue().byteAt(0) == PeerLink.SERVER_MESSAGE;
   }
 }

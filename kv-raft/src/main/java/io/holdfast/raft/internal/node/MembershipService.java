@@ -24,6 +24,7 @@ public final class MembershipService implements AutoCloseable {
   private final LogContext spec;
   private final NodeIdentity place;
   private final Cluster cluster;
+  private final ServerMessages messages;
   private final Repeating poller;
 
   public MembershipService(LogContext spec, NodeIdentity place, ClusterLog log) {
@@ -36,6 +37,7 @@ public final class MembershipService implements AutoCloseable {
             place.book(),
             log,
             place.own());
+    this.messages = new ServerMessages(place.book(), log, cluster);
     this.poller =
         new Repeating("run cluster maintenance", spec.scheduler(), POLL_INTERVAL, cluster::look);
   }
@@ -50,6 +52,10 @@ public final class MembershipService implements AutoCloseable {
 
   public int size() {
     return place.book().roster().nodes().size();
+  }
+
+  public ServerMessages messages() {
+    return messages;
   }
 
   public ClusterControl control() {

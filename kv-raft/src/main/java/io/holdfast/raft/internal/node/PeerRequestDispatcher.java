@@ -18,6 +18,8 @@ public record PeerRequestDispatcher(
   public void asked(byte[] request, Consumer<byte[]> answer) {
     if (cluster != null && PeerQuestion.is(request)) {
       cluster.answer(request, answer);
+    } else if (cluster != null && ServerMessages.is(request)) {
+      cluster.messages().answer(request, answer);
     } else if (StateHashRequest.is(request)) {
       answer.accept(comparison.answer(StateHashRequest.read(request)).encode());
     } else {

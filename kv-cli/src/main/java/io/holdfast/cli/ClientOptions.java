@@ -31,6 +31,18 @@ public final class ClientOptions {
 
   @Mixin private LoginOptions login = new LoginOptions();
 
+  /**
+   * Returns options for a second server. It gets none of these credentials, only those in variables
+   * that begin with {@code prefix}.
+   */
+  public ClientOptions forOtherServer(String otherUrl, String prefix) {
+    var other = new ClientOptions();
+    other.url = otherUrl;
+    other.timeout = timeout;
+    other.login = LoginOptions.fromEnvironment(prefix);
+    return other;
+  }
+
   /** Returns the server's URL. */
   public String url() {
     return url;

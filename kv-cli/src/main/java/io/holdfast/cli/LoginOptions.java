@@ -84,6 +84,15 @@ final class LoginOptions {
       description = "JetStream domain of the buckets on a NATS server (HOLDFAST_JS_DOMAIN).")
   private @Nullable String domain;
 
+  private String variablePrefix = "HOLDFAST_";
+
+  /** Returns options without flags that read variables such as {@code <prefix>USER}. */
+  static LoginOptions fromEnvironment(String prefix) {
+    var options = new LoginOptions();
+    options.variablePrefix = prefix;
+    return options;
+  }
+
   /** Applies these options. A login flag overrides every login method set in the environment. */
   void applyTo(RemoteOptions.Builder options) {
     login(options);
@@ -137,7 +146,11 @@ final class LoginOptions {
             : firstLine(passwordFile);
     if (found == null) {
       throw new InvalidArgumentException(
-          "user '" + name + "' has no password: set HOLDFAST_PASSWORD or --password-file");
+          "user '"
+              + name
+              + "' has no password: set "
+              + variablePrefix
+              + "PASSWORD or --password-file");
     }
     return found;
   }
@@ -153,13 +166,13 @@ final class LoginOptions {
     }
   }
 
-  private static @Nullable String or(@Nullable String flag, String variable) {
+  private @Nullable String or(@Nullable String flag, String variable) {
     return flag == null ? environmentUnless(false, variable) : flag;
   }
 
   /** Returns an environment variable, or null if it is overridden, unset or empty. */
-  private static @Nullable String environmentUnless(boolean overridden, String variable) {
-    String value = overridden ? null : System.getenv(variable);
+  private @Nullable String environmentUnless(boolean overridden, String variable) {
+    String value = overridden ? null : System.getenv(variable.replace("HOLDFAST_", variablePrefix));
     return value == null || value.isEmpty() ? null : value;
   }
 

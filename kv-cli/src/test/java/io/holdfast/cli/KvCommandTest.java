@@ -207,8 +207,8 @@ class KvCommandTest {
     refused(ExitCode.USAGE, "two..dots", "put", "b", "two..dots", "v");
     refused(ExitCode.USAGE, "no blanks", "add", "no blanks");
     refused(ExitCode.USAGE, "soon", "put", "b", "k", "v", "--ttl", "soon");
-    refused(ExitCode.USAGE, "got 999999999d", "add", "c", "--ttl", "999999999d");
-    refused(ExitCode.USAGE, "0s", "put", "b", "k", "v", "--ttl", "0s");
+    refused(ExitCode.USAGE, "got 999999999 d", "add", "c", "--ttl", "999999999d");
+    refused(ExitCode.USAGE, "0 s", "put", "b", "k", "v", "--ttl", "0s");
     refused(ExitCode.USAGE, "choose one", "watch", "b", "--updates", "--history");
     refused(ExitCode.USAGE, "choose one", "watch", "b", "--updates", "--from", "3");
     refused(ExitCode.USAGE, "--from must be 1 or later", "watch", "b", "--from", "0");
@@ -245,5 +245,17 @@ class KvCommandTest {
 
   private void refused(int expected, String named, String... arguments) {
     kv.refused(expected, named, arguments);
+  }
+
+  @Test
+  void shouldCopyABucketOnlyOnce() {
+    done("add", "b");
+    done("put", "b", "k", "1");
+    done("put", "b", "k", "2");
+
+    assertEquals(
+        "{\"bucket\":\"c\",\"entries\":1,\"last_revision\":2,\"revisions_kept\":true}",
+        done("copy", "b", "c", "--to", kv.url(), "--json").strip());
+    refused(ExitCode.REFUSED, "has been written to", "copy", "b", "c", "--to", kv.url());
   }
 }

@@ -190,7 +190,8 @@ final class NodeAssembly {
         new ExtensionService(node.store(), scheduler, options.maxPayload(), advertiser::leader));
     NatsServer server =
         NatsServer.start(
-            options, node.store(), node.clusterSize(), services.toArray(RequestService[]::new));
+            options, node.store(), node.clusterSize(), node.link().orElse(null), services);
+    poller.ifPresent(cluster -> cluster.subscribe(server::clusterStatus));
     String own = settings.advertised(server.address());
     node.announce().accept(own);
     poller.ifPresent(

@@ -63,6 +63,9 @@ record NodeSettings(
 
   ServerOptions server(@Nullable MeterRegistry registry) {
     var builder = ServerOptions.builder();
+    if (cluster != null) {
+      builder.serverName(cluster.options().self());
+    }
     limits.accept(builder);
     builder.host(host).port(port).insecure(insecure).access(access).tls(tls);
     if (data != null) {

@@ -4,7 +4,7 @@ import io.holdfast.kv.cluster.ProgressListener;
 import java.io.PrintWriter;
 
 /** Draws a progress bar on a terminal, and nothing elsewhere. Not thread-safe. */
-final class ProgressBar implements ProgressListener, AutoCloseable {
+public final class ProgressBar implements ProgressListener, AutoCloseable {
   private static final int WIDTH = 25;
 
   private final String label;
@@ -12,7 +12,7 @@ final class ProgressBar implements ProgressListener, AutoCloseable {
   private final boolean terminal = System.getenv("HOLDFAST_TERMINAL") != null;
   private int shown = -1;
 
-  ProgressBar(String label, PrintWriter out) {
+  public ProgressBar(String label, PrintWriter out) {
     this.label = label;
     this.out = out;
   }

@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
       WatchCommand.class,
       HistoryCommand.class,
       RmCommand.class,
+      CopyCommand.class,
       HelpCommand.class,
     })
 public final class KvCommand implements Runnable {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 // Write futures can be ignored because a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class Connection {
+final class Connection implements Receiver {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
   private static final long LINGER_MILLIS = 500;
 
@@ -108,7 +108,8 @@ final class Connection {
   }
 
   /** Queues {@code task} on the event loop behind all earlier tasks. */
-  void later(Runnable task) {
+  @Override
+  public void later(Runnable task) {
     mailbox.execute(task);
   }
 
@@ -120,7 +121,8 @@ final class Connection {
   }
 
   /** Delivers a message to a subscription. Returns false if the message is known to be dropped. */
-  boolean deliver(Subscription subscription, Message message) {
+  @Override
+  public boolean deliver(Subscription subscription, Message message) {
     if (closed) {
       return false;
     }
@@ -171,7 +173,8 @@ final class Connection {
   }
 
   /** Returns whether the backlog is below the high-water mark or the connection is closed. */
-  boolean isWritable() {
+  @Override
+  public boolean isWritable() {
     return closed || (channel.isWritable() && queuedBytes.get() < NatsPipeline.HIGH_WATER_BYTES);
   }
 
@@ -179,7 +182,8 @@ final class Connection {
    * Runs the non-blocking {@code task} once {@link #isWritable} is true. Repeated registrations of
    * the same task are merged, so a client that never reads accumulates no callbacks.
    */
-  void whenWritable(Runnable task) {
+  @Override
+  public void whenWritable(Runnable task) {
     writableCallbacks.add(task);
     // The backlog may have drained just before the task was added.
     notifyWritable();

@@ -8,8 +8,10 @@ import io.holdfast.net.connection.internal.BulkBudget;
 import io.holdfast.net.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,8 @@ public final class Router {
   private final AtomicInteger subscribed = new AtomicInteger();
   private final List<InterestListener> listeners = new CopyOnWriteArrayList<>();
   private final List<RequestService> services = new CopyOnWriteArrayList<>();
+
+  private volatile @Nullable Routes routes;
 
   /** Creates a router without subscriptions or services. */
   public Router() {}
@@ -45,16 +49,55 @@ public final class Router {
     return bulkBudget;
   }
 
+  void routes(Routes toOtherNodes) {
+    routes = toOtherNodes;
+  }
+
   void subscribe(Subscription subscription) {
     subscribed.incrementAndGet();
-    subscriptions.add(subscription.pattern(), subscription);
-    listeners.forEach(listener -> listener.interestChanged(subscription.pattern()));
+    Routes others = routes;
+    if (others != null) {
+      others.subscribed(subscription);
+    }
+    index(subscription);
   }
 
   void unsubscribe(Subscription subscription) {
     subscribed.decrementAndGet();
+    Routes others = routes;
+    if (others != null) {
+      others.unsubscribed(subscription);
+    }
+    unindex(subscription);
+  }
+
+  /** Starts matching a subscription of this or another node. */
+  void index(Subscription subscription) {
+    subscriptions.add(subscription.pattern(), subscription);
+    interestChanged(subscription.pattern());
+  }
+
+  void unindex(Subscription subscription) {
     subscriptions.remove(subscription.pattern(), subscription);
-    listeners.forEach(listener -> listener.interestChanged(subscription.pattern()));
+    interestChanged(subscription.pattern());
+  }
+
+  void interestChanged(String pattern) {
+    listeners.forEach(listener -> listener.interestChanged(pattern));
+  }
+
+  /**
+   * Returns the receivers of a message that every node generates: this node's plain subscriptions
+   * and, on the one node that serves them, the queue groups of the cluster.
+   */
+  public Interest replicatedInterest(String subject, BooleanSupplier servesQueues) {
+    List<Subscription> matches = matches(subject, null);
+    matches.removeIf(
+        match ->
+            match.queue() == null
+                ? match.connection().route() != null
+                : !servesQueues.getAsBoolean());
+    return Interest.among(matches);
   }
 
   /** Returns the current receivers of {@code subject}. */
@@ -72,6 +115,7 @@ public final class Router {
     Connection silent = from.options().echo() ? null : from;
     Interest interest = Interest.among(matches(message.subject(), silent));
     interest.deliver(message);
+    throttle(from, message, interest);
     RequestService service = serviceOf(message.subject());
     if (service != null) {
       var request =
@@ -111,7 +155,7 @@ public final class Router {
     subscriptions.forEachMatch(
         subject,
         match -> {
-          if (match.connection() != except && match.accepts(subject)) {
+          if (match.connection() != except && match.accepts(subject) && match.isReachable()) {
             matches.add(match);
           }
         });
@@ -125,5 +169,17 @@ public final class Router {
       }
     }
     return null;
+  }
+
+  /** Slows a publisher that is faster than a route, before the route must drop messages. */
+  private static void throttle(Connection from, Message message, Interest interest) {
+    for (Subscription receiver : interest.receivers()) {
+      OutboundRoute route = receiver.connection().route();
+      CompletionStage<Void> drained = route == null ? null : route.backlog();
+      if (drained != null) {
+        from.input().track(message.size(), drained);
+        return;
+      }
+    }
   }
 }

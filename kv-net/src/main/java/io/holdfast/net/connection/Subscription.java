@@ -1,6 +1,9 @@
 package io.holdfast.net.connection;
 
 import io.holdfast.net.access.Permissions;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  * properties are immutable.
  */
 final class Subscription {
-  private final Connection connection;
+  /** Starts at random, so that a message for a previous process matches no subscription. */
+  private static final AtomicLong IDS = new AtomicLong(ThreadLocalRandom.current().nextLong());
+
+  private final long id = IDS.incrementAndGet();
+  private final Receiver connection;
   private final String pattern;
   private final @Nullable String queue;
   private final String sid;
@@ -19,7 +26,7 @@ final class Subscription {
   private Runnable whenExhausted = () -> {};
 
   Subscription(
-      Connection connection,
+      Receiver connection,
       String pattern,
       @Nullable String queue,
       String sid,
@@ -31,7 +38,23 @@ final class Subscription {
     this.sid = sid;
   }
 
-  Connection connection() {
+  /** Returns the ID by which other nodes address this subscription. */
+  long id() {
+    return id;
+  }
+
+  /** Returns the deny rules that may match this subscription's messages. */
+  List<String> denied() {
+    return filter == null ? List.of() : filter.subscribe().deny();
+  }
+
+  /** Returns false if the subscriber is on a node that cannot be reached. */
+  boolean isReachable() {
+    OutboundRoute route = connection.route();
+    return route == null || route.isOpen();
+  }
+
+  Receiver connection() {
     return connection;
   }
 

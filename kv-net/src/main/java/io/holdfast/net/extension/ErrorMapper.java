@@ -72,6 +72,10 @@ final class ErrorMapper {
       case MEMBERS_CHANGED ->
           throw new IllegalStateException(
               "unexpected membership error for a client request: " + refusal);
+      case READ_ONLY ->
+          WireError.of(
+              ErrorCode.NOT_ALLOWED,
+              "cannot write to bucket '" + bucket + "': it is sealed or a mirror");
       case RESTORING -> WireError.of(ErrorCode.TOO_LATE, refusal.restoringMessage());
       case TOO_LATE ->
           WireError.of(

@@ -1,15 +1,22 @@
 package io.holdfast.net.jetstream;
 
+import io.holdfast.kv.Internal;
+import io.holdfast.kv.cluster.ClusterLink;
+import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.net.connection.RequestService;
 import io.holdfast.net.connection.Router;
+import io.holdfast.net.jetstream.internal.consumer.ClusterConsumers;
 import io.holdfast.net.jetstream.internal.consumer.ConsumerApi;
 import io.holdfast.net.jetstream.internal.consumer.ConsumerCheckpointer;
 import io.holdfast.net.jetstream.internal.consumer.ConsumerFile;
 import io.holdfast.net.jetstream.internal.consumer.ConsumerRecovery;
 import io.holdfast.net.jetstream.internal.consumer.ConsumerRegistry;
+import io.holdfast.net.jetstream.internal.consumer.ConsumerRouter;
 import io.holdfast.net.jetstream.internal.consumer.ControlService;
+import io.holdfast.net.jetstream.internal.consumer.DurableConsumers;
 import io.holdfast.net.jetstream.internal.consumer.PullService;
 import io.holdfast.net.jetstream.internal.get.DirectBatches;
 import io.holdfast.net.jetstream.internal.get.DirectGet;
@@ -24,6 +31,7 @@ import io.holdfast.net.jetstream.internal.stream.SourceManager;
 import io.holdfast.net.jetstream.internal.stream.StreamApi;
 import io.holdfast.net.jetstream.internal.wire.ApiCounts;
 import io.holdfast.net.jetstream.internal.wire.ApiService;
+import io.holdfast.net.jetstream.internal.wire.ClusterView;
 import io.holdfast.net.jetstream.internal.wire.DomainService;
 import io.holdfast.net.jetstream.internal.wire.StoreReads;
 import io.netty.channel.EventLoopGroup;
@@ -49,6 +57,8 @@ public final class JetStream implements AutoCloseable {
   private final ThreadPoolExecutor scans;
   private final ThreadPoolExecutor listings;
   private final Runnable stopListeners;
+  private final ClusterView cluster;
+  private final ClusterConsumers allConsumers;
 
   private JetStream(
       List<RequestService> services,
@@ -56,7 +66,11 @@ public final class JetStream implements AutoCloseable {
       @Nullable ConsumerCheckpointer checkpointer,
       ThreadPoolExecutor scans,
       ThreadPoolExecutor listings,
+      ClusterView cluster,
+      ClusterConsumers allConsumers,
       Runnable stopListeners) {
+    this.cluster = cluster;
+    this.allConsumers = allConsumers;
     this.services = services;
     this.consumers = consumers;
     this.checkpointer = checkpointer;
@@ -87,6 +101,27 @@ public final class JetStream implements AutoCloseable {
       EventLoopGroup loops,
       IntSupplier maxReplicas,
       @Nullable Path consumerFile) {
+    return start(store, router, loops, maxReplicas, consumerFile, null, "");
+  }
+
+  /** Starts JetStream on one node of a cluster, or standalone if {@code link} is null. */
+  @Internal
+  public static JetStream start(
+      LocalStore store,
+      Router router,
+      EventLoopGroup loops,
+      IntSupplier maxReplicas,
+      @Nullable Path consumerFile,
+      @Nullable ClusterLink link,
+      String clusterName) {
+    // The leader replaces the legacy quota once every member runs this release.
+    var cluster =
+        new ClusterView(
+            link,
+            clusterName,
+            () ->
+                store.view().quotaSource() != QuotaSource.LEGACY
+                    || (link == null && maxReplicas.getAsInt() == 1));
     ConsumerCheckpointer checkpointer =
         consumerFile == null ? null : new ConsumerCheckpointer(new ConsumerFile(consumerFile));
     var consumers = new ConsumerRegistry(checkpointer);
@@ -111,12 +146,25 @@ public final class JetStream implements AutoCloseable {
     listings.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     var sourcing = new SourceManager(store, loops.next());
     sourcing.start();
-    var streams = new StreamApi(store, reads, consumers, sourcing, scans, maxReplicas);
+    var recovery = new ConsumerRecovery(reads, consumers, router, () -> selectLoop(loops));
+    var allConsumers = new ClusterConsumers(cluster, recovery);
+    var durables = new DurableConsumers(store, cluster, consumers, router, listings);
+    var streams =
+        new StreamApi(
+            store, reads, consumers, allConsumers, cluster, router, sourcing, scans, maxReplicas);
     var messages = new MessageApi(store, reads);
     var consumerApi =
-        new ConsumerApi(reads, consumers, router, () -> selectLoop(loops), listings, maxReplicas);
+        new ConsumerApi(
+            reads,
+            consumers,
+            allConsumers,
+            durables,
+            router,
+            () -> selectLoop(loops),
+            listings,
+            maxReplicas);
     var counts = new ApiCounts();
-    var account = new AccountApi(reads, consumers, counts);
+    var account = new AccountApi(reads, allConsumers, counts);
     var api =
         new ApiService(counts)
             .route("INFO", "account_info_response", account::info)
@@ -127,6 +175,10 @@ public final class JetStream implements AutoCloseable {
             .route("STREAM.NAMES", "stream_names_response", streams::names)
             .route("STREAM.LIST", "stream_list_response", streams::list)
             .route("STREAM.PURGE", "stream_purge_response", streams::purge)
+            .route(
+                "STREAM.LEADER.STEPDOWN",
+                "stream_leader_stepdown_response",
+                request -> cluster.stepDown(request, reads))
             .route("STREAM.MSG.GET", "stream_msg_get_response", messages::get)
             .route("STREAM.MSG.DELETE", "stream_msg_delete_response", messages::delete)
             .route("CONSUMER.CREATE", "consumer_create_response", consumerApi::create)
@@ -135,22 +187,30 @@ public final class JetStream implements AutoCloseable {
             .route("CONSUMER.DELETE", "consumer_delete_response", consumerApi::delete)
             .route("CONSUMER.NAMES", "consumer_names_response", consumerApi::names)
             .route("CONSUMER.LIST", "consumer_list_response", consumerApi::list);
+    var consumerRouter =
+        new ConsumerRouter(
+            allConsumers,
+            List.of(new PullService(consumers), new ControlService(consumers), api),
+            loops.next());
+    allConsumers.start(consumerRouter, loops.next());
+    durables.start();
     List<RequestService> services =
         List.of(
             new PublishService(
-                store, new AtomicBatches(store, new StagedBatches(store::leaseNow, loops))),
+                store,
+                new AtomicBatches(store, new StagedBatches(store::leaseNow, loops)),
+                cluster),
             new DirectGet(
                 reads, new DirectBatches(new MultiLastReader(store, scans), router, scans)),
-            new PullService(consumers),
-            new ControlService(consumers),
+            consumerRouter,
             api);
     var all = new ArrayList<>(services);
     all.add(new DomainService(services));
-    var republisher = new Republisher(router);
+    var republisher = new Republisher(router, cluster);
     store.view().addListener(republisher);
     if (checkpointer != null) {
       var unused =
-          new ConsumerRecovery(reads, consumers, router, () -> selectLoop(loops))
+          recovery
               .restore(checkpointer.load())
               .thenRun(() -> checkpointer.recoveryCompleted(consumers::all));
     }
@@ -160,7 +220,10 @@ public final class JetStream implements AutoCloseable {
         checkpointer,
         scans,
         listings,
+        cluster,
+        allConsumers,
         () -> {
+          durables.close();
           store.view().removeListener(republisher);
           sourcing.close();
         });
@@ -176,9 +239,27 @@ public final class JetStream implements AutoCloseable {
     return consumers.count();
   }
 
+  /** Updates the replica states in stream info. */
+  @Internal
+  public void clusterStatus(ClusterStatus status) {
+    cluster.update(status);
+  }
+
+  /** Moves the consumers to another node, if there is one. Call before {@link #close}. */
+  @Internal
+  public void handOver() {
+    stopListeners.run();
+    try {
+      allConsumers.handOver(checkpointer);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Saves and closes all consumers, and stops republishing and sourcing. Idempotent. */
   @Override
   public void close() {
+    allConsumers.stop();
     stopListeners.run();
     if (checkpointer != null) {
       checkpointer.close(consumers.all());

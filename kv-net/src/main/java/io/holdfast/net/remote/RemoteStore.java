@@ -257,6 +257,14 @@ public final class RemoteStore implements KeyValueStore {
     return ApiFutures.of(all);
   }
 
+  StreamClient streams() {
+    return streams;
+  }
+
+  Requester requester() {
+    return requester;
+  }
+
   private Bucket bucketOf(String name) {
     return new RemoteBucket(name, reads, writes, streams, watches, direct, callbacks);
   }

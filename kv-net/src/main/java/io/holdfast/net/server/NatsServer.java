@@ -1,6 +1,9 @@
 package io.holdfast.net.server;
 
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.cluster.ClusterLink;
+import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.net.ListenAddress;
@@ -113,6 +116,20 @@ public final class NatsServer implements AutoCloseable {
       LocalStore store,
       IntSupplier clusterSize,
       RequestService... extensions) {
+    return start(options, store, clusterSize, null, List.of(extensions));
+  }
+
+  /**
+   * Starts a server that forms one NATS cluster with those that {@code link} reaches, unless it is
+   * null.
+   */
+  @Internal
+  public static NatsServer start(
+      ServerOptions options,
+      LocalStore store,
+      IntSupplier clusterSize,
+      @Nullable ClusterLink link,
+      List<RequestService> extensions) {
     ListenAddress listen = listenAddress(options);
     var tls = new ReloadableTls(options.tls());
     boolean epoll = Epoll.isAvailable();
@@ -128,11 +145,13 @@ public final class NatsServer implements AutoCloseable {
             router,
             loops,
             () -> Math.max(options.maxReplicas(), clusterSize.getAsInt()),
-            options.consumers());
+            options.consumers(),
+            link,
+            options.clusterName());
     jetStream.services().forEach(router::register);
     ServerListener events =
         options.meters() == null ? ServerListener.NONE : new ServerMeters(options.meters());
-    var serverInfo = new ServerInfoProvider(serverId(), options);
+    var serverInfo = new ServerInfoProvider(serverId(), options, link != null);
     var clients = new Clients(serverInfo);
     var gate = new Gate(options.access());
     var pipeline =
@@ -209,6 +228,12 @@ public final class NatsServer implements AutoCloseable {
     clients.alternatives(addresses);
   }
 
+  /** Updates the replica states in stream info. */
+  @Internal
+  public void clusterStatus(ClusterStatus status) {
+    jetStream.clusterStatus(status);
+  }
+
   /**
    * Disconnects clients gracefully and blocks until done. Stops accepting connections, announces
    * lame duck mode, and then closes the remaining connections one by one. Call {@link #close}
@@ -241,23 +266,28 @@ public final class NatsServer implements AutoCloseable {
    */
   @Override
   public void close() {
-    // Notify clients first, because shutting down an event loop closes its channels.
-    close(() -> clients.dismissAll(Duration.ofSeconds(CLOSE_SECONDS)));
+    close(true);
   }
 
   /** Stops the server without notifying clients, as if the process had been killed. */
   public void abort() {
-    close(() -> {});
+    close(false);
   }
 
-  private void close(Runnable notifyClients) {
+  private void close(boolean orderly) {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
     log.info("Stopped accepting connections; disconnecting {} clients", clients.count());
     listener.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+    if (orderly) {
+      jetStream.handOver();
+    }
     jetStream.close();
-    notifyClients.run();
+    if (orderly) {
+      // Notify clients first, because shutting down an event loop closes its channels.
+      clients.dismissAll(Duration.ofSeconds(CLOSE_SECONDS));
+    }
     shutDown(loops);
     gate.close();
     events.closed();

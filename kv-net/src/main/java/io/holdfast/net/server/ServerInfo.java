@@ -15,7 +15,8 @@ import java.util.Map;
  *
  * @param serverId an id that is unique to this server instance
  */
-record ServerInfo(String serverId, String host, int port, ServerOptions options) {
+record ServerInfo(
+    String serverId, String host, int port, ServerOptions options, boolean clustered) {
   /** The nats-server version whose protocol behaviour this server implements. */
   static final String VERSION = "2.12.0";
 
@@ -28,6 +29,7 @@ record ServerInfo(String serverId, String host, int port, ServerOptions options)
     fields.put("server_name", options.serverName());
     fields.put("version", VERSION);
     fields.put("proto", 1);
+    // RemoteStore recognizes Holdfast by this prefix.
     fields.put("go", "java" + Runtime.version().feature());
     fields.put("host", host);
     fields.put("port", port);
@@ -36,6 +38,9 @@ record ServerInfo(String serverId, String host, int port, ServerOptions options)
     fields.put("jetstream", true);
     fields.put("client_id", hello.clientId());
     fields.put("client_ip", hello.clientIp());
+    if (clustered) {
+      fields.put("cluster", options.clusterName());
+    }
     putSecurity(hello, fields);
     if (!hello.alternatives().isEmpty()) {
       fields.put("connect_urls", hello.alternatives());

@@ -11,15 +11,15 @@ final class ServerInfoProvider implements Greeting {
   private final ServerOptions options;
   private volatile ServerInfo info;
 
-  ServerInfoProvider(String serverId, ServerOptions options) {
+  ServerInfoProvider(String serverId, ServerOptions options, boolean clustered) {
     this.serverId = serverId;
     this.options = options;
-    this.info = new ServerInfo(serverId, options.host(), options.port(), options);
+    this.info = new ServerInfo(serverId, options.host(), options.port(), options, clustered);
   }
 
   /** Records the bound address. */
   void boundTo(InetSocketAddress address) {
-    info = new ServerInfo(serverId, options.host(), address.getPort(), options);
+    info = new ServerInfo(serverId, options.host(), address.getPort(), options, info.clustered());
   }
 
   @Override

@@ -299,7 +299,7 @@ class PullTest {
         "the end of a consumer that nobody asks",
         () -> !consuming.info("p").errorCodes().isEmpty());
     assertEquals("404/10014", consuming.info("p").errorCodes());
-    assertEquals("500/10012", consuming.create("d", "'durable_name':'d'").errorCodes());
+    assertEquals("500/10012", consuming.create("d", "'deliver_group':'g'").errorCodes());
     assertEquals("400/10088", consuming.create("h", "'idle_heartbeat':1000000000").errorCodes());
     assertEquals("400/10089", consuming.create("f", "'flow_control':true").errorCodes());
   }

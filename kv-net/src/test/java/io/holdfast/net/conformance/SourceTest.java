@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.net.server.RawClient.Received;
 import io.holdfast.net.server.ServerFixture;
+import io.holdfast.testkit.Eventually;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -190,7 +192,7 @@ class SourceTest {
     wire.bucket("A", "");
     for (String source :
         List.of(
-            one("A", "", ""),
+            one("A", "", "'filter_subject':'other.>'"),
             one("A", "{'src':'$KV.A.>','dest':'$KV.C.>'}", ""),
             one("A", "{'src':'$KV.A.>','dest':'$KV.B.k'}", ""),
             one("B", "{'src':'$KV.B.>','dest':'$KV.B.x.>'}", ""),
@@ -267,5 +269,33 @@ class SourceTest {
         + "]"
         + (more.isEmpty() ? "" : "," + more)
         + "}";
+  }
+
+  @Test
+  void shouldKeepKeysWithoutAMappingAndRevisionsInAMirror() throws Exception {
+    wire.bucket("A", "");
+    wire.put("$KV.A.k", "old");
+    wire.put("$KV.A.k", "new");
+    wire.bucket("B", "'sources':[{'name':'KV_A'}]");
+    String mirror =
+        "{'name':'KV_M','max_msgs_per_subject':1,'allow_direct':true,'mirror':{'name':'KV_A'}}";
+    assertEquals(
+        "KV_A", wire.request("$JS.API.STREAM.CREATE.KV_M", mirror).text("config.mirror.name"));
+
+    for (var copy : Map.of("B", 1, "M", 2).entrySet()) {
+      String bucket = copy.getKey();
+      Eventually.until(
+          Duration.ofSeconds(20),
+          "the key is in " + bucket,
+          () ->
+              wire.request(
+                          "$JS.API.STREAM.MSG.GET.KV_" + bucket,
+                          "{'last_by_subj':'$KV." + bucket + ".k'}")
+                      .number("message.seq")
+                  == copy.getValue());
+    }
+    assertEquals("400/10109", wire.publish("$KV.M.k", "v").errorCodes());
+    wire.request("$JS.API.STREAM.UPDATE.KV_M", WireClient.bucketConfig("M", "")).success();
+    assertEquals(3, wire.put("$KV.M.k", "promoted"));
   }
 }

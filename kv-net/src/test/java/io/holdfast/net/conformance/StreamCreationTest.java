@@ -238,12 +238,11 @@ class StreamCreationTest {
         "'max_msgs_per_subject':65; max_msgs_per_subject of a key/value bucket must be 1 "
             + "to 64, got 65",
         "'retention':'workqueue'; retention 'workqueue' is not supported: use 'limits'",
-        "'mirror':{'name':'KV_A'}; 'mirror' is not supported: remove it from the configuration",
         "'subject_transform':{'src':'a','dest':'b'}; 'subject_transform' is not "
             + "supported: remove it from the configuration",
         "'consumer_limits':{'max_ack_pending':5}; 'consumer_limits' is not supported: "
             + "remove it from the configuration",
-        "'sealed':true; 'sealed' is not supported: remove it from the configuration",
+        "'sealed':true; stream configuration for create can not be sealed",
         "'no_ack':true; 'no_ack' is not supported: remove it from the configuration",
         "'discard_new_per_subject':true; 'discard_new_per_subject' is not supported: "
             + "remove it from the configuration",

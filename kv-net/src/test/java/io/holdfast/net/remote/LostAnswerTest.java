@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import java.util.concurrent.CountDownLatch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,6 +21,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.net.remote.Proxy.Answers;
+import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
 import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -197,10 +199,21 @@ class LostAnswerTest {
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
   void shouldUpdateABucketAtMostOnce(Answers treatment) throws InterruptedException {
-    try (var impatient = connectFor(Duration.ofMillis(700))) {
-      proxy.answers(treatment);
+    var options =
+        RemoteFixture.optionsFor(proxy.url()).requestTimeout(Duration.ofMillis(700)).build();
+    var link =
+        new InterceptingTransport(ReconnectingTransport.connect(options.connectionSettings()));
+    try (var impatient = RemoteStore.over(link, options)) {
+      var sending = new CountDownLatch(1);
+      link.beforeNext(
+          "$JS.API.STREAM.UPDATE.",
+          () -> {
+            proxy.answers(treatment);
+            sending.countDown();
+          });
       CompletionStage<?> update =
           impatient.updateBucketAsync(BucketConfig.builder("B").history(20).build());
+      sending.await();
       proxy.awaitAffected();
       served.local().updateBucket(BucketConfig.builder("B").history(30).build());
       proxy.answers(Answers.PASS);

@@ -95,7 +95,8 @@ public final class ExtensionAuthorizer {
     }
   }
 
-  private boolean hasClusterGrant() {
+  /** Returns whether the allow list names the request's cluster subject explicitly. */
+  public boolean hasClusterGrant() {
     return rules.allow().stream()
         .anyMatch(allowed -> allowed.startsWith(CLUSTER) && Subjects.matches(allowed, subject));
   }

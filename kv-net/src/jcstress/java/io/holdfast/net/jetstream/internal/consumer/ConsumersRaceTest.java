@@ -44,6 +44,7 @@ public class ConsumersRaceTest {
           new AckConfig(AckPolicy.NONE, Duration.ofSeconds(30), List.of(), -1, 1),
           new PullLimits(1, 0, Duration.ZERO, 0),
           true,
+          false,
           ConsumerConfigJson.of(Map.of()));
 
   private final ConsumerRegistry consumers = new ConsumerRegistry(null);

@@ -32,6 +32,7 @@ public abstract class AbstractConsumer {
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private @Nullable ConsumerFeed feed;
   private boolean closed;
+  private volatile boolean moving;
 
   AbstractConsumer(
       StreamName stream,
@@ -48,7 +49,8 @@ public abstract class AbstractConsumer {
     this.listener = listener;
     this.deliveries = new DeliveryTracker(stream, config);
     this.inactivity =
-        new InactivityTimer(executor, config.inactiveThreshold(), this::suspend, this::closeNow);
+        new InactivityTimer(
+            executor, config.inactiveThreshold(), this::suspend, () -> listener.onInactive(this));
   }
 
   /** Creates a push or pull consumer, depending on {@code config}. */
@@ -132,6 +134,23 @@ public abstract class AbstractConsumer {
         position.streamSequence(),
         feed.newestOnlyUpTo(),
         config.echo().json());
+  }
+
+  /** Records that the consumer will continue elsewhere after it closes. Thread-safe. */
+  final void markMoving() {
+    moving = true;
+  }
+
+  /** Returns the status for pull requests after closing. Clients give up on a deleted consumer. */
+  final String closedStatus() {
+    return moving ? "409 Leadership Change" : "409 Consumer Deleted";
+  }
+
+  final void confirm(Acknowledgement acknowledgement, Reply reply) {
+    // After a failover, a delivery of the previous leader is unknown and will be repeated.
+    if (!config.durable() || acknowledgement.streamSequence() <= deliveries.streamSequence()) {
+      listener.confirm(this, reply);
+    }
   }
 
   final void reportProgress() {

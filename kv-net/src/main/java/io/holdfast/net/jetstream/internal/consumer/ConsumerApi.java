@@ -1,6 +1,7 @@
 package io.holdfast.net.jetstream.internal.consumer;
 
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.StoredConsumer;
 import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.kv.watch.KeyFilter;
@@ -36,6 +37,8 @@ public final class ConsumerApi {
 
   private final StoreReads reads;
   private final ConsumerRegistry consumers;
+  private final ClusterConsumers cluster;
+  private final DurableConsumers durables;
   private final Router router;
   private final Supplier<ScheduledExecutorService> executors;
   private final ScheduledExecutorService listings;
@@ -44,12 +47,16 @@ public final class ConsumerApi {
   public ConsumerApi(
       StoreReads reads,
       ConsumerRegistry consumers,
+      ClusterConsumers cluster,
+      DurableConsumers durables,
       Router router,
       Supplier<ScheduledExecutorService> executors,
       ScheduledExecutorService listings,
       IntSupplier maxReplicas) {
     this.reads = reads;
     this.consumers = consumers;
+    this.cluster = cluster;
+    this.durables = durables;
     this.router = router;
     this.executors = executors;
     this.listings = listings;
@@ -75,11 +82,29 @@ public final class ConsumerApi {
         .thenCompose(
             bucket -> {
               String action = body.textOrEmpty("action");
+              if (wanted.durable()) {
+                return request.reply().scan(() -> createDurable(stream, bucket, wanted, action));
+              }
+              if (bucket.consumers().containsKey(name)) {
+                throw ApiError.consumerExists();
+              }
               // A long scan on an event loop would delay the lease renewals of other connections.
               return scansMany(stream, bucket, wanted)
                   ? request.reply().scan(() -> create(stream, bucket, wanted, action, listings))
                   : create(stream, bucket, wanted, action, executors.get());
             });
+  }
+
+  private CompletionStage<Map<String, Object>> createDurable(
+      StreamName stream, BucketView bucket, ConsumerConfig wanted, String action) {
+    return durables
+        .put(
+            bucket,
+            wanted,
+            action,
+            () -> before(start(wanted, bucket, wanted.keyFilters(stream)), bucket))
+        .thenCompose(done -> existing(stream, wanted.name()).info())
+        .thenApply(cluster::json);
   }
 
   private static boolean scansMany(StreamName stream, BucketView bucket, ConsumerConfig config) {
@@ -118,10 +143,7 @@ public final class ConsumerApi {
   }
 
   private static String name(String subjectName, JsonFields config) {
-    String name =
-        config.textOrEmpty("name").isEmpty()
-            ? config.textOrEmpty("durable_name")
-            : config.textOrEmpty("name");
+    String name = ConsumerConfig.nameIn(config);
     if (!subjectName.isEmpty() && !name.isEmpty() && !subjectName.equals(name)) {
       throw new ApiError(
           400, 10017, "consumer name in subject does not match durable name in request");
@@ -157,9 +179,9 @@ public final class ConsumerApi {
     AbstractConsumer existing = consumers.add(consumer);
     if (existing != null) {
       if (!existing.config().echo().equalTo(wanted.echo())) {
-        throw new ApiError(400, 10148, "consumer already exists");
+        throw ApiError.consumerExists();
       }
-      return existing.info().thenApply(ConsumerState::json);
+      return existing.info().thenApply(cluster::json);
     }
     return CompletableFuture.supplyAsync(() -> open(consumer, bucket), consumer.executor())
         .whenComplete(
@@ -168,7 +190,7 @@ public final class ConsumerApi {
                 consumer.close();
               }
             })
-        .thenApply(ConsumerState::json);
+        .thenApply(cluster::json);
   }
 
   /** Starts the consumer on its thread and returns its state before the first delivery. */
@@ -223,7 +245,7 @@ public final class ConsumerApi {
     return reads
         .bucket(stream, bucket -> existing(stream, request.furtherArguments()))
         .thenCompose(AbstractConsumer::info)
-        .thenApply(ConsumerState::json);
+        .thenApply(cluster::json);
   }
 
   public CompletionStage<Map<String, Object>> delete(ApiRequest request) {
@@ -231,20 +253,29 @@ public final class ConsumerApi {
       throw ApiError.emptyPayloadExpected();
     }
     StreamName stream = request.stream();
-    return reads.bucket(
-        stream,
-        bucket -> {
-          AbstractConsumer consumer = existing(stream, request.furtherArguments());
-          consumers.remove(consumer);
-          consumer.close();
-          return Map.of("success", true);
-        });
+    String name = request.furtherArguments();
+    return reads
+        .bucket(stream, bucket -> bucket)
+        .thenCompose(
+            bucket -> {
+              StoredConsumer stored = bucket.consumers().get(name);
+              if (stored != null) {
+                return durables.delete(bucket, name, stored);
+              }
+              AbstractConsumer consumer = existing(stream, name);
+              consumers.remove(consumer);
+              consumer.close();
+              return CompletableFuture.<Void>completedFuture(null);
+            })
+        .thenApply(done -> Map.of("success", true));
   }
 
   private AbstractConsumer existing(StreamName stream, String name) {
     AbstractConsumer consumer = consumers.find(stream, name);
     if (consumer == null) {
-      throw ApiError.consumerNotFound();
+      throw reads.existing(stream).consumers().containsKey(name)
+          ? new ApiError(500, 10119, "consumer is offline")
+          : ApiError.consumerNotFound();
     }
     return consumer;
   }
@@ -255,41 +286,48 @@ public final class ConsumerApi {
     return reads.bucket(
         stream,
         bucket ->
-            Pagination.paged(
-                "consumers",
-                NAMES_PAGE,
-                body,
-                consumers.of(stream),
-                consumer -> consumer.config().name()));
+            Pagination.paged("consumers", NAMES_PAGE, body, sortedNames(stream), name -> name));
   }
 
   public CompletionStage<Map<String, Object>> list(ApiRequest request) {
     StreamName stream = request.stream();
     JsonFields body = request.body();
-    return reads.bucket(stream, bucket -> consumers.of(stream)).thenCompose(all -> page(body, all));
+    return reads
+        .bucket(stream, bucket -> sortedNames(stream))
+        .thenCompose(all -> request.reply().scan(() -> page(stream, body, all)));
+  }
+
+  private List<String> sortedNames(StreamName stream) {
+    return cluster.names(stream).stream().sorted().toList();
   }
 
   /**
    * Queries only the consumers on the requested page, because counting pending messages is
    * expensive.
    */
-  private CompletableFuture<Map<String, Object>> page(JsonFields body, List<AbstractConsumer> all) {
-    var states = new ArrayList<CompletableFuture<ConsumerState>>();
+  private CompletableFuture<Map<String, Object>> page(
+      StreamName stream, JsonFields body, List<String> all) {
+    var states = new ArrayList<CompletableFuture<Map<String, Object>>>();
     Map<String, Object> page =
         Pagination.paged(
             "consumers",
             LIST_PAGE,
             body,
             all,
-            consumer -> {
-              states.add(consumer.info());
-              return consumer.config().name();
+            name -> {
+              states.add(cluster.info(stream, name));
+              return name;
             });
     return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
         .thenApply(
             done -> {
               Map<String, Object> shown = new LinkedHashMap<>(page);
-              shown.put("consumers", states.stream().map(state -> state.join().json()).toList());
+              shown.put(
+                  "consumers",
+                  states.stream()
+                      .map(CompletableFuture::join)
+                      .filter(info -> !info.isEmpty())
+                      .toList());
               return shown;
             });
   }

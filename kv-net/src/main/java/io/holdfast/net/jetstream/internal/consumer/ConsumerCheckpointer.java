@@ -16,6 +16,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,7 +59,7 @@ public final class ConsumerCheckpointer {
     writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
-  /** Loads the saved consumers. Call once, before recording any change. */
+  /** Loads the saved consumers. Call before recording any change, or after closing. */
   public Collection<ConsumerCheckpoint> load() {
     try {
       Collection<ConsumerCheckpoint> saved = file.read();
@@ -77,14 +78,14 @@ public final class ConsumerCheckpointer {
 
   /** Records that a consumer started or advanced. */
   void progressed(AbstractConsumer consumer) {
-    if (!consumer.config().inMemory() && changes.progressed(consumer)) {
+    if (consumer.config().savedInFile() && changes.progressed(consumer)) {
       writeSoon();
     }
   }
 
   /** Records that a consumer closed. It must already be unregistered. */
   void ended(AbstractConsumer consumer) {
-    if (!consumer.config().inMemory() && !closed && changes.ended(consumer)) {
+    if (consumer.config().savedInFile() && !closed && changes.ended(consumer)) {
       writeSoon();
     }
   }
@@ -119,7 +120,8 @@ public final class ConsumerCheckpointer {
         lines.add(ConsumerCheckpoint.deletionRecord(consumer));
       }
     }
-    for (ConsumerCheckpoint consumer : collectCheckpoints(taken.progressed(), false)) {
+    for (ConsumerCheckpoint consumer :
+        collectCheckpoints(taken.progressed(), ConsumerConfig::savedInFile, false)) {
       lines.add(recordFor(consumer));
     }
     if (!lines.isEmpty()) {
@@ -136,7 +138,8 @@ public final class ConsumerCheckpointer {
       throws IOException, InterruptedException, TimeoutException {
     var lines = new ArrayList<Map<String, Object>>();
     var kept = new HashMap<ConsumerCheckpoint.Id, Instant>();
-    for (ConsumerCheckpoint consumer : collectCheckpoints(consumers, false)) {
+    for (ConsumerCheckpoint consumer :
+        collectCheckpoints(consumers, ConsumerConfig::savedInFile, false)) {
       kept.put(consumer.id(), consumer.created());
       lines.add(consumer.fullRecord());
     }
@@ -146,11 +149,12 @@ public final class ConsumerCheckpointer {
   }
 
   /** Takes a checkpoint on each consumer's thread and optionally closes the consumer there. */
-  private static List<ConsumerCheckpoint> collectCheckpoints(
-      List<AbstractConsumer> consumers, boolean end) throws InterruptedException, TimeoutException {
+  static List<ConsumerCheckpoint> collectCheckpoints(
+      List<AbstractConsumer> consumers, Predicate<ConsumerConfig> which, boolean end)
+      throws InterruptedException, TimeoutException {
     var futures = new ArrayList<CompletableFuture<@Nullable ConsumerCheckpoint>>();
     for (AbstractConsumer consumer : consumers) {
-      if (!consumer.config().inMemory()) {
+      if (which.test(consumer.config())) {
         try {
           futures.add(
               CompletableFuture.supplyAsync(() -> checkpoint(consumer, end), consumer.executor()));
@@ -207,7 +211,8 @@ public final class ConsumerCheckpointer {
     try {
       append();
       var lines = new ArrayList<Map<String, Object>>();
-      for (ConsumerCheckpoint consumer : collectCheckpoints(consumers, true)) {
+      for (ConsumerCheckpoint consumer :
+          collectCheckpoints(consumers, ConsumerConfig::savedInFile, true)) {
         lines.add(recordFor(consumer));
       }
       file.append(lines);
@@ -215,6 +220,15 @@ public final class ConsumerCheckpointer {
       log.warn("Cannot save consumers at shutdown; clients may have to recreate them", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Empties the file after closing, because another node has taken the consumers. */
+  void clear() {
+    try {
+      file.rewrite(List.of());
+    } catch (IOException e) {
+      log.warn("Cannot remove the consumers that moved to another node from this node's file", e);
     }
   }
 }

@@ -23,7 +23,8 @@ import java.util.Map;
  * @param filters the subject filters; empty selects all
  * @param headersOnly whether to omit message bodies
  * @param heartbeat the idle heartbeat interval, or zero for none
- * @param inactiveThreshold how long the consumer survives without a subscriber
+ * @param inactiveThreshold how long the consumer survives without a subscriber, or zero for no
+ *     limit
  * @param inMemory whether the consumer is discarded on restart
  * @param echo the configuration with defaults applied, for responses
  */
@@ -41,6 +42,7 @@ record ConsumerConfig(
     AckConfig acks,
     PullLimits pull,
     boolean inMemory,
+    boolean durable,
     ConsumerConfigJson echo) {
   static final String LAST_PER_SUBJECT = "last_per_subject";
   static final String BY_START_SEQUENCE = "by_start_sequence";
@@ -90,7 +92,13 @@ record ConsumerConfig(
       throw new ApiError(400, 10108, "consumer with flow control also needs heartbeats");
     }
     long threshold = config.number("inactive_threshold", 0);
-    Duration inactive = threshold <= 0 ? DEFAULT_INACTIVITY : Duration.ofNanos(threshold);
+    boolean durable = !config.textOrEmpty("durable_name").isEmpty();
+    if (durable && !config.textOrEmpty("durable_name").equals(name)) {
+      throw new ApiError(
+          400, 10132, "Consumer Durable and Name have to be equal if both are provided");
+    }
+    Duration inactive =
+        threshold > 0 ? Duration.ofNanos(threshold) : durable ? Duration.ZERO : DEFAULT_INACTIVITY;
     AckConfig acks = AckConfig.read(config);
     PullLimits pull = PullLimits.read(config);
     return new ConsumerConfig(
@@ -107,15 +115,12 @@ record ConsumerConfig(
         acks,
         pull,
         config.flag("mem_storage"),
+        durable,
         ConsumerConfigJson.of(echo(name, policy, inactive, acks, pull, config)));
   }
 
   private static void refuseUnsupported(JsonFields config) {
-    if (!config.textOrEmpty("durable_name").isEmpty()) {
-      throw ApiError.consumerRefused(
-          "durable consumers are not supported because consumers are not replicated; use "
-              + "'name' instead of 'durable_name'");
-    }
+
     if (!config.textOrEmpty("deliver_group").isEmpty()) {
       throw ApiError.consumerRefused("deliver groups are not supported; remove deliver_group");
     }
@@ -226,6 +231,7 @@ record ConsumerConfig(
       JsonFields config) {
     Map<String, Object> echo = new LinkedHashMap<>();
     echo.put("name", name);
+    copy("durable_name", config, echo);
     copy("deliver_subject", config, echo);
     echo.put("deliver_policy", policy);
     copy("opt_start_seq", config, echo);
@@ -244,7 +250,9 @@ record ConsumerConfig(
     if (config.textOrEmpty("deliver_subject").isEmpty()) {
       echo.put("max_waiting", pull.maxWaiting());
     }
-    echo.put("inactive_threshold", inactive.toNanos());
+    if (!inactive.isZero()) {
+      echo.put("inactive_threshold", inactive.toNanos());
+    }
     echo.put("num_replicas", config.number("num_replicas", 0));
     ECHOED.forEach(field -> copy(field, config, echo));
     return echo;
@@ -255,6 +263,16 @@ record ConsumerConfig(
     if (value != null && !Boolean.FALSE.equals(value) && !"".equals(value)) {
       to.put(field, value);
     }
+  }
+
+  /** Returns the name that a configuration gives, possibly empty. */
+  static String nameIn(JsonFields config) {
+    return config.textOrEmpty(config.textOrEmpty("name").isEmpty() ? "durable_name" : "name");
+  }
+
+  /** Returns whether the consumer belongs in the node's {@link ConsumerFile}. */
+  boolean savedInFile() {
+    return !inMemory && !durable;
   }
 
   boolean isPull() {

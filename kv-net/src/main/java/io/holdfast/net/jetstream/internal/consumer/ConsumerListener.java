@@ -1,5 +1,8 @@
 package io.holdfast.net.jetstream.internal.consumer;
 
+import io.holdfast.kv.Bytes;
+import io.holdfast.net.connection.Reply;
+
 /** Receives consumer lifecycle events on the consumer's thread. Must not block. */
 interface ConsumerListener {
   /** Called when the consumer has closed and must be unregistered. */
@@ -12,4 +15,14 @@ interface ConsumerListener {
 
   /** Called when the consumer starts, delivers a message or receives an acknowledgement. */
   default void onProgress(AbstractConsumer consumer) {}
+
+  /** Called when the consumer has been unused for its inactivity threshold. */
+  default void onInactive(AbstractConsumer consumer) {
+    consumer.closeNow();
+  }
+
+  /** Replies to an acknowledgement once the position is as safe as the consumer promises. */
+  default void confirm(AbstractConsumer consumer, Reply reply) {
+    reply.send(Bytes.EMPTY);
+  }
 }

@@ -98,8 +98,7 @@ public record ConsumerRecovery(
     }
   }
 
-  private static ConsumerFeed feed(
-      AbstractConsumer consumer, BucketView bucket, ConsumerCheckpoint from) {
+  static ConsumerFeed feed(AbstractConsumer consumer, BucketView bucket, ConsumerCheckpoint from) {
     List<String> keys = consumer.config().keyFilters(consumer.stream());
     return keys.isEmpty()
         ? ConsumerFeed.empty(bucket.id().incarnation(), from.streamSequence())

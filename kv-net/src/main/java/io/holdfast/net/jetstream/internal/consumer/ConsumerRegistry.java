@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ public final class ConsumerRegistry implements InterestListener, ConsumerListene
   private final Map<String, Set<AbstractConsumer>> byDeliverSubject = new ConcurrentHashMap<>();
 
   private final @Nullable ConsumerCheckpointer checkpointer;
+  private volatile Consumer<AbstractConsumer> changed = consumer -> {};
 
   /**
    * Creates an empty registry.
@@ -61,8 +63,15 @@ public final class ConsumerRegistry implements InterestListener, ConsumerListene
     AbstractConsumer existing = byName.putIfAbsent(id(consumer), consumer);
     if (existing != null) {
       unindexBySubject(consumer);
+    } else {
+      changed.accept(consumer);
     }
     return existing;
+  }
+
+  /** Sets the listener for added and removed consumers. */
+  void onChange(Consumer<AbstractConsumer> listener) {
+    changed = listener;
   }
 
   private void indexBySubject(AbstractConsumer consumer) {
@@ -82,6 +91,7 @@ public final class ConsumerRegistry implements InterestListener, ConsumerListene
   void remove(AbstractConsumer consumer) {
     if (byName.remove(id(consumer), consumer)) {
       unindexBySubject(consumer);
+      changed.accept(consumer);
       if (checkpointer != null) {
         checkpointer.ended(consumer);
       }
@@ -127,12 +137,12 @@ public final class ConsumerRegistry implements InterestListener, ConsumerListene
     return List.copyOf(byName.values());
   }
 
-  public int count(StreamName stream) {
-    int count = 0;
+  void addNames(StreamName stream, Set<String> names) {
     for (Id id : byName.keySet()) {
-      count += id.stream().equals(stream) ? 1 : 0;
+      if (id.stream().equals(stream)) {
+        names.add(id.name());
+      }
     }
-    return count;
   }
 
   public int count() {
@@ -141,7 +151,7 @@ public final class ConsumerRegistry implements InterestListener, ConsumerListene
 
   /** Closes the consumers of a deleted stream. */
   public void closeAll(StreamName stream) {
-    of(stream).forEach(AbstractConsumer::close);
+    of(stream).stream().filter(each -> !each.config().durable()).forEach(AbstractConsumer::close);
   }
 
   public void closeAll() {

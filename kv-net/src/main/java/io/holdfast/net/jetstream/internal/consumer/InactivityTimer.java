@@ -24,7 +24,7 @@ final class InactivityTimer {
   InactivityTimer(
       ScheduledExecutorService executor, Duration endAfter, Runnable suspend, Runnable close) {
     this.executor = executor;
-    this.closeAfterNanos = endAfter.toNanos();
+    this.closeAfterNanos = endAfter.isZero() ? Long.MAX_VALUE : endAfter.toNanos();
     this.suspend = suspend;
     this.close = close;
   }
@@ -43,7 +43,9 @@ final class InactivityTimer {
       return;
     }
     suspend.run();
-    timer = executor.schedule(close, closeAfterNanos - SUSPEND_AFTER_NANOS, TimeUnit.NANOSECONDS);
+    if (closeAfterNanos != Long.MAX_VALUE) {
+      timer = executor.schedule(close, closeAfterNanos - SUSPEND_AFTER_NANOS, TimeUnit.NANOSECONDS);
+    }
   }
 
   /** Cancels the timer if it is running. */

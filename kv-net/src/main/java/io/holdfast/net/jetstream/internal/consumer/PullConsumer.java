@@ -49,7 +49,7 @@ final class PullConsumer extends AbstractConsumer {
                   enqueue(replyTo, acknowledgement.request());
                 }
               } else if (config().acks().policy() != AckPolicy.NONE) {
-                reply.send(Bytes.EMPTY);
+                confirm(acknowledgement, reply);
               }
               wake();
             });
@@ -62,7 +62,7 @@ final class PullConsumer extends AbstractConsumer {
 
   private void enqueue(String replyTo, Bytes body) {
     if (isClosed()) {
-      router.send(ControlMessages.status(replyTo, "409 Consumer Deleted"));
+      router.send(ControlMessages.status(replyTo, closedStatus()));
       return;
     }
     inactivity.cancel();
@@ -169,7 +169,7 @@ final class PullConsumer extends AbstractConsumer {
     if (timer != null) {
       timer.cancel(false);
     }
-    waiting.endAll("409 Consumer Deleted");
+    waiting.endAll(closedStatus());
     readAhead = null;
   }
 }

@@ -32,8 +32,7 @@ public final class PullService implements RequestService {
     if (replyTo == null) {
       return;
     }
-    var call =
-        new ApiRequest(request.subject().substring(PREFIX.length()), request.payload(), reply);
+    var call = new ApiRequest(request.subject().substring(PREFIX.length()), request, reply);
     StreamName stream = StreamName.ofStream(call.firstArgument());
     AbstractConsumer consumer =
         stream == null ? null : consumers.find(stream, call.furtherArguments());

@@ -1,6 +1,5 @@
 package io.holdfast.net.jetstream.internal.consumer;
 
-import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
 import io.holdfast.net.connection.Interest;
 import io.holdfast.net.connection.Reply;
@@ -48,7 +47,7 @@ final class PushConsumer extends AbstractConsumer {
             () -> {
               deliveries.acknowledge(acknowledgement, System.nanoTime());
               reportProgress();
-              reply.send(Bytes.EMPTY);
+              confirm(acknowledgement, reply);
               wake();
             });
   }

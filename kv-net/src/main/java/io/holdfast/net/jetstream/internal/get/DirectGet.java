@@ -38,7 +38,7 @@ public final class DirectGet implements RequestService {
   @Override
   public void handle(Request request, Reply reply) {
     String arguments = request.subject().substring(PREFIX.length());
-    var call = new ApiRequest(arguments, request.payload(), reply);
+    var call = new ApiRequest(arguments, request, reply);
     StreamName name = StreamName.ofStream(call.firstArgument());
     if (name == null) {
       reply.noResponders();

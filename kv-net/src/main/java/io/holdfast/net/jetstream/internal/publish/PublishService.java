@@ -16,6 +16,7 @@ import io.holdfast.net.connection.Reply;
 import io.holdfast.net.connection.Request;
 import io.holdfast.net.connection.RequestService;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
+import io.holdfast.net.jetstream.internal.wire.ClusterView;
 import io.holdfast.net.jetstream.internal.wire.EntryMessage;
 import io.holdfast.net.jetstream.internal.wire.PublishHeaders;
 import io.holdfast.net.jetstream.internal.wire.RefusalMapper;
@@ -32,11 +33,13 @@ import org.jspecify.annotations.Nullable;
 public final class PublishService implements RequestService {
   private final LocalStore store;
   private final AtomicBatches batches;
+  private final BulkWrites bulk;
 
   /** Caches the last bucket name to avoid validating it on every write. */
   private volatile @Nullable StreamName latest;
 
-  public PublishService(LocalStore store, AtomicBatches batches) {
+  public PublishService(LocalStore store, AtomicBatches batches, ClusterView cluster) {
+    this.bulk = new BulkWrites(store, cluster);
     this.store = store;
     this.batches = batches;
   }
@@ -68,7 +71,14 @@ public final class PublishService implements RequestService {
       if (AtomicBatches.isBatchMessage(headers)) {
         batches.handle(name, headers, staged(name, key, headers, request), reply);
       } else {
-        submit(name, write(name, key, headers, request), reply);
+        Command.Write write = write(name, key, headers, request);
+        if (headers.has(BulkWrites.IMPORT)) {
+          bulk.importEntry(name, write, headers, request, reply);
+        } else if (BulkWrites.isWildcardPurge(write)) {
+          bulk.purge(name, key, request, reply);
+        } else {
+          submit(name, write, reply);
+        }
       }
     } catch (ApiError e) {
       refuse(name, e, reply);

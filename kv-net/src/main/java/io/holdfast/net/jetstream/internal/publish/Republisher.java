@@ -10,24 +10,28 @@ import io.holdfast.kv.watch.Republication;
 import io.holdfast.kv.watch.RepublishListener;
 import io.holdfast.net.connection.Interest;
 import io.holdfast.net.connection.Router;
+import io.holdfast.net.jetstream.internal.wire.ClusterView;
 import io.holdfast.net.jetstream.internal.wire.EntryMessage;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
 import io.holdfast.net.protocol.Message;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers republished entries to this node's subscribers. Confined to the apply thread. Costs one
- * lookup per entry if there is no subscriber.
+ * Delivers republished entries to this node's subscribers and, on the leader, to queue groups.
+ * Confined to the apply thread. Costs one lookup per entry if there is no subscriber.
  */
 public final class Republisher implements RepublishListener {
   private final Router router;
+  private final BooleanSupplier servesQueues;
 
   /** The last rule seen, whose parsed form is cached in {@code transform}. */
   private @Nullable Republish rule;
 
   private @Nullable SubjectTransform transform;
 
-  public Republisher(Router router) {
+  public Republisher(Router router, ClusterView cluster) {
+    this.servesQueues = () -> cluster.isLeader() || !cluster.isUpgraded();
     this.router = router;
   }
 
@@ -40,7 +44,7 @@ public final class Republisher implements RepublishListener {
     if (subject == null) {
       return;
     }
-    Interest interest = router.interest(subject);
+    Interest interest = router.replicatedInterest(subject, servesQueues);
     if (interest.isEmpty()) {
       return;
     }

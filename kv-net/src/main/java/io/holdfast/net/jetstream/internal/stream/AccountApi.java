@@ -2,7 +2,7 @@ package io.holdfast.net.jetstream.internal.stream;
 
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.kv.watch.StateUsage;
-import io.holdfast.net.jetstream.internal.consumer.ConsumerRegistry;
+import io.holdfast.net.jetstream.internal.consumer.ClusterConsumers;
 import io.holdfast.net.jetstream.internal.wire.ApiCounts;
 import io.holdfast.net.jetstream.internal.wire.ApiRequest;
 import io.holdfast.net.jetstream.internal.wire.ApiService;
@@ -26,10 +26,10 @@ public final class AccountApi {
           "storage_max_stream_bytes");
 
   private final StoreReads reads;
-  private final ConsumerRegistry consumers;
+  private final ClusterConsumers consumers;
   private final ApiCounts counts;
 
-  public AccountApi(StoreReads reads, ConsumerRegistry consumers, ApiCounts counts) {
+  public AccountApi(StoreReads reads, ClusterConsumers consumers, ApiCounts counts) {
     this.reads = reads;
     this.consumers = consumers;
     this.counts = counts;

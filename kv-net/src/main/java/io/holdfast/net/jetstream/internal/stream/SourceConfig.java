@@ -49,23 +49,50 @@ final class SourceConfig {
       throw ApiError.invalidConfig("source '" + text + "' is external, which is not supported");
     }
     List<JsonFields> mappings = source.objects("subject_transforms");
-    if (!source.textOrEmpty("filter_subject").isEmpty()) {
-      throw mappings.isEmpty()
-          ? mappingMissing(stream, name)
-          : new ApiError(
-              400,
-              10144,
-              "source with multiple subject transforms cannot also have a single subject filter");
-    }
-    if (mappings.isEmpty()) {
-      throw mappingMissing(stream, name);
+    String filter = source.textOrEmpty("filter_subject");
+    if (!filter.isEmpty() && !mappings.isEmpty()) {
+      throw new ApiError(
+          400,
+          10144,
+          "source with multiple subject transforms cannot also have a single subject filter");
     }
     String time = source.textOrEmpty("opt_start_time");
     return new BucketSource(
         name.bucket(),
-        mappings.stream().map(mapping -> mapping(stream, name, mapping)).toList(),
+        mappings.isEmpty()
+            ? List.of(sameKeys(stream, name, filter))
+            : mappings.stream().map(mapping -> mapping(stream, name, mapping)).toList(),
         RequestBody.sequence(source, "opt_start_seq"),
         time.isEmpty() ? 0 : Math.max(0, Timestamps.parse(time)));
+  }
+
+  /** Parses the {@code mirror} field. */
+  static BucketSource mirror(StreamName stream, JsonFields mirror) {
+    if (!mirror.objects("subject_transforms").isEmpty()) {
+      throw ApiError.invalidConfig(
+          "a mirror keeps the keys of its origin: remove subject_transforms, or use a source");
+    }
+    return source(stream, mirror);
+  }
+
+  static Map<String, Object> mirrorJson(BucketSource origin) {
+    Map<String, Object> json = json(origin);
+    json.remove("subject_transforms");
+    String filter = origin.mappings().get(0).source();
+    if (!filter.equals(new StreamName(origin.bucket()).subjects())) {
+      json.put("filter_subject", filter);
+    }
+    return json;
+  }
+
+  /** Returns the mapping for a source that has none: each matching key keeps its name. */
+  private static Mapping sameKeys(StreamName stream, StreamName source, String filter) {
+    String keys = filter.isEmpty() ? ">" : source.keyFilter(filter);
+    if (keys == null) {
+      throw ApiError.invalidConfig(
+          "filter '" + filter + "' matches no subject of source '" + source + "'");
+    }
+    return new Mapping(source.prefix() + keys, stream.prefix() + keys);
   }
 
   private static Mapping mapping(StreamName stream, StreamName source, JsonFields mapping) {

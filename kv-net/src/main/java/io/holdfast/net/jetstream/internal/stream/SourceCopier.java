@@ -9,6 +9,7 @@ import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.internal.BucketMode;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
 import io.holdfast.kv.watch.SourcePosition;
@@ -46,6 +47,10 @@ final class SourceCopier {
   private final BucketView target;
   private final BucketSource source;
   private final SourceEntryMapper mapper;
+
+  /** A mirror keeps the source's revisions, so its last revision is its position. */
+  private final boolean mirror;
+
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
   private @Nullable BucketView origin;
@@ -67,6 +72,7 @@ final class SourceCopier {
     this.executor = executor;
     this.target = target;
     this.source = source;
+    this.mirror = BucketMode.of(target.config()) == BucketMode.MIRROR;
     this.mapper = new SourceEntryMapper(source, new StreamName(target.id().name()));
   }
 
@@ -102,7 +108,7 @@ final class SourceCopier {
       close();
       return;
     }
-    var operations = new ArrayList<Operation>();
+    var operations = new ArrayList<Command.Import.Item>();
     long upTo = position;
     for (Entry entry : slice.entries()) {
       Operation operation =
@@ -110,7 +116,8 @@ final class SourceCopier {
               ? null
               : mapper.of(entry, target.config().flags());
       if (operation != null) {
-        operations.add(operation);
+        operations.add(
+            new Command.Import.Item(entry.revision(), entry.createdEpochNanos(), operation));
         upTo = entry.revision();
       }
     }
@@ -130,10 +137,12 @@ final class SourceCopier {
       return false;
     }
     long reached =
-        target
-            .sourcePositions()
-            .getOrDefault(source.id(), SourcePosition.NONE)
-            .revisionIn(found.id().incarnation());
+        mirror
+            ? target.lastRevision()
+            : target
+                .sourcePositions()
+                .getOrDefault(source.id(), SourcePosition.NONE)
+                .revisionIn(found.id().incarnation());
     if (reached < 0) {
       return false; // The local view lags; its next update wakes this copier.
     }
@@ -151,15 +160,22 @@ final class SourceCopier {
     }
   }
 
-  private void copy(List<Operation> operations, long upTo, long scannedTo) {
+  private void copy(List<Command.Import.Item> items, long upTo, long scannedTo) {
     BucketView from = origin;
     if (from == null) {
       throw new IllegalStateException("cannot copy from a source that is not open: " + source);
     }
     waiting = true;
-    var command =
-        new Command.Copy(
-            target.id().name(), source.id(), from.id().incarnation(), position, upTo, operations);
+    Command command =
+        mirror
+            ? new Command.Import(target.id().name(), true, position, upTo, items)
+            : new Command.Copy(
+                target.id().name(),
+                source.id(),
+                from.id().incarnation(),
+                position,
+                upTo,
+                items.stream().map(Command.Import.Item::operation).toList());
     CompletionStage<Outcome> submitted = store.submit(command);
     submitted.whenComplete(
         (outcome, failure) ->

@@ -2,6 +2,7 @@ package io.holdfast.net.jetstream.internal.stream;
 
 import io.holdfast.kv.BucketId;
 import io.holdfast.kv.BucketSource;
+import io.holdfast.kv.internal.BucketMode;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>Thread-safe. Copiers are added and removed on one event loop.
  */
 public final class SourceManager implements AutoCloseable {
-  private record Id(BucketId bucket, BucketSource source) {}
+  private record Id(BucketId bucket, BucketSource source, BucketMode mode) {}
 
   private final LocalStore store;
   private final ScheduledExecutorService executor;
@@ -69,7 +70,10 @@ public final class SourceManager implements AutoCloseable {
         bucket
             .config()
             .sources()
-            .forEach(source -> wanted.put(new Id(bucket.id(), source), bucket));
+            .forEach(
+                source ->
+                    wanted.put(
+                        new Id(bucket.id(), source, BucketMode.of(bucket.config())), bucket));
       }
     }
     copiers
@@ -94,7 +98,8 @@ public final class SourceManager implements AutoCloseable {
   List<Map<String, Object>> info(BucketView bucket) {
     var infos = new ArrayList<Map<String, Object>>();
     for (BucketSource source : bucket.config().sources()) {
-      SourceCopier copier = copiers.get(new Id(bucket.id(), source));
+      SourceCopier copier =
+          copiers.get(new Id(bucket.id(), source, BucketMode.of(bucket.config())));
       if (copier != null) {
         infos.add(copier.info());
       }

@@ -3,22 +3,31 @@ package io.holdfast.net.jetstream.internal.stream;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.internal.BucketMode;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
+import io.holdfast.net.connection.Router;
+import io.holdfast.net.jetstream.internal.consumer.ClusterConsumers;
 import io.holdfast.net.jetstream.internal.consumer.ConsumerRegistry;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
 import io.holdfast.net.jetstream.internal.wire.ApiRequest;
+import io.holdfast.net.jetstream.internal.wire.ClusterView;
 import io.holdfast.net.jetstream.internal.wire.Pagination;
 import io.holdfast.net.jetstream.internal.wire.RefusalMapper;
 import io.holdfast.net.jetstream.internal.wire.RequestBody;
 import io.holdfast.net.jetstream.internal.wire.StoreReads;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
+import io.holdfast.net.jetstream.internal.wire.Timestamps;
+import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
+import io.holdfast.net.protocol.Message;
 import io.holdfast.net.protocol.Subjects;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
@@ -35,6 +44,9 @@ public final class StreamApi {
   private final LocalStore store;
   private final StoreReads reads;
   private final ConsumerRegistry consumers;
+  private final ClusterConsumers allConsumers;
+  private final ClusterView cluster;
+  private final Router router;
   private final SourceManager sourcing;
   private final Executor scans;
   private final IntSupplier maxReplicas;
@@ -43,12 +55,18 @@ public final class StreamApi {
       LocalStore store,
       StoreReads reads,
       ConsumerRegistry consumers,
+      ClusterConsumers allConsumers,
+      ClusterView cluster,
+      Router router,
       SourceManager sourcing,
       Executor scans,
       IntSupplier maxReplicas) {
     this.store = store;
     this.reads = reads;
     this.consumers = consumers;
+    this.allConsumers = allConsumers;
+    this.cluster = cluster;
+    this.router = router;
     this.sourcing = sourcing;
     this.scans = scans;
     this.maxReplicas = maxReplicas;
@@ -56,6 +74,9 @@ public final class StreamApi {
 
   public CompletionStage<Map<String, Object>> create(ApiRequest request) {
     BucketConfig config = config(request);
+    if (BucketMode.of(config) == BucketMode.SEALED) {
+      throw ApiError.invalidConfig("stream configuration for create can not be sealed");
+    }
     return store
         .submit(new Command.CreateBucket(config))
         .thenApply(outcome -> created(new StreamName(config.name()), outcome));
@@ -67,7 +88,23 @@ public final class StreamApi {
     }
     Map<String, Object> json = info(reads.existing(name));
     json.put("did_create", true);
+    if (outcome instanceof Outcome.BucketReady ready && ready.created()) {
+      advise(name, "CREATED", "create");
+    }
     return json;
+  }
+
+  private void advise(StreamName name, String event, String action) {
+    router.send(
+        Message.of(
+            "$JS.EVENT.ADVISORY.STREAM." + event + "." + name.stream(),
+            JsonBody.of(
+                body ->
+                    body.text("type", "io.nats.jetstream.advisory.v1.stream_action")
+                        .text("id", UUID.randomUUID().toString())
+                        .text("timestamp", Timestamps.format(Instant.now()))
+                        .text("stream", name.stream())
+                        .text("action", action))));
   }
 
   public CompletionStage<Map<String, Object>> update(ApiRequest request) {
@@ -83,6 +120,7 @@ public final class StreamApi {
               if (outcome instanceof Outcome.Refused refused) {
                 throw RefusalMapper.ofBucket(refused.refusal());
               }
+              advise(name, "UPDATED", "modify");
               return info(reads.existing(name));
             });
   }
@@ -105,7 +143,11 @@ public final class StreamApi {
     // A bucket stays editable after the cluster has shrunk below its replica count.
     BucketView existing = store.view().bucket(name.bucket());
     int granted = existing == null ? 1 : existing.config().replicas();
-    BucketConfig config = StreamConfig.read(name, body, Math.max(granted, maxReplicas.getAsInt()));
+    BucketConfig config =
+        StreamConfig.read(name, body, Math.max(granted, maxReplicas.getAsInt()), cluster);
+    if (BucketMode.of(config) != BucketMode.NORMAL) {
+      cluster.requireUpgraded("a mirror or sealed bucket");
+    }
     SourceConfig.refuseCycle(store.view(), config);
     return config;
   }
@@ -184,6 +226,7 @@ public final class StreamApi {
             outcome -> {
               refuseMissing(outcome);
               consumers.closeAll(name);
+              advise(name, "DELETED", "delete");
               return Map.of("success", true);
             });
   }
@@ -268,10 +311,18 @@ public final class StreamApi {
 
   private Map<String, Object> info(BucketView bucket) {
     var name = new StreamName(bucket.id().name());
-    Map<String, Object> json = StreamInfo.json(bucket, consumers.count(name));
-    if (!bucket.config().sources().isEmpty()) {
+    Map<String, Object> json = StreamInfo.json(bucket, allConsumers.names(name).size());
+    if (BucketMode.of(bucket.config()) == BucketMode.MIRROR) {
+      sourcing
+          .info(bucket)
+          .forEach(
+              source -> {
+                source.remove("subject_transforms");
+                json.put("mirror", source);
+              });
+    } else if (!bucket.config().sources().isEmpty()) {
       json.put("sources", sourcing.info(bucket));
     }
-    return json;
+    return cluster.describe(json, true);
   }
 }

@@ -3,7 +3,9 @@ package io.holdfast.net.jetstream.internal.stream;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketConfig.StreamFlags;
 import io.holdfast.kv.StorageKind;
+import io.holdfast.kv.internal.BucketMode;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
+import io.holdfast.net.jetstream.internal.wire.ClusterView;
 import io.holdfast.net.jetstream.internal.wire.RequestBody;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
 import io.holdfast.net.json.JsonFields;
@@ -36,15 +38,65 @@ final class StreamConfig {
    * @throws ApiError 10052, 10005, 10074 or 10157 if it is invalid for a bucket, or 10025 if a
    *     field has the wrong type or an unknown value
    */
-  static BucketConfig read(StreamName name, JsonFields body, int maxReplicas) {
+  static BucketConfig read(StreamName name, JsonFields body, int maxReplicas, ClusterView cluster) {
     UnsupportedField.rejectIfPresent(body);
-    return new StreamConfig(name, body).read(maxReplicas);
+    var reader = new StreamConfig(name, body);
+    BucketConfig config = reader.read(maxReplicas, cluster);
+    if (reader.isMirror()) {
+      return reader.mirror(config);
+    }
+    if (body.flag("mirror_direct")) {
+      throw ApiError.invalidConfig("stream has no mirror but does have mirror direct");
+    }
+    return body.flag("sealed") ? sealed(config) : config;
   }
 
-  private BucketConfig read(int maxReplicas) {
+  private boolean isMirror() {
+    return !List.of().equals(body.raw("mirror")) && !body.objectOrEmpty("mirror").isEmpty();
+  }
+
+  private BucketConfig mirror(BucketConfig config) {
+    if (!config.sources().isEmpty()) {
+      throw new ApiError(400, 10031, "stream mirrors can not also contain other sources");
+    }
+    // A marker would take a revision that belongs to the origin.
+    if (body.flag("sealed") || !config.limitMarkerTtl().isZero()) {
+      throw ApiError.invalidConfig("a mirror can not be sealed or have subject delete markers");
+    }
+    return inMode(config, BucketMode.MIRROR)
+        .sources(List.of(SourceConfig.mirror(name, body.object("mirror"))))
+        .build();
+  }
+
+  /** As on nats-server, sealing also turns off the settings that remove entries. */
+  private static BucketConfig sealed(BucketConfig config) {
+    StreamFlags flags = config.flags();
+    return inMode(config, BucketMode.SEALED)
+        .ttl(Duration.ZERO)
+        .limitMarkerTtl(Duration.ZERO)
+        .sources(List.of())
+        .flags(
+            new StreamFlags(
+                flags.allowDirect(),
+                true,
+                true,
+                false,
+                flags.perKeyTtl(),
+                true,
+                flags.atomicBatches()))
+        .build();
+  }
+
+  private static BucketConfig.Builder inMode(BucketConfig config, BucketMode mode) {
+    var metadata = new TreeMap<>(config.metadata());
+    metadata.put(BucketMode.KEY, mode.name());
+    return config.toBuilder().metadata(metadata);
+  }
+
+  private BucketConfig read(int maxReplicas, ClusterView cluster) {
     checkSubjects();
     checkRetention();
-    checkPlacement();
+    checkPlacement(cluster);
     Duration ttl = ttl();
     Duration markerTtl = markerTtl();
     return BucketConfig.builder(name.bucket())
@@ -70,7 +122,12 @@ final class StreamConfig {
 
   private void checkSubjects() {
     List<String> subjects = body.texts("subjects");
-    if (!subjects.equals(List.of(name.subjects()))) {
+    if (isMirror()) {
+      if (!subjects.isEmpty()) {
+        throw new ApiError(400, 10034, "stream mirrors can not contain subjects");
+      }
+    } else if (!(subjects.isEmpty() && !body.objects("sources").isEmpty())
+        && !subjects.equals(List.of(name.subjects()))) {
       throw ApiError.invalidConfig(
           "stream '"
               + name.stream()
@@ -88,14 +145,14 @@ final class StreamConfig {
     }
   }
 
-  /** Rejects any placement, because nodes have no tags or NATS cluster name to match. */
-  private void checkPlacement() {
+  /** Rejects a placement in another cluster or by tags, which nodes do not have. */
+  private void checkPlacement(ClusterView own) {
     JsonFields placement = body.objectOrEmpty("placement");
     String cluster = placement.textOrEmpty("cluster");
     List<String> tags = placement.texts("tags");
-    if (!cluster.isEmpty() || !tags.isEmpty()) {
-      throw noPeers(
-          cluster.isEmpty() ? "tags not matched " + tags : "no cluster named '" + cluster + "'");
+    boolean here = cluster.isEmpty() || own.isNamed(cluster);
+    if (!here || !tags.isEmpty()) {
+      throw noPeers(here ? "tags not matched " + tags : "no cluster named '" + cluster + "'");
     }
   }
 

@@ -4,10 +4,12 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketConfig.StreamFlags;
 import io.holdfast.kv.Republish;
 import io.holdfast.kv.StorageKind;
+import io.holdfast.kv.internal.BucketMode;
 import io.holdfast.net.jetstream.internal.wire.StreamName;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Encodes a bucket configuration as a JetStream stream configuration, including defaults. */
 final class StreamConfigJson {
@@ -21,7 +23,10 @@ final class StreamConfigJson {
     if (!config.description().isEmpty()) {
       json.put("description", config.description());
     }
-    json.put("subjects", List.of(name.subjects()));
+    BucketMode mode = BucketMode.of(config);
+    if (mode != BucketMode.MIRROR) {
+      json.put("subjects", List.of(name.subjects()));
+    }
     json.put("retention", "limits");
     json.put("max_consumers", -1);
     json.put("max_msgs", -1);
@@ -38,12 +43,14 @@ final class StreamConfigJson {
     if (republish != null) {
       json.put("republish", RepublishConfig.json(republish));
     }
-    if (!config.sources().isEmpty()) {
+    if (mode == BucketMode.MIRROR) {
+      json.put("mirror", SourceConfig.mirrorJson(config.sources().get(0)));
+    } else if (!config.sources().isEmpty()) {
       json.put("sources", SourceConfig.json(config.sources()));
     }
     json.put("allow_direct", flags.allowDirect());
     json.put("mirror_direct", false);
-    json.put("sealed", false);
+    json.put("sealed", mode == BucketMode.SEALED);
     json.put("deny_delete", flags.denyDelete());
     json.put("deny_purge", flags.denyPurge());
     json.put("allow_rollup_hdrs", flags.allowRollup());
@@ -55,8 +62,10 @@ final class StreamConfigJson {
     if (!config.limitMarkerTtl().isZero()) {
       json.put("subject_delete_marker_ttl", config.limitMarkerTtl().toNanos());
     }
-    if (!config.metadata().isEmpty()) {
-      json.put("metadata", config.metadata());
+    var metadata = new TreeMap<>(config.metadata());
+    metadata.remove(BucketMode.KEY);
+    if (!metadata.isEmpty()) {
+      json.put("metadata", metadata);
     }
     return json;
   }

@@ -15,11 +15,8 @@ import java.util.function.Predicate;
 record UnsupportedField(String name, Predicate<Object> isSet) {
   private static final List<UnsupportedField> ALL =
       List.of(
-          object("mirror"),
           object("subject_transform"),
           object("consumer_limits"),
-          flag("mirror_direct"),
-          flag("sealed"),
           flag("no_ack"),
           flag("discard_new_per_subject"),
           flag("allow_msg_counter"),
@@ -40,15 +37,10 @@ record UnsupportedField(String name, Predicate<Object> isSet) {
     for (UnsupportedField field : ALL) {
       Object value = config.raw(field.name());
       if (value != null && field.isSet().test(value)) {
-        throw ApiError.invalidConfig(reason(field.name()));
+        throw ApiError.invalidConfig(
+            "'" + field.name() + "' is not supported: remove it from the configuration");
       }
     }
-  }
-
-  private static String reason(String field) {
-    return field.equals("mirror_direct")
-        ? "stream has no mirror but does have mirror direct"
-        : "'" + field + "' is not supported: remove it from the configuration";
   }
 
   private static UnsupportedField object(String name) {

@@ -124,6 +124,10 @@ public final class ApiError extends RuntimeException {
     return new ApiError(412, 10185, "JetStream minimum api level required");
   }
 
+  public static ApiError consumerExists() {
+    return new ApiError(400, 10148, "consumer already exists");
+  }
+
   public static ApiError consumerNotFound() {
     return new ApiError(404, 10014, "consumer not found");
   }

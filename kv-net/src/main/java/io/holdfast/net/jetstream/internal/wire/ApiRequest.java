@@ -2,6 +2,7 @@ package io.holdfast.net.jetstream.internal.wire;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.net.connection.Reply;
+import io.holdfast.net.connection.Request;
 import io.holdfast.net.json.JsonFields;
 
 /**
@@ -10,10 +11,13 @@ import io.holdfast.net.json.JsonFields;
  * @param arguments the subject tokens after the verb, possibly empty
  * @param reply sends the response and limits the connection's bulk reads
  */
-public record ApiRequest(String arguments, Bytes payload, Reply reply) {
+public record ApiRequest(String arguments, Request origin, Reply reply) {
+  public Bytes payload() {
+    return origin.payload();
+  }
 
   public JsonFields body() {
-    return RequestBody.parse(payload);
+    return RequestBody.parse(payload());
   }
 
   /**

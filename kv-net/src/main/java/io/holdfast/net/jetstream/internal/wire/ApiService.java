@@ -78,8 +78,7 @@ public final class ApiService implements RequestService {
       if (wantsHigherLevel(request.headers())) {
         throw ApiError.apiLevel();
       }
-      answer =
-          route.action().handle(new ApiRequest(route.arguments(rest), request.payload(), reply));
+      answer = route.action().handle(new ApiRequest(route.arguments(rest), request, reply));
     } catch (RuntimeException e) {
       fail(route, reply, e);
       return;

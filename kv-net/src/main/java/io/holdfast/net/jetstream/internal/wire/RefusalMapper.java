@@ -2,6 +2,7 @@ package io.holdfast.net.jetstream.internal.wire;
 
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.internal.BucketMode;
 import java.util.List;
 
 /** Translates commands rejected by the state machine into JetStream errors. */
@@ -34,6 +35,8 @@ public final class RefusalMapper {
 
   private static String updateForbidden(String field) {
     return switch (field) {
+      case "seal" ->
+          "stream configuration update can not unseal a sealed stream or remove its messages";
       case "denyDelete" -> "stream configuration update can not cancel deny message deletes";
       case "denyPurge" -> "stream configuration update can not cancel deny purge";
       case "perKeyTtl" -> "message TTL status can not be disabled";
@@ -51,6 +54,13 @@ public final class RefusalMapper {
       case BUCKET_FULL -> new ApiError(503, 10077, "maximum bytes exceeded");
       case TTL_DISABLED -> new ApiError(400, 10166, "per-message TTL is disabled");
       case ROLLUP_DISABLED -> new ApiError(500, 10111, "rollup not permitted");
+      case READ_ONLY ->
+          new ApiError(
+              400,
+              10109,
+              refusal.subject().equals(BucketMode.MIRROR.name())
+                  ? "invalid operation on a mirror: write to its origin"
+                  : "invalid operation on sealed stream");
       case RESTORING -> new ApiError(408, 20005, refusal.restoringMessage());
       case TOO_LATE ->
           new ApiError(

@@ -15,7 +15,6 @@ record UnsupportedVerb(String verb, String type, boolean clusterOnly) {
       List.of(
           new UnsupportedVerb("STREAM.SNAPSHOT", "stream_snapshot_response", false),
           new UnsupportedVerb("STREAM.RESTORE", "stream_restore_response", false),
-          new UnsupportedVerb("STREAM.LEADER.STEPDOWN", "stream_leader_stepdown_response", true),
           new UnsupportedVerb("STREAM.PEER.REMOVE", "stream_remove_peer_response", true),
           new UnsupportedVerb(
               "CONSUMER.LEADER.STEPDOWN", "consumer_leader_stepdown_response", true),
@@ -39,7 +38,12 @@ record UnsupportedVerb(String verb, String type, boolean clusterOnly) {
     }
     return verb.clusterOnly()
         ? new ApiError(503, 10010, "JetStream clustering support required")
-        : ApiError.badRequest(verb.verb() + " is not supported");
+        : ApiError.badRequest(
+            verb.verb()
+                + " is not supported"
+                + (verb.verb().startsWith("STREAM.")
+                    ? ": use 'holdfast backup' and 'holdfast restore', or 'holdfast kv copy' to move a bucket between NATS and Holdfast"
+                    : ""));
   }
 
   private static @Nullable UnsupportedVerb of(String rest) {

@@ -1,0 +1,115 @@
+package io.holdfast.cli.kv;
+
+import io.holdfast.cli.ClientOptions;
+import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.Json;
+import io.holdfast.cli.TerminalText;
+import io.holdfast.cli.admin.ProgressBar;
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.Names;
+import io.holdfast.net.remote.BucketCopy;
+import java.util.LinkedHashMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Copies a bucket to another server. */
+@Command(
+    name = "copy",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Copy a bucket with its history and settings between NATS and Holdfast servers.",
+      "A Holdfast target keeps the revisions. Stop the source's writers first."
+    },
+    footer = {
+      "%n--url and the login options apply to the source. For the target, set the same",
+      "variables with the prefix HOLDFAST_TO_, such as HOLDFAST_TO_USER."
+    })
+final class CopyCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private ClientOptions client;
+
+  @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket to copy.")
+  private String name;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "NEW_NAME",
+      description = "Name of the copy (default: the same).")
+  private @Nullable String newName;
+
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "URL",
+      description = "URL of the target server.")
+  private String url = "";
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws Exception {
+    String target = Names.checkBucket(newName == null ? name : newName);
+    return client.call(
+        from ->
+            client
+                .forOtherServer(url, "HOLDFAST_TO_")
+                .call(to -> report(target, copy(from, to, target))));
+  }
+
+  private BucketCopy.Result copy(KeyValueStore from, KeyValueStore to, String target)
+      throws InterruptedException {
+    Bucket source = from.bucket(name);
+    long total = source.status().entries();
+    var started = new AtomicBoolean();
+    try (var bar = new ProgressBar("Copying " + name, spec.commandLine().getErr())) {
+      return new BucketCopy(from, to)
+          .run(
+              source,
+              target,
+              done -> {
+                started.set(true);
+                bar.update(done, total);
+              });
+    } catch (HoldfastException e) {
+      if (started.get()) {
+        warn("bucket " + target + " on the target is incomplete: remove it before copying again");
+      }
+      throw e;
+    }
+  }
+
+  private int report(String target, BucketCopy.Result result) {
+    result.warnings().forEach(this::warn);
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("bucket", target);
+    fields.put("entries", result.entries());
+    fields.put("last_revision", result.lastRevision());
+    fields.put("revisions_kept", result.revisionsKept());
+    spec.commandLine()
+        .getOut()
+        .println(
+            json
+                ? Json.line(fields)
+                : "copied "
+                    + result.entries()
+                    + " entries to bucket "
+                    + target
+                    + (result.revisionsKept() ? ", with their revisions" : ", with new revisions"));
+    return ExitCode.DONE;
+  }
+
+  private void warn(String text) {
+    spec.commandLine().getErr().println("holdfast: " + TerminalText.line(text));
+  }
+}

@@ -1,0 +1,118 @@
+package io.holdfast.net.remote;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.holdfast.kv.AlreadyExistsException;
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.command.Command;
+import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
+import io.holdfast.net.remote.internal.connection.Transport.Incoming;
+import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
+import io.holdfast.testkit.NatsServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class BucketCopyTest {
+  private static Bucket filled(KeyValueStore store) throws InterruptedException {
+    Bucket bucket =
+        store.createBucket(
+            BucketConfig.builder("B").history(2).description("d").maxValueBytes(500).build());
+    for (int i = 0; i < 4; i++) {
+      bucket.put("a", "v" + i);
+    }
+    bucket.create("b", Bytes.utf8("v"));
+    bucket.delete("b");
+    bucket.purge("c");
+    return bucket;
+  }
+
+  private static List<Object> history(Bucket bucket, boolean exact) throws InterruptedException {
+    var all = new ArrayList<Object>();
+    for (String key : List.of("a", "b", "c")) {
+      for (Entry entry : bucket.history(key).items()) {
+        all.add(
+            List.of(
+                key,
+                entry.kind(),
+                entry.value(),
+                exact ? entry.revision() + "@" + entry.created() : ""));
+      }
+    }
+    return all;
+  }
+
+  @Test
+  void shouldKeepRevisionsAndTimesAlthoughARequestAndAReplyAreLost() throws Exception {
+    try (var first = new RemoteFixture();
+        var second = new RemoteFixture();
+        var from = first.connect();
+        var to = lossy(second)) {
+      Bucket source = filled(from);
+      source.put("removed", "v");
+      first.local().submit(new Command.PurgeEntries("B", "removed", Long.MAX_VALUE, 0)).get();
+
+      assertEquals(
+          new BucketCopy.Result(5, 8, true, List.of()),
+          new BucketCopy(from, to).run(source, "B", done -> {}));
+
+      assertEquals(history(source, true), history(to.bucket("B"), true));
+      assertEquals(source.status().config(), to.bucket("B").status().config());
+      assertEquals(9, to.bucket("B").put("next", "v"));
+      assertThrows(
+          AlreadyExistsException.class,
+          () -> new BucketCopy(from, to).run(source, "B", done -> {}));
+    }
+  }
+
+  private static KeyValueStore lossy(RemoteFixture server) throws InterruptedException {
+    var options = RemoteFixture.optionsFor(server.url()).build();
+    var writes = new AtomicInteger();
+    return RemoteStore.over(
+        new ForwardingTransport(ReconnectingTransport.connect(options.connectionSettings())) {
+          @Override
+          public CompletionStage<Incoming> request(Outgoing message) {
+            CompletionStage<Incoming> lost =
+                CompletableFuture.failedFuture(new IOException("lost"));
+            return switch (message.subject().startsWith("$KV.") ? writes.incrementAndGet() : 0) {
+              case 2 -> super.request(message).thenCompose(reply -> lost);
+              case 3 -> lost;
+              default -> super.request(message);
+            };
+          }
+        },
+        options);
+  }
+
+  @Test
+  @Tag("extended")
+  void shouldCopyFromNatsAndBack(@TempDir Path folder) throws Exception {
+    try (var server = NatsServerProcess.startOrSkip(folder);
+        var nats = RemoteStore.connect(RemoteOptions.to(server.url()).build());
+        var fixture = new RemoteFixture();
+        var holdfast = fixture.connect()) {
+      Bucket source = filled(nats);
+
+      new BucketCopy(nats, holdfast).run(source, "B", done -> {});
+      var back = new BucketCopy(holdfast, nats).run(holdfast.bucket("B"), "C", done -> {});
+
+      assertEquals(history(source, true), history(holdfast.bucket("B"), true));
+      assertEquals(history(source, false), history(nats.bucket("C"), false));
+      assertEquals(new BucketCopy.Result(5, 5, false, List.of()), back);
+    }
+  }
+}

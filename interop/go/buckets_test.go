@@ -204,11 +204,15 @@ func TestOpeningWhatIsNoBucket(t *testing.T) {
 	})
 }
 
-func TestReplicasOfASingleServer(t *testing.T) {
+func TestMoreReplicasThanServers(t *testing.T) {
 	f := connected(t, newModern)
-	_, err := f.api.create(name(), settings{replicas: 3})
+	expected := jetstream.ErrorCode(10074)
+	if f.api.(modern).js.Conn().ConnectedClusterName() != "" {
+		expected = 10005
+	}
+	_, err := f.api.create(name(), settings{replicas: 5})
 	var refused *jetstream.APIError
-	if !errors.As(err, &refused) || refused.ErrorCode != 10074 {
+	if !errors.As(err, &refused) || refused.ErrorCode != expected {
 		f.Fatal(err)
 	}
 }

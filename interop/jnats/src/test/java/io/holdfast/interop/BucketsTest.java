@@ -164,7 +164,8 @@ class BucketsTest extends JnatsTest {
 
   @Test
   void shouldReserveNothingForWhatCannotBe() {
-    assertRefused(10074, () -> buckets.create(configuration().replicas(3).build()));
+    int expected = "3".equals(System.getenv("INTEROP_NODES")) ? 10005 : 10074;
+    assertRefused(expected, () -> buckets.create(configuration().replicas(5).build()));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.holdfast.raft.engine;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
@@ -12,6 +11,7 @@ import io.holdfast.raft.storage.SnapshotFolder.Snapshot;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**

@@ -46,6 +46,9 @@ final class CronDays {
   }
 
   private static Predicate<LocalDate> dayOfWeek(String term, boolean unix) {
+    if (term.equals("L") && !unix) {
+      return date -> weekday(date) == 0; // The last day of Spring's week.
+    }
     if (term.endsWith("L")) {
       int day = CronField.DAY_OF_WEEK.value(term.substring(0, term.length() - 1)) % 7;
       return date -> weekday(date) == day && daysLeft(date) < 7;

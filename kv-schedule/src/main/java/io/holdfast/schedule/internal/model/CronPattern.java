@@ -44,6 +44,8 @@ final class CronPattern {
   /** Parses an expression, or throws {@link IllegalArgumentException} with the reason. */
   CronPattern(String expression) {
     String written = expression.strip().toUpperCase(Locale.ROOT).replaceAll("\\s+", " ");
+    // A step needs no star, and a number may have a plus sign.
+    written = written.replaceAll("(^|[ ,])/", "$1*/").replaceAll("(?<!\\w)\\+(?=\\d)", "");
     text = MACROS.getOrDefault(written, written);
     var fields = new ArrayList<>(List.of(text.split(" ", -1)));
     if (fields.size() < 5 || fields.size() > 7) {

@@ -38,6 +38,10 @@ class CronPatternTest {
           0 */60 5 * * *    | 01-01 01-02
           0 0 12 ? * ?      | 01-01 01-02
           0 0 0 ? * FRI#5   | 01-29 04-30
+          0 9 /10 * *       | 01-01 01-11 01-21
+          /60 0 9 +5 * ?    | 01-05 02-05
+          0 0 9 ? * L       | 01-03 01-10
+          0 9 * * SUN/2     | 01-02 01-03 01-05 01-07
           @DAILY            | 01-02 01-03
           """)
   void firesOnTheRightDays(String expression, String days) {

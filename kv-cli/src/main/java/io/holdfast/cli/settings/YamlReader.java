@@ -1,6 +1,7 @@
 package io.holdfast.cli.settings;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ final class YamlReader {
   private static final Set<String> NULLS = Set.of("~", "null", "Null", "NULL");
 
   private final SettingsCollector settings;
+  private final Set<String> lists = new HashSet<>();
 
   YamlReader(SettingsCollector settings) {
     this.settings = settings;
@@ -77,10 +79,16 @@ final class YamlReader {
     if (node instanceof MappingNode mapping) {
       entries(key, mapping, depth)
           .forEach(
-              (name, entry) ->
+              (name, occurrences) -> {
+                for (NodeTuple entry : occurrences) {
                   flatten(
-                      child(key, name), entry.getValueNode(), line(entry.getKeyNode()), depth + 1));
+                      child(key, name), entry.getValueNode(), line(entry.getKeyNode()), depth + 1);
+                }
+              });
     } else if (node instanceof SequenceNode sequence) {
+      if (!lists.add(key)) {
+        throw settings.duplicate(key, line);
+      }
       List<Node> elements = sequence.getValue();
       if (elements.isEmpty()) {
         settings.add(key, "", line);
@@ -97,9 +105,9 @@ final class YamlReader {
   }
 
   /** Resolves merge keys. A mapping's own entries win, then those of the first merged mapping. */
-  private Map<String, NodeTuple> entries(String key, MappingNode mapping, int depth) {
+  private Map<String, List<NodeTuple>> entries(String key, MappingNode mapping, int depth) {
     settings.visit(depth, line(mapping));
-    var entries = new LinkedHashMap<String, NodeTuple>();
+    var entries = new LinkedHashMap<String, List<NodeTuple>>();
     var merged = new ArrayList<Node>();
     for (NodeTuple entry : mapping.getValue()) {
       if (!(entry.getKeyNode() instanceof ScalarNode name)) {
@@ -109,8 +117,9 @@ final class YamlReader {
       if (name.isPlain() && name.getValue().equals("<<")) {
         Node value = entry.getValueNode();
         merged.addAll(value instanceof SequenceNode list ? list.getValue() : List.of(value));
-      } else if (entries.put(name.getValue(), entry) != null) {
-        throw settings.duplicate(child(key, name.getValue()), line(name));
+      } else {
+        // A section may be repeated; the collector refuses conflicting values.
+        entries.computeIfAbsent(name.getValue(), unused -> new ArrayList<>()).add(entry);
       }
     }
     for (Node node : merged) {

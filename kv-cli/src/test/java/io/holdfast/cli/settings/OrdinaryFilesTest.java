@@ -50,6 +50,13 @@ class OrdinaryFilesTest {
   }
 
   @Test
+  void repeatedSections() {
+    reads("a.yml", "db:\n  size: 1\nx: 2\ndb:\n  idle: 3\n", "{db.idle=3, db.size=1, x=2}");
+    refuses("a.yml", "db:\n  size: 1\ndb:\n  size: 3\n", 4, "remove one");
+    refuses("a.yml", "pools:\n- size: 1\npools:\n- idle: 3\n", 3, "remove one");
+  }
+
+  @Test
   void nulls() {
     for (String none : List.of("~", "null", "Null", "NULL")) {
       refuses("a.yml", "db:\n  user: " + none, 2, "use \"\"");

@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -168,6 +170,16 @@ class DistributedLockTest {
     assertTrue(orders.with("#{1+1}${x}", () -> held("#{1+1}${x}")));
     assertThrows(InvalidArgumentException.class, () -> orders.with(null, () -> 1));
     assertThrows(InvalidArgumentException.class, () -> orders.with(new Object(), () -> 1));
+  }
+
+  @Test
+  void aValueWhoseTextVariesBetweenProcessesIsRefused() throws Exception {
+    record Key(Object part) {}
+    for (Object id : List.of(Optional.of(orders), new Key(orders), Set.of("a", "b"))) {
+      assertThrows(InvalidArgumentException.class, () -> orders.with(id, () -> 1));
+    }
+    var address = new Key("first.Last@facade.example");
+    assertTrue(orders.with(address, () -> held(address)));
   }
 
   @Test

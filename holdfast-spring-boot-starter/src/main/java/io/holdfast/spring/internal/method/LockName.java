@@ -3,6 +3,8 @@ package io.holdfast.spring.internal.method;
 import io.holdfast.kv.InvalidArgumentException;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.beans.factory.BeanFactory;
@@ -22,6 +24,10 @@ public final class LockName {
   private static final DefaultParameterNameDiscoverer PARAMETERS =
       new DefaultParameterNameDiscoverer();
   private static final Pattern BARE_VARIABLE = Pattern.compile("#\\p{Alpha}");
+
+  /** The default text of an object or array within another value, such as a record or a proxy. */
+  private static final Pattern IDENTITY =
+      Pattern.compile("(\\.[A-Z][\\w$]*;?|\\[[ZBCSIJFD])@[0-9a-f]{5,8}(?![\\w.-])");
 
   private final Method method;
   private final List<Expression> parts;
@@ -62,12 +68,15 @@ public final class LockName {
     return name.toString();
   }
 
-  /** Returns the text of a value, unless it is that of {@link Object#toString}. */
+  /** Returns the text of a value, unless it depends on object identity or iteration order. */
   public static String textOf(Object value, String what) {
     String text = value.toString();
-    if (text.startsWith(value.getClass().getName() + "@")) {
+    if (value instanceof Set
+        || value instanceof Map
+        || text.startsWith(value.getClass().getName() + "@")
+        || (!(value instanceof CharSequence) && IDENTITY.matcher(text).find())) {
       throw new InvalidArgumentException(
-          "%s is a %s, whose text differs between processes: use its ID"
+          "%s is a %s, whose text can differ between processes: use its ID"
               .formatted(what, value.getClass().getSimpleName()));
     }
     return text;

@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
  */
 final class SettingsCollector {
   private static final Pattern ELEMENT = Pattern.compile("(.*[^.])\\[(\\d{1,9})]");
-  private static final Pattern BRACKETS = Pattern.compile("(^|\\.?)\\[([^\\[\\]]+)]");
+
+  /** The brackets that can be dropped without changing the map key that Spring binds. */
+  private static final Pattern BRACKETS = Pattern.compile("(^|\\.?)\\[([\\w-]+|[\\w.-]+(?=]$))]");
+
   private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cf}\\p{Z}&&[^ ]]");
 
   /** Bounds the expansion of YAML aliases. */

@@ -87,6 +87,8 @@ class OrdinaryFilesTest {
         "pools:\n- name: x\n  zones: [a, b]\n- name: y\n",
         "{pools.0.name=x, pools.0.zones=a, b, pools.1.name=y}");
     reads("a.yml", "rate:\n  '[us.east]': 7\n  '[404]': 1\n", "{rate.404=1, rate.us.east=7}");
+    reads("a.yml", "rate:\n  '[/api]': 7\n", "{rate.[/api]=7}");
+    reads("a.properties", "pools[us.east].size=3\n", "{pools[us.east].size=3}");
     refuses("a.properties", "zones[0]=a\nzones[2]=c\n", 2, "from 0");
     refuses("a.yml", "pools:\n- x\n- name: y\n", 2, "only sections");
   }

@@ -32,6 +32,9 @@ public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
 
   private @Nullable ByteBuf batch;
 
+  /** Creates an encoder. */
+  public FrameEncoder() {}
+
   @Override
   public void write(ChannelHandlerContext ctx, Object msg, ChannelPromise promise) {
     if (!(msg instanceof ServerFrame frame)) {

@@ -174,7 +174,10 @@ final class RemoteCalls {
         fail(
             effect == Effect.WRITE
                 ? new IndeterminateException(
-                    what.get() + " may have happened, " + why + ": read back before deciding")
+                    what.get()
+                        + " may have been applied, "
+                        + why
+                        + ": read the key before retrying")
                 : new UnavailableException(what.get() + " failed, " + why + ": try again"));
       }
     }

@@ -109,6 +109,12 @@ class ConsoleTest {
       delimiter = '|',
       value = {
         "db.password | hunter2",
+        "app.passwords.alice | hunter2",
+        "secrets.stripe | hunter2",
+        "jwt.signing-key | hunter2",
+        "headers.Authorization | Bearer hunter2",
+        "storage | AccountName=app;AccountKey=hunter2",
+        "db | properties[password]=hunter2",
         "db.url | postgres://app:hunter2@db/orders",
         "db.url | jdbc:mysql://db/orders?user=app&password=hunter2",
         "db | {\"user\": \"app\", \"apiKey\": \"hunter2\"}",
@@ -120,6 +126,13 @@ class ConsoleTest {
     for (String view : List.of("keys?bucket=settings", "key?bucket=settings&name=" + key)) {
       assertEquals(Map.of("type", "secret"), rows(view).get(0).get("value"));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"tokens.lifetime", "password.min-length", "cache.key", "authorization.enabled"})
+  void shouldShowSettingsThatOnlyResembleSecrets(String key) throws Exception {
+    settings.put(key, "12");
+    assertEquals("12", ((Map<?, ?>) rows("keys?bucket=settings").get(0).get("value")).get("text"));
   }
 
   @Test

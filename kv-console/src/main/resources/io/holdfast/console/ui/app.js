@@ -33,11 +33,18 @@ function freshness(tone, text) {
 
 const show = content => patch(byId('content'), [h('div', {}, content)]);
 
+/** Picks a bucket by its name. The Spring Boot starter keeps jobs in `jobs-<application>`. */
+function defaultBucket(view, names) {
+  if (names.includes(view)) return view;
+  const viewOf = name => name.match(/^(locks|elections|jobs)(-|$)/)?.[1] ?? 'keys';
+  return names.find(name => viewOf(name) === view) ?? (view === 'keys' ? names[0] : view);
+}
+
 async function render(signal) {
   const load = name => request(name, route, signal);
   if (route.view !== 'cluster') {
     const {names} = await load('buckets');
-    route.bucket ||= route.view === 'keys' ? names.find(name => !VIEWS.has(name)) ?? names[0] : route.view;
+    route.bucket ||= defaultBucket(route.view, names);
     if (!route.bucket) return notice('', 'There is no bucket that you can read. Create one with “holdfast kv add”.');
     patch(byId('bucket'), [...new Set([...names, route.bucket])].map(name => h('option', {}, name)));
     byId('bucket').value = route.bucket;

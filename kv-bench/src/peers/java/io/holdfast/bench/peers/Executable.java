@@ -48,8 +48,8 @@ record Executable(String name) {
       return "";
     }
   }
-  /** Builds the command line. */
 
+  /** Builds the command line. */
   ProcessBuilder command(List<String> arguments) {
     Path program =
         path().orElseThrow(() -> new UnavailableException("no " + name + " on the PATH"));

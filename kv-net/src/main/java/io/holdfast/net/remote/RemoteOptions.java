@@ -123,8 +123,8 @@ public final class RemoteOptions {
   public boolean prefersLeader() {
     return values.preferLeader;
   }
-  /** {@return whether the client ever leaves a working connection for the Raft leader} */
 
+  /** {@return whether the client ever leaves a working connection for the Raft leader} */
   public boolean followsLeader() {
     return values.preferLeader || (!values.ignoreLeader && urls().size() > 1);
   }

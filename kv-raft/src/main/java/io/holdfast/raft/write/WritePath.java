@@ -98,8 +98,8 @@ public final class WritePath {
   public void asked(byte[] request, Consumer<byte[]> answer) {
     handler.handle(request, answer);
   }
-  /** Returns whether a peer request that starts with this byte is a forwarded write. */
 
+  /** Returns whether a peer request that starts with this byte is a forwarded write. */
   public static boolean isForwardedWrite(byte firstByte) {
     return firstByte == ForwardCodec.VERSION;
   }

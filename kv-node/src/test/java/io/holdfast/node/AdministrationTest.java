@@ -89,6 +89,21 @@ class AdministrationTest {
   }
 
   @Test
+  void shouldLetAQuotaCallbackWaitForTheStore() throws Exception {
+    try (var node = HoldfastNode.builder().data(folder).start()) {
+      // Repeated, because a callback on a completed future runs on this thread.
+      for (int i = 0; i < 20; i++) {
+        var reset =
+            node.quota()
+                .setQuota(1 << 20)
+                .thenApply(
+                    set -> Eventually.within(Duration.ofSeconds(10), node.quota().resetQuota()));
+        assertEquals(Runtime.getRuntime().maxMemory() / 4, Waiting.on(reset).quota());
+      }
+    }
+  }
+
+  @Test
   void shouldBeAliveWhileStartingAndNotAfterAFatalFailure() throws Exception {
     InetSocketAddress http = OwnAddress.choose().free(1).get(0);
     var whileStarting = new CopyOnWriteArrayList<Integer>();

@@ -7,6 +7,7 @@ import io.holdfast.kv.cluster.QuotaControl;
 import io.holdfast.kv.cluster.QuotaStatus;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.kv.watch.StateUsage;
@@ -157,7 +158,7 @@ public final class QuotaManager implements QuotaControl {
 
   @Override
   public CompletableFuture<QuotaStatus> quota() {
-    return store.readBarrier().thenApply(passed -> status());
+    return onWorker(store.readBarrier().thenApply(passed -> status()));
   }
 
   @Override
@@ -179,14 +180,18 @@ public final class QuotaManager implements QuotaControl {
 
   @Override
   public CompletableFuture<QuotaStatus> resetQuota() {
-    return store
-        .readBarrier()
-        .thenCompose(passed -> defaultBytes())
+    return onWorker(store.readBarrier().thenCompose(passed -> defaultBytes()))
         .thenCompose(bytes -> submit(new Command.DefaultQuota(bytes, true)));
   }
 
   private CompletableFuture<QuotaStatus> submit(Command command) {
-    return store.submit(command).thenApply(outcome -> status());
+    return onWorker(store.submit(command).thenApply(outcome -> status()));
+  }
+
+  /** Keeps callers' callbacks off the apply thread and the peer event loop. */
+  private <T> CompletableFuture<T> onWorker(CompletableFuture<T> result) {
+    // Unlike the scheduler, a mailbox still delivers the result after the node has closed.
+    return result.whenCompleteAsync((value, failure) -> {}, new Mailbox(scheduler));
   }
 
   private QuotaStatus status() {

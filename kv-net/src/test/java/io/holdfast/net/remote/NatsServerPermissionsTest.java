@@ -126,6 +126,30 @@ authorization { users = [{user: app, password: p, permissions: {publish: ["$JS.>
     }
   }
 
+  @Test
+  void shouldUpdateABucketWithoutPermissionToReadItsInfo() throws Exception {
+    Path file =
+        Files.writeString(
+            folder.resolve("nats.conf"),
+            """
+       jetstream { store_dir: "%s" }
+       authorization { users = [
+         {user: admin, password: p}
+         {user: app, password: p, permissions: {publish: {deny: "$JS.API.STREAM.INFO.>"}}}
+       ] }
+       """
+                .formatted(folder.resolve("data")));
+    try (var server = NatsServerProcess.startByFileOrSkip(file);
+        var admin =
+            RemoteStore.connect(RemoteFixture.optionsFor(server.url()).user("admin", "p").build());
+        var app =
+            RemoteStore.connect(RemoteFixture.optionsFor(server.url()).user("app", "p").build())) {
+      Bucket bucket = admin.createBucket(BucketConfig.of("B"));
+      app.updateBucket(BucketConfig.builder("B").history(3).build());
+      assertEquals(3, bucket.status().config().history());
+    }
+  }
+
   private static JsonFields request(Transport link, String verb, String body) {
     var request = new Transport.Outgoing("$JS.API.STREAM." + verb, Bytes.utf8(body));
     return JsonFields.parse(Eventually.within(TIMEOUT, link.request(request)).payload());

@@ -5,6 +5,7 @@ import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.net.extension.ExtensionSubject;
 import io.holdfast.net.extension.ExtensionSubject.Verb;
@@ -55,15 +56,28 @@ public final class StreamClient {
 
   /** Updates a bucket. Not resent, because a late duplicate could undo another client's update. */
   public CompletionStage<Void> update(BucketConfig config) {
-    return info(config.name())
+    return updateBody(config)
         .thenCompose(
-            info ->
+            body ->
                 change(
                     "update bucket '" + config.name() + "'",
                     "STREAM.UPDATE.",
                     config,
-                    StreamJson.update(info.object("config"), config),
+                    body,
                     Effect.ONCE));
+  }
+
+  /** A user who may update a stream but not read its info replaces the whole configuration. */
+  private CompletionStage<Bytes> updateBody(BucketConfig config) {
+    return info(config.name())
+        .thenApply(info -> StreamJson.update(info.object("config"), config))
+        .exceptionally(
+            failure -> {
+              if (Waiting.causeOf(failure) instanceof UnauthorisedException) {
+                return StreamJson.body(config);
+              }
+              throw Failures.rethrown(failure);
+            });
   }
 
   private CompletionStage<Void> change(

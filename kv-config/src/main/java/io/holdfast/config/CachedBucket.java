@@ -35,12 +35,14 @@ public final class CachedBucket implements AutoCloseable {
             .expireAfterWrite(options.longestAge())
             .ticker(scheduler.clock()::nanos)
             .executor(scheduler);
-    options.meters().ifPresent(registry -> cache.recordStats());
+    // A lambda would load Micrometer, which is optional.
+    if (options.meters().isPresent()) {
+      cache.recordStats();
+    }
     this.known = cache.buildAsync();
-    options
-        .meters()
-        .ifPresent(
-            registry -> CaffeineCacheMetrics.monitor(registry, known, bucket.name(), Tags.empty()));
+    if (options.meters().isPresent()) {
+      CaffeineCacheMetrics.monitor(options.meters().get(), known, bucket.name(), Tags.empty());
+    }
     this.invalidation = new CacheInvalidator(bucket, known.asMap(), scheduler);
   }
 

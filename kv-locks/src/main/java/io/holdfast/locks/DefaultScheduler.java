@@ -13,7 +13,7 @@ final class DefaultScheduler {
    * so a closed client can still complete its futures.
    */
   static ThreadScheduler scheduler() {
-    var pool = Executors.newCachedThreadPool(DaemonThreads.numbered("holdfast-locks-worker"));
+    var pool = Executors.newCachedThreadPool(DaemonThreads.numbered("holdfast-locks-pool"));
     return ThreadScheduler.on("holdfast-locks", pool);
   }
 }

@@ -157,7 +157,8 @@ public final class Link {
   private @Nullable Object callStore(Method method, Object[] arguments) throws Throwable {
     Object answer = forward(store, method, arguments);
     boolean opens =
-        method.getName().equals("bucketAsync") || method.getName().equals("createBucketAsync");
+        List.of("bucketAsync", "createBucketAsync", "openOrCreateBucketAsync")
+            .contains(method.getName());
     return opens && answer instanceof CompletionStage<?> stage
         ? stage.thenApply(bucket -> wrap((Bucket) bucket))
         : answer;

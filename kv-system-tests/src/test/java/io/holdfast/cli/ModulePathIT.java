@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class ModulePathIT {
   private static final String CLIENT_JARS =
-      "(kv-(core|net|locks|election|config|schedule)|jspecify|slf4j-api|jnats|jackson|resilience4j|caffeine|cron)-.*";
+      "(kv-(core|net|locks|election|config|schedule)|jspecify|slf4j-api|jnats|jackson|resilience4j|caffeine)-.*";
   private static final String MODULE =
       "module app { requires io.holdfast.net; requires io.holdfast.config; requires io.holdfast.schedule; }";
   private static final String MAIN =
@@ -36,6 +36,8 @@ class ModulePathIT {
               var locks = Locks.on(store);
               var elections = Elections.on(store);
               var config = ConfigView.on(store.bucket("settings"));
+              var scheduler = io.holdfast.kv.time.ThreadScheduler.create("app");
+              var cached = CachedBucket.of(store.bucket("settings"), CacheOptions.on(scheduler));
               var held = locks.mutex("a").acquire(Duration.ofMinutes(1));
               var term = elections.election("a").campaign(Bytes.EMPTY)) {
             config.ready(Duration.ofMinutes(1));

@@ -85,11 +85,11 @@ public final class Session {
     this.options = options;
     this.scheduler = options.scheduler();
     this.clock = scheduler.clock();
+    // A lambda would load Micrometer, which is optional.
     this.events =
-        options
-            .meters()
-            .<LockListener>map(meters -> new FailSafeListener(new LockMeters(meters)))
-            .orElse(LockListener.NONE);
+        options.meters().isEmpty()
+            ? LockListener.NONE
+            : new FailSafeListener(new LockMeters(options.meters().get()));
     this.context = new CallerContext(options.context());
     this.margin = Duration.ofNanos((long) (options.leaseTtl().toNanos() * options.safetyMargin()));
     this.mailbox = new Mailbox(scheduler);

@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Three nodes of a consensus group in this JVM, each with its own files, over TCP. */
 final class LinkedGroup implements AutoCloseable {
-  /** Long enough that a busy machine elects nobody anew. */
-  private static final Duration ELECTION = Duration.ofSeconds(1);
+  /** The server's default. */
+  private static final Duration ELECTION = Duration.ofMillis(1500);
 
   private static final long MAX_ENTRY_BYTES = 16 << 20;
 

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures close the channel
 public final class NettyLink implements PeerLink {
-  /** One event loop serves all peers, so that one wake-up sends an entry to every follower. */
-  private static final int LOOPS = 1;
+  /** More than one, so that encoding a large entry for one peer does not delay all heartbeats. */
+  private static final int LOOPS = 2;
 
   /**
    * Exceeds JRaft's replication window, because a rejected request forces all later ones to be

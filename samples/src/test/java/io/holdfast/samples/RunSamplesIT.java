@@ -46,7 +46,7 @@ class RunSamplesIT {
     "Invoice, 6 of 6",
     "Schedule, '6 readings, one at a time'",
     "Config, 16 threads",
-    "Settings, all is well"
+    "Settings, settings are valid again"
   })
   void shouldUseTheServerItIsGivenAsOftenAsItIsRun(String sample, String shown) throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {

@@ -348,7 +348,7 @@ public final class LocksOptions {
   }
 
   /** {@return the wrapper that propagates the caller's context} */
-  public UnaryOperator<Runnable> context() {
+  public UnaryOperator<Runnable> contextWrapper() {
     return context.wrapper();
   }
 }

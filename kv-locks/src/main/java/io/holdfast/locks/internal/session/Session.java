@@ -90,7 +90,7 @@ public final class Session {
         options.meters().isEmpty()
             ? LockListener.NONE
             : new FailSafeListener(new LockMeters(options.meters().get()));
-    this.context = new CallerContext(options.context());
+    this.context = new CallerContext(options.contextWrapper());
     this.margin = Duration.ofNanos((long) (options.leaseTtl().toNanos() * options.safetyMargin()));
     this.mailbox = new Mailbox(scheduler);
     this.reports = new LeaseStatusReporter(scheduler);

@@ -89,12 +89,14 @@ launch() {
   if [ "$java_major" -ge 24 ]; then
     options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
   fi
-  # G1 collects mostly concurrently. With a million keys, the serial collector's pauses exceed the election timeout.
-  server_options=("${options[@]}" -XX:+UseG1GC -Xms36m "-XX:MaxRAMPercentage=$(heap_percentage)")
+  # The request path is deep and has no hot loop. With default inlining, compiling it takes most of the CPU at first.
+  local compiler=(-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
+  # G1 collects mostly concurrently. With a million keys, the serial collector's pauses reach half the election timeout.
+  server_options=("${options[@]}" "${compiler[@]}" -XX:+UseG1GC -Xms36m "-XX:MaxRAMPercentage=$(heap_percentage)")
   case "${1:-}" in
     server | recover) options=("${server_options[@]}") ;;
     # A fixed heap, large enough that the clients are not the bottleneck.
-    bench) options+=(-XX:+UseG1GC -Xms1g -Xmx1g) ;;
+    bench) options+=("${compiler[@]}" -XX:+UseG1GC -Xms1g -Xmx1g) ;;
     # Most of these commands exit before compiling would pay off.
     kv) options+=(-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=20 -XX:-UsePerfData) ;;
     *) options+=(-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1) ;;

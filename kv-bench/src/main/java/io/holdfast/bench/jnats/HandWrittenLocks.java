@@ -20,6 +20,12 @@ import java.util.concurrent.TimeoutException;
  */
 final class HandWrittenLocks implements JnatsClient.LockSource {
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /**
+   * On a cluster, a stale read can fail the create of a free lock, and then no deletion follows.
+   */
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
   private static final byte[] HOLDER = "holder".getBytes(StandardCharsets.US_ASCII);
 
   private final Connection connection;
@@ -67,7 +73,7 @@ final class HandWrittenLocks implements JnatsClient.LockSource {
           watching = true;
           continue;
         }
-        if (deletions.tryAcquire(Math.min(left, MAX_WAIT_NANOS), TimeUnit.NANOSECONDS)) {
+        if (deletions.tryAcquire(Math.min(left, RETRY_NANOS), TimeUnit.NANOSECONDS)) {
           deletions.drainPermits();
         }
       }

@@ -23,12 +23,15 @@ public final class ConfigChange {
   }
 
   /**
-   * Tests whether the key's name suggests a secret, such as a password.
+   * Tests whether the key's name or one of its values suggests a secret, such as a password or a
+   * URL with credentials.
    *
    * @return true if its values should not be displayed
    */
   public boolean isSecret() {
-    return SecretKeys.isSecret(key);
+    return SecretKeys.isSecret(key)
+        || SecretKeys.containsSecret(before().orElse(""))
+        || SecretKeys.containsSecret(after().orElse(""));
   }
 
   /** {@return the old value, or empty if the key was added} */

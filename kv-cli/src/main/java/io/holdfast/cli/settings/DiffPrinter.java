@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 final class DiffPrinter {
   private static final String HIDDEN = "(hidden)";
 
-  @Option(names = "--show-secrets", description = "Show the values of keys that look like secrets.")
+  @Option(names = "--show-secrets", description = "Show values that look like secrets.")
   private boolean showSecrets;
 
   /** Prints {@code diff} and the revision at which it applies. */

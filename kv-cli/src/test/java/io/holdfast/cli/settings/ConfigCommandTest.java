@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The {@code config} commands: what they change, what they print and how they exit. */
 @Timeout(60)
@@ -270,5 +272,24 @@ class ConfigCommandTest {
         "import",
         "app",
         file("a.properties", "a=\"b\""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "db.url, postgres://app:s3cret@db/orders",
+    "db.url, jdbc:mysql://db/orders?password=s3cret",
+    "jwt.signing-key, s3cret",
+    "secrets.stripe, s3cret"
+  })
+  void shouldHideSecretsInImportsAndStagedChanges(String key, String value, @TempDir Path folder)
+      throws Exception {
+    String file = Files.writeString(folder.resolve("a.properties"), key + "=" + value).toString();
+    assertTrue(config.done("import", "app", file, "--dry-run", "--show-secrets").contains(value));
+    assertEquals("+ " + key + " = (hidden)\nat revision 1\n", config.done("import", "app", file));
+    assertEquals(
+        "{\"revision\":2,\"changes\":[{\"key\":\""
+            + key
+            + "\",\"before\":\"(hidden)\",\"after\":\"(hidden)\"}]}\n",
+        config.done("stage", "app", key + "=other", "--json"));
   }
 }

@@ -16,17 +16,8 @@ final class ValuePreview {
   static final int LONG = 16 * 1024;
 
   private static final int HEX_BYTES = 32;
-  private static final Pattern FIELD =
-      Pattern.compile("(?<![\\w.-])([\\w.-]++)[\\\\\"'\\] \\t]*+[:=>]");
-  private static final Pattern CREDENTIALS = Pattern.compile("://[^/@\\s]++@|PRIVATE KEY-----");
-  private static final Pattern NOT_TEXT = Pattern.compile("[\\p{Cc}&&[^\\t\\r\\n]]|\\uFFFD(?!\\z)");
 
-  /** Extends {@link SecretKeys}, because the console shows values that nobody asked for by name. */
-  private static final Pattern SECRET_NAME =
-      Pattern.compile(
-          "(password|secret|credential|api[_-]?key)s\\."
-              + "|(authorization|(access|account|encryption|master|signing)[._-]?key)]?$",
-          Pattern.CASE_INSENSITIVE);
+  private static final Pattern NOT_TEXT = Pattern.compile("[\\p{Cc}&&[^\\t\\r\\n]]|\\uFFFD(?!\\z)");
 
   private ValuePreview() {}
 
@@ -38,7 +29,8 @@ final class ValuePreview {
     body.object(
         "value",
         out -> {
-          if (bytes.length > 0 && (isSecretName(key) || containsSecret(inspected))) {
+          if (bytes.length > 0
+              && (SecretKeys.isSecret(key) || SecretKeys.containsSecret(inspected))) {
             out.text("type", "secret");
           } else if (NOT_TEXT.matcher(inspected).find()
               || (bytes.length <= 2 * LONG && !Bytes.utf8(inspected).equals(value))) {
@@ -59,19 +51,5 @@ final class ValuePreview {
 
   private static String prefix(byte[] bytes, int limit) {
     return new String(bytes, 0, Math.min(limit, bytes.length), StandardCharsets.UTF_8);
-  }
-
-  private static boolean isSecretName(String name) {
-    return SecretKeys.isSecret(name) || SECRET_NAME.matcher(name).find();
-  }
-
-  private static boolean containsSecret(String text) {
-    return CREDENTIALS.matcher(text).find()
-        || FIELD
-            .matcher(text)
-            .results()
-            .map(field -> field.group(1))
-            .distinct()
-            .anyMatch(ValuePreview::isSecretName);
   }
 }

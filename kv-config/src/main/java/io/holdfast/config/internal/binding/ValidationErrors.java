@@ -42,9 +42,10 @@ public final class ValidationErrors {
   }
 
   void invalidValue(String key, Bytes value, Codec<?> codec, Throwable why) {
-    String shown = codec.isSecret() ? HIDDEN : "'" + shortened(value.utf8()) + "'";
+    boolean secret = codec.isSecret() || SecretKeys.containsSecret(value.utf8());
+    String shown = secret ? HIDDEN : "'" + shortened(value.utf8()) + "'";
     // Only a user's codec has anything to add to the expected format.
-    boolean more = !codec.isSecret() && !(why instanceof InvalidFormatException);
+    boolean more = !secret && !(why instanceof InvalidFormatException);
     messages.add(
         "'" + key + "' is " + shown + " and must be " + codec.form() + (more ? because(why) : ""));
   }

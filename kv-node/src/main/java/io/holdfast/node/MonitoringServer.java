@@ -5,6 +5,7 @@ import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.HttpEndpoint;
 import io.holdfast.net.http.Page;
 import io.holdfast.net.http.internal.RequestPage;
+import io.holdfast.node.internal.BackgroundPage;
 import io.holdfast.node.internal.HttpAccess;
 import io.holdfast.node.internal.HttpExtension;
 import java.net.InetAddress;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -60,6 +62,10 @@ final class MonitoringServer {
       byPath.computeIfPresent("/status", (path, page) -> localOnly(page));
     }
     var resources = new ArrayList<AutoCloseable>(List.of(node.access()));
+    var metrics =
+        new BackgroundPage("holdfast-metrics", Objects.requireNonNull(byPath.get("/metrics")));
+    byPath.put("/metrics", metrics);
+    resources.add(metrics);
     for (HttpExtension extension : ServiceLoader.load(HttpExtension.class)) {
       byPath.putAll(extension.start(node));
       resources.add(extension);

@@ -13,7 +13,10 @@ import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.StateUsage;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.json.JsonFields;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -165,5 +169,32 @@ class MonitoringEndpointsTest {
             .timeout(Duration.ofSeconds(20))
             .build(),
         HttpResponse.BodyHandlers.ofString());
+  }
+
+  @Test
+  void shouldAnswerProbesDuringASlowScrape() throws Exception {
+    var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    var reading = new CompletableFuture<Void>();
+    var value = new CompletableFuture<Integer>();
+    try (var node = HoldfastNode.builder().memory().meters(registry).http(0).start()) {
+      Gauge.builder(
+              "slow",
+              () -> {
+                reading.complete(null);
+                return value.join();
+              })
+          .register(registry);
+      var scrape =
+          client.sendAsync(
+              HttpRequest.newBuilder(URI.create(node.httpUrl().orElseThrow() + "/metrics")).build(),
+              HttpResponse.BodyHandlers.ofString());
+      try {
+        reading.get();
+        assertEquals(200, get(node, "/healthz").statusCode());
+      } finally {
+        value.complete(7);
+      }
+      assertTrue(scrape.get().body().contains("slow 7.0"));
+    }
   }
 }

@@ -80,7 +80,7 @@ public final class ConsoleExtension implements HttpExtension {
             "buckets",
             KeyViews::buckets,
             "keys",
-            KeyViews::keys,
+            new KeyViews()::keys,
             "key",
             KeyViews::history,
             "locks",

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * permissions as over the wire extension.
  */
 final class Query {
-  private static final int PAGE_SIZE = 50;
+  static final int PAGE_SIZE = 50;
 
   private final LocalStore store;
   private final Identity user;
@@ -46,15 +46,29 @@ final class Query {
 
   /** Writes the requested page of {@code all}. An offset past the end selects the last page. */
   <T> void page(JsonBody body, List<T> all, BiConsumer<JsonBody, T> row) {
-    String requested = parameter("offset");
-    int lastPage = Math.max(0, all.size() - 1) / PAGE_SIZE * PAGE_SIZE;
-    int offset =
-        requested.matches("[0-9]{1,9}") ? Math.min(Integer.parseInt(requested), lastPage) : 0;
+    int offset = offset(all.size());
+    page(
+        body,
+        all.size(),
+        offset,
+        all.subList(offset, Math.min(all.size(), offset + PAGE_SIZE)),
+        row);
+  }
+
+  static <T> void page(
+      JsonBody body, int total, int offset, List<T> rows, BiConsumer<JsonBody, T> row) {
     body.number("now", System.currentTimeMillis())
-        .number("total", all.size())
+        .number("total", total)
         .number("offset", offset)
         .number("pageSize", PAGE_SIZE)
-        .objects("rows", all.subList(offset, Math.min(all.size(), offset + PAGE_SIZE)), row);
+        .objects("rows", rows, row);
+  }
+  /** Returns where the requested page of {@code total} rows starts. */
+
+  int offset(int total) {
+    String requested = parameter("offset");
+    int lastPage = Math.max(0, total - 1) / PAGE_SIZE * PAGE_SIZE;
+    return requested.matches("[0-9]{1,9}") ? Math.min(Integer.parseInt(requested), lastPage) : 0;
   }
 
   /** Returns the names of the buckets that the user may list. */
@@ -73,7 +87,7 @@ final class Query {
     return readable(List.of(Names.checkKey(key))).history(key).items();
   }
 
-  private Bucket readable(List<String> filters) throws InterruptedException {
+  Bucket readable(List<String> filters) throws InterruptedException {
     String bucket = Names.checkBucket(parameter("bucket"));
     require(
         permits(bucket, "LIST." + bucket, rules -> rules.checkList(filters)),

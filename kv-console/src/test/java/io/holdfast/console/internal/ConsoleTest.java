@@ -212,4 +212,23 @@ class ConsoleTest {
     }
     return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
+
+  @Test
+  void shouldShowEveryChangeToAPolledPage() throws Exception {
+    settings.put("c", "1");
+    settings.put("a", "1");
+    assertEquals(List.of("a", "c"), keys());
+    assertEquals(List.of("a", "c"), keys());
+    assertEquals(403, get("partial:pw", "/ui/api/keys?bucket=settings").statusCode());
+    settings.delete("a");
+    settings.put("b", "1");
+    assertEquals(List.of("b", "c"), keys());
+    node.store().deleteBucket("settings");
+    node.store().createBucket(BucketConfig.of("settings"));
+    assertEquals(List.of(), keys());
+  }
+
+  private List<?> keys() throws Exception {
+    return rows("keys?bucket=settings").stream().map(row -> row.get("key")).toList();
+  }
 }

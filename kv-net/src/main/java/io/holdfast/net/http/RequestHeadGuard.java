@@ -11,8 +11,11 @@ import java.util.List;
  * whitespace immediately. A rejection is passed on as an {@link Answer}.
  */
 final class RequestHeadGuard extends ByteToMessageDecoder {
-  /** The maximum size of the request line and headers together. */
-  static final int MAX_BYTES = 8 * 1024;
+  /**
+   * The maximum size of the request line and headers together. Browsers send the cookies of every
+   * application on the same host, whatever its port.
+   */
+  static final int MAX_BYTES = 64 * 1024;
 
   private static final int CRLF_CRLF = 0x0d0a0d0a;
 
@@ -34,7 +37,10 @@ final class RequestHeadGuard extends ByteToMessageDecoder {
       } else if (lastFourBytes == CRLF_CRLF) {
         out.add(in.readRetainedSlice(scanned));
       } else if (scanned == MAX_BYTES) {
-        out.add(Answer.text(431, "the request exceeds " + MAX_BYTES + " bytes"));
+        out.add(
+            Answer.text(
+                431,
+                "the request exceeds " + MAX_BYTES + " bytes: clear the cookies for this host"));
       }
       done = !out.isEmpty();
     }
@@ -53,6 +59,6 @@ final class RequestHeadGuard extends ByteToMessageDecoder {
     if (next == ' ' || next == '\t') {
       return inHeaders ? previous != '\n' : next == ' ' && previous != ' ';
     }
-    return next == '\r' || (next > ' ' && next < 0x7f);
+    return next == '\r' || (next > ' ' && next < 0x7f) || (inHeaders && next > 0x7f);
   }
 }

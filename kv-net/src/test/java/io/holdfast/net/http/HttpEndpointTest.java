@@ -232,4 +232,12 @@ class HttpEndpointTest {
       socket.close();
     }
   }
+
+  @Test
+  void shouldIgnoreTheCookiesOfOtherApplications() throws IOException {
+    String large = ("session=" + "x".repeat(4000) + "; ").repeat(12);
+    assertStatus(200, ask("GET /page HTTP/1.1\r\nCookie: " + large + "\r\n\r\n"));
+    assertStatus(200, ask("GET /page HTTP/1.1\r\nCookie: città=東京; name=Åsa\r\n\r\n"));
+    assertStatus(400, ask("GET /page HTTP/1.1\r\nCittà: a\r\n\r\n"));
+  }
 }

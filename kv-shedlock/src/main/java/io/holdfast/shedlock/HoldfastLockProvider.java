@@ -46,7 +46,7 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
   private final Runnable afterClose;
 
   private HoldfastLockProvider(KeyValueStore store, LocksOptions options, Runnable afterClose) {
-    store.capabilities().requireOwnedKeysAndTransactions("ShedLock locks");
+
     this.locks = Locks.on(store, options);
     this.minimumHoldTimes = new MinimumHoldTimes(store, options.bucket());
     this.scheduler = options.scheduler();
@@ -58,8 +58,6 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
    *
    * @param store the store that holds the locks
    * @return the provider
-   * @throws io.holdfast.kv.InvalidArgumentException if the store does not support owned keys and
-   *     transactions
    */
   public static HoldfastLockProvider on(KeyValueStore store) {
     var threads = ThreadScheduler.create("holdfast-shedlock");
@@ -72,8 +70,6 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
    * @param store the store that holds the locks
    * @param options the lock options, including the scheduler
    * @return the provider
-   * @throws io.holdfast.kv.InvalidArgumentException if the store does not support owned keys and
-   *     transactions
    */
   public static HoldfastLockProvider on(KeyValueStore store, LocksOptions options) {
     return new HoldfastLockProvider(store, options, () -> {});

@@ -23,14 +23,24 @@ final class MinimumHoldTimes {
 
   private final KeyValueStore store;
   private final String bucket;
+  private final PlainHoldTimes plain;
 
   MinimumHoldTimes(KeyValueStore store, String bucket) {
     this.store = store;
     this.bucket = bucket;
+    this.plain = new PlainHoldTimes(store, bucket);
+  }
+  /** Not cached: a store that connects in the background learns its capabilities later. */
+
+  private boolean isPlain() {
+    return !store.capabilities().ownedKeys() || !store.capabilities().transactions();
   }
 
   /** Starts the minimum hold time. Returns false if an earlier task's has not elapsed. */
   boolean begin(MutexHandle held, Duration minimum) throws InterruptedException {
+    if (isPlain()) {
+      return plain.begin(key(held.name()), held, minimum);
+    }
     if (store.bucket(bucket).get(key(held.name())).isPresent()) {
       return false;
     }
@@ -46,6 +56,10 @@ final class MinimumHoldTimes {
    * @throws io.holdfast.locks.LockLostException if the lock has been lost
    */
   void replace(MutexHandle held, Duration minimum) throws InterruptedException {
+    if (isPlain()) {
+      plain.replace(key(held.name()), held, minimum);
+      return;
+    }
     write(
         held,
         isPositive(minimum)
@@ -64,7 +78,7 @@ final class MinimumHoldTimes {
   }
 
   /** Tests for at least one millisecond, the resolution of the store's TTLs. */
-  private static boolean isPositive(Duration minimum) {
+  static boolean isPositive(Duration minimum) {
     return minimum.toMillis() > 0;
   }
 

@@ -48,7 +48,7 @@ final class TaskHold {
     }
     try {
       minimumHoldTimes.replace(held, minimum);
-      return true;
+      return held.held();
     } catch (LockLostException lost) {
       return false;
     }

@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.session;
 
 import io.holdfast.kv.AlreadyExistsException;
+import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.IndeterminateException;
@@ -15,6 +16,7 @@ import io.holdfast.locks.LeaseStatus;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.LossRecord;
 import io.holdfast.locks.internal.flow.LocalQueues;
+import io.holdfast.locks.internal.protocol.LeaseRecord;
 import io.holdfast.locks.internal.protocol.LeasedKey;
 import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
 import java.time.Duration;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +42,7 @@ public final class Lease {
 
   private final Session session;
   private final LeasedKey record;
+  private final boolean plainAtFirst;
   private final Duration margin;
   private final Timestamp created;
   private final Backoff createBackoff;
@@ -63,6 +67,7 @@ public final class Lease {
   Lease(Session session, LeasedKey record) {
     this.session = session;
     this.record = record;
+    this.plainAtFirst = session.isPlain();
     this.margin = session.margin;
     this.created = Timestamp.now(session.clock);
     this.createBackoff = session.backoff();
@@ -165,15 +170,22 @@ public final class Lease {
   }
 
   void create() {
-    session.request(
-        bucket -> bucket.createAsync(record.key(), record.value(), record.options(0, 0)),
-        this::created,
-        this::createFailed);
+    session.request(this::createIn, this::created, this::createFailed);
+  }
+
+  private CompletionStage<Long> createIn(Bucket bucket) {
+    if (record instanceof LeaseRecord) {
+      session.requireTransactions("multi-locks, read-write locks, semaphores and barriers");
+    }
+    return bucket.createAsync(record.key(), record.value(), record.options(0, 0));
   }
 
   private void createFailed(Throwable error) {
     long age = session.clock.nanos() - created.nanos();
-    if (error instanceof AlreadyExistsException
+    if (!plainAtFirst && session.isPlain()) {
+      // A background connection has reached plain NATS. Each waiter must choose its protocol again.
+      fail(new UnavailableException("the store has only just connected: try again", error));
+    } else if (error instanceof AlreadyExistsException
         || (over && error instanceof IndeterminateException)) {
       session.request(
           bucket -> bucket.getAsync(record.key()), this::createdEarlier, this::createFailed);

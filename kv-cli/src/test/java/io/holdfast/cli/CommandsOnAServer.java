@@ -82,4 +82,9 @@ public final class CommandsOnAServer implements AutoCloseable {
     System.setErr(realErr);
     node.close();
   }
+
+  /** Returns what the last command wrote to standard error. */
+  public String errors() {
+    return err.toString(StandardCharsets.UTF_8);
+  }
 }

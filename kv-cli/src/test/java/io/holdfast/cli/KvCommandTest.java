@@ -1,9 +1,11 @@
 package io.holdfast.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.holdfast.locks.Locks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -256,6 +258,16 @@ class KvCommandTest {
     assertEquals(
         "{\"bucket\":\"c\",\"entries\":1,\"last_revision\":2,\"revisions_kept\":true}",
         done("copy", "b", "c", "--to", kv.url(), "--json").strip());
+    assertFalse(kv.errors().contains("fencing"), kv.errors());
     refused(ExitCode.REFUSED, "has been written to", "copy", "b", "c", "--to", kv.url());
+  }
+
+  @Test
+  void shouldWarnThatACopyHasOtherFencingTokens() throws Exception {
+    try (var locks = Locks.on(kv.store())) {
+      locks.mutex("a").tryAcquire().orElseThrow().close();
+    }
+    assertEquals(ExitCode.DONE, kv.run("copy", "locks", "moved", "--to", kv.url()));
+    assertTrue(kv.errors().contains("fencing tokens do not carry over"), kv.errors());
   }
 }

@@ -1,10 +1,13 @@
 package io.holdfast.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.net.access.AccessRules;
+import io.holdfast.net.access.BucketRight;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.SubjectRules;
 import io.holdfast.net.access.User;
@@ -13,10 +16,13 @@ import io.holdfast.net.json.MalformedJsonException;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
 import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.KeyValueConfiguration;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -72,6 +78,8 @@ class NatsClusterTest {
             AccessRules.ofUsers(
                 List.of(
                     User.withPassword("admin", "p", Permissions.ALL),
+                    User.withPassword(
+                        "reader", "p", Permissions.ofBuckets(Map.of("*", BucketRight.READ))),
                     User.withPassword("limited", "p", limited))));
   }
 
@@ -307,5 +315,23 @@ class NatsClusterTest {
       throw new UnavailableException("no reply to " + subject);
     }
     return JsonFields.parse(Bytes.wrap(reply.getData()));
+  }
+
+  @Test
+  void shouldKeepReadersFromDeletingDurableConsumersThroughAnyNode() throws Exception {
+    clients
+        .get(0)
+        .keyValueManagement()
+        .create(KeyValueConfiguration.builder().name("guarded").build());
+    var admin = clients.get(0).jetStreamManagement();
+    admin.addOrUpdateConsumer("KV_guarded", ConsumerConfiguration.builder().durable("d").build());
+    for (int node = 0; node < 3; node++) {
+      var reader = connect(node, "reader").jetStreamManagement();
+      assertEquals(
+          403,
+          assertThrows(JetStreamApiException.class, () -> reader.deleteConsumer("KV_guarded", "d"))
+              .getErrorCode());
+    }
+    assertTrue(admin.deleteConsumer("KV_guarded", "d"));
   }
 }

@@ -6,9 +6,11 @@ import io.holdfast.cli.Json;
 import io.holdfast.cli.TerminalText;
 import io.holdfast.cli.admin.ProgressBar;
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Names;
+import io.holdfast.locks.internal.session.LockBucket;
 import io.holdfast.net.remote.BucketCopy;
 import java.util.LinkedHashMap;
 import java.util.concurrent.Callable;
@@ -70,7 +72,16 @@ final class CopyCommand implements Callable<Integer> {
   private BucketCopy.Result copy(KeyValueStore from, KeyValueStore to, String target)
       throws InterruptedException {
     Bucket source = from.bucket(name);
-    long total = source.status().entries();
+    BucketStatus status = source.status();
+    long total = status.entries();
+    if (status.config().description().equals(LockBucket.DESCRIPTION)) {
+      warn(
+          "bucket "
+              + name
+              + " stores locks, and their fencing tokens do not carry over: the copy may grant lower ones."
+              + " Stop its clients and reset the last token in each fenced resource, or move a Holdfast"
+              + " store with 'holdfast backup' and 'restore'");
+    }
     var started = new AtomicBoolean();
     try (var bar = new ProgressBar("Copying " + name, spec.commandLine().getErr())) {
       return new BucketCopy(from, to)

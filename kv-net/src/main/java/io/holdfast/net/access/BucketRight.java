@@ -12,7 +12,9 @@ import java.util.List;
 public enum BucketRight {
   /** Allows opening the bucket, get, watch, key listing and history. */
   READ,
-  /** Also allows put, create, update, delete, purge and transactions. */
+  /**
+   * Also allows put, create, update, delete, purge, transactions and changing durable consumers.
+   */
   WRITE,
   /** Also allows creating, reconfiguring and deleting the bucket. */
   MANAGE;

@@ -32,6 +32,11 @@ class PermissionTest {
               User.withPassword("all", "x", Permissions.ALL),
               user("READ", BucketRight.READ),
               user("WRITE", BucketRight.WRITE),
+              User.withPassword(
+                  "worker",
+                  "x",
+                  publishing("$JS.ACK.KV_MINE.d.>").and(Map.of("MINE", BucketRight.READ))),
+              User.withPassword("provisioner", "x", publishing("$JS.API.CONSUMER.*.KV_MINE.d")),
               user("MANAGE", BucketRight.MANAGE),
               User.withPassword(
                   "news",
@@ -227,5 +232,28 @@ class PermissionTest {
             "_INBOX.u.1",
             "{\"stream_name\":\"KV_MINE\",\"config\":{\"deliver_subject\":\"_INBOX.u.d\",\"filter_subject\":\"$KV.THEIRS.>\"}}");
     assertTrue(pending.contains("\"num_pending\":0"), pending);
+  }
+
+  private static Permissions publishing(String subject) {
+    return new Permissions(new SubjectRules(List.of(subject), List.of()), SubjectRules.ALL, false);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"WRITE", "worker", "provisioner"})
+  void shouldKeepReadersFromChangingDurableConsumers(String user) throws IOException {
+    RawClient owner = login(user).send("SUB _INBOX.o.1 1\r\n");
+    RawClient reader = login("READ").send("SUB _INBOX.u.1 1\r\n");
+    String create = "$JS.API.CONSUMER.CREATE.KV_MINE";
+    String delete = "$JS.API.CONSUMER.DELETE.KV_MINE.d";
+    String durable =
+        "{\"stream_name\":\"KV_MINE\",\"config\":{\"durable_name\":\"d\",\"ack_policy\":\"explicit\"}}";
+    String refusal = "needs the write right on bucket 'MINE'";
+    assertTrue(ask(reader, create, "_INBOX.u.1", durable).contains(refusal));
+    done(ask(owner, create + ".d", "_INBOX.o.1", durable));
+    assertTrue(ask(reader, create + ".d", "_INBOX.u.1", durable).contains(refusal));
+    assertTrue(ask(reader, delete, "_INBOX.u.1", "").contains(refusal));
+    done(ask(owner, delete, "_INBOX.o.1", ""));
+    done(ask(reader, create + ".d", "_INBOX.u.1", durable.replace("durable_name", "name")));
+    done(ask(reader, delete, "_INBOX.u.1", ""));
   }
 }

@@ -22,7 +22,10 @@ import org.slf4j.LoggerFactory;
  * Opens the bucket for leases, tickets and locks. Rejects settings that could drop their entries,
  * which would break mutual exclusion.
  */
-final class LockBucket {
+public final class LockBucket {
+  /** Identifies a bucket that a lock client has created. */
+  public static final String DESCRIPTION = "leases, tickets and locks; see docs/lock-protocol.md";
+
   /**
    * An upper bound for the headers of any record. An escaped owner label alone can take 1,800
    * bytes.
@@ -77,7 +80,7 @@ final class LockBucket {
     // Servers without per-key TTL do not support expiry markers either.
     boolean marking = store.perKeyTtl() != Capabilities.TtlPrecision.NONE;
     return BucketConfig.builder(name)
-        .description("leases, tickets and locks; see docs/lock-protocol.md")
+        .description(DESCRIPTION)
         .ttl(ttl)
         .replicas(replicas)
         .limitMarkerTtl(marking ? MarkerTimes.EXPIRED : Duration.ZERO)

@@ -83,6 +83,7 @@ public final class ConsumerApi {
             bucket -> {
               String action = body.textOrEmpty("action");
               if (wanted.durable()) {
+                DurableAccess.check(request, name);
                 return request.reply().scan(() -> createDurable(stream, bucket, wanted, action));
               }
               if (bucket.consumers().containsKey(name)) {
@@ -260,6 +261,7 @@ public final class ConsumerApi {
             bucket -> {
               StoredConsumer stored = bucket.consumers().get(name);
               if (stored != null) {
+                DurableAccess.check(request, name);
                 return durables.delete(bucket, name, stored);
               }
               AbstractConsumer consumer = existing(stream, name);

@@ -73,7 +73,21 @@ public final class ConsumerRouter implements RequestService {
 
   @Override
   public void handle(Request request, Reply reply) {
-    route(request, reply, 0, 1);
+    route(restrict(request), reply, 0, 1);
+  }
+
+  private static Request restrict(Request request) {
+    String prefix = prefix(request.subject());
+    if (request.permissions().isAll()
+        || !(prefix.endsWith("CREATE.") || prefix.endsWith("DELETE."))) {
+      return request;
+    }
+    Target target = target(request);
+    return target != null
+            && DurableAccess.mayChange(
+                request.permissions(), target.stream().stream(), target.name())
+        ? request
+        : DurableAccess.mark(request);
   }
 
   /** Waits briefly while the consumer's node is unknown or unreachable, as during an election. */

@@ -29,7 +29,7 @@ public final class ApiService implements RequestService {
   private static final Logger log = LoggerFactory.getLogger(ApiService.class);
   private static final String PREFIX = "$JS.API.";
   private static final String TYPE_PREFIX = "io.nats.jetstream.api.v1.";
-  private static final String REQUIRED_LEVEL = "Nats-Required-Api-Level";
+  public static final String REQUIRED_LEVEL = "Nats-Required-Api-Level";
 
   private record Route(String verb, String type, ApiHandler action) {
     boolean matches(String rest) {

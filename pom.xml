@@ -457,6 +457,8 @@
               <!-- The module lints object to automatic modules, optional dependencies and exports to later modules. -->
               <arg>-Xlint:all,-processing,-classfile,-module,-exports,-requires-automatic</arg>
               <arg>-Werror</arg>
+              <!-- With invokedynamic, concatenation generates classes on first use, which slows short commands. -->
+              <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -986,7 +988,9 @@
             <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <compilerArgs combine.self="override"/>
+                <compilerArgs combine.self="override">
+                  <arg>-XDstringConcat=inline</arg>
+                </compilerArgs>
               </configuration>
             </plugin>
           </plugins>

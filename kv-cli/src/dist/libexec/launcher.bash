@@ -31,7 +31,20 @@ find_java() {
   [ "$java_major" -ge 17 ] || fail "$java is Java $java_major: Java 17 or newer is needed"
 }
 
-# Creates a static CDS archive of the JDK's and Holdfast's classes. A dynamic archive cannot hold the old class file
+# Narrows class_path and archive to the 'kv' commands. The JDK's service lookups open every jar on the class path.
+select_client() {
+  local jars each
+  IFS=: read -ra jars <<<"$class_path"
+  class_path=
+  for each in "${jars[@]}"; do
+    case "${each##*/}" in
+      kv-* | jackson-* | jnats-* | picocli-* | resilience4j-* | slf4j-*) class_path+="${class_path:+:}$each" ;;
+    esac
+  done
+  archive="${archive%.jsa}-kv.jsa"
+}
+
+# Creates static CDS archives of the JDK's and Holdfast's classes. A dynamic archive cannot hold the old class file
 # version of the command-line parser. A failure only makes startup slower.
 archive_classes() {
   (
@@ -41,15 +54,12 @@ archive_classes() {
     fi
     [ ! -e "$archive" ] || exit 0
     scratch="$(mktemp -d)"
-    trap 'rm -rf "$scratch" "$archive.new"' EXIT
+    trap 'rm -rf "$scratch" "${archive%.jsa}"*.new' EXIT
     : >"$scratch/begun"
-    dump_archive "$scratch" || rm -f "$archive.new"
-    [ ! "$jars_changed" -nt "$scratch/begun" ] || exit 0 # The jars have changed meanwhile.
-    if [ -s "$archive.new" ]; then
-      mv "$archive.new" "$archive"
-    else
-      : >"$archive"
-    fi
+    "$java" -XX:+UseSerialGC -Xlog:cds=off -XX:DumpLoadedClassList="$scratch/classes" \
+      -cp "$class_path" io.holdfast.cli.Holdfast warm-up "$scratch/node" || rm -f "$scratch/classes"
+    (select_client && dump_archive "$scratch")
+    dump_archive "$scratch"
   )
 }
 
@@ -60,28 +70,34 @@ archive_classes_in_background() {
 }
 
 dump_archive() {
-  "$java" -XX:+UseSerialGC -Xlog:cds=off -XX:DumpLoadedClassList="$1/classes" \
-    -cp "$class_path" io.holdfast.cli.Holdfast warm-up "$1/node" &&
-    "$java" -XX:+UseG1GC -Xmx256m -Xshare:dump -XX:SharedClassListFile="$1/classes" \
-      -XX:SharedArchiveFile="$archive.new" -cp "$class_path"
+  "$java" -XX:+UseG1GC -Xmx256m -Xshare:dump -XX:SharedClassListFile="$1/classes" \
+    -XX:SharedArchiveFile="$archive.new" -cp "$class_path" || rm -f "$archive.new"
+  [ ! "$jars_changed" -nt "$1/begun" ] || return 0 # The jars have changed meanwhile.
+  if [ -s "$archive.new" ]; then
+    mv "$archive.new" "$archive"
+  else
+    : >"$archive"
+  fi
 }
 
-# Prints the share of memory for a server's heap: half of a container or a small machine, otherwise a quarter.
-heap_percentage() {
+# Sets heap_percentage, the share of memory for a server's heap: half of a container or a small machine, otherwise a quarter.
+size_heap() {
   local total_kib=0 limit=max file
   [ ! -r /proc/meminfo ] || read -r _ total_kib _ </proc/meminfo
   for file in /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes; do
     [ ! -r "$file" ] || read -r limit <"$file"
   done
   if ((total_kib > 0 && total_kib <= 4 << 20)) || { [ "$limit" != max ] && ((limit / 1024 < total_kib)); }; then
-    echo 50
+    heap_percentage=50
   else
-    echo 25
+    heap_percentage=25
   fi
 }
 
 launch() {
-  local options=(-Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra
+  local options=(-Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra heap_percentage
+  size_heap
+  [ "${1:-}" != kv ] || select_client
   # Child processes receive these options as words, so the path must not contain spaces.
   if [ -s "$archive" ] && [[ "$archive" != *[[:space:]]* ]]; then
     options+=("-XX:SharedArchiveFile=$archive")
@@ -92,13 +108,16 @@ launch() {
   # The request path is deep and has no hot loop. With default inlining, compiling it takes most of the CPU at first.
   local compiler=(-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
   # G1 collects mostly concurrently. With a million keys, the serial collector's pauses reach half the election timeout.
-  server_options=("${options[@]}" "${compiler[@]}" -XX:+UseG1GC -Xms36m "-XX:MaxRAMPercentage=$(heap_percentage)")
+  server_options=("${options[@]}" "${compiler[@]}" -XX:+UseG1GC -Xms36m "-XX:MaxRAMPercentage=$heap_percentage")
   case "${1:-}" in
     server | recover) options=("${server_options[@]}") ;;
     # A fixed heap, large enough that the clients are not the bottleneck.
     bench) options+=("${compiler[@]}" -XX:+UseG1GC -Xms1g -Xmx1g) ;;
-    # Most of these commands exit before compiling would pay off.
-    kv) options+=(-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=20 -XX:-UsePerfData) ;;
+    # Most of these commands exit before compiling would pay off. Java 17 maps archived objects only with G1.
+    kv)
+      [[ "${HOLDFAST_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *+Use*GC* ]] || options+=(-XX:+UseG1GC)
+      options+=(-Xms16m -Xmx256m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:-UsePerfData)
+      ;;
     *) options+=(-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1) ;;
   esac
   for extra in ${HOLDFAST_JAVA_OPTS:-}; do

@@ -12,13 +12,11 @@ public final class DurationConverter implements ITypeConverter<Duration> {
   @Override
   public Duration convert(String text) {
     // Options are used as milliseconds, so reject values that would be truncated or overflow.
-    return DurationText.parse(text)
-        .filter(value -> value.toNanosPart() % 1_000_000 == 0 && value.compareTo(MAX) <= 0)
-        .orElseThrow(
-            () ->
-                new TypeConversionException(
-                    "'"
-                        + text
-                        + "' is not a duration: use a value such as 250ms, 5s, 2m, 1h or 7d"));
+    Duration value = DurationText.parse(text).orElse(null);
+    if (value == null || value.toNanosPart() % 1_000_000 != 0 || value.compareTo(MAX) > 0) {
+      throw new TypeConversionException(
+          "'" + text + "' is not a duration: use a value such as 250ms, 5s, 2m, 1h or 7d");
+    }
+    return value;
   }
 }

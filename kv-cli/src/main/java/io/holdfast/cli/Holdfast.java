@@ -110,8 +110,7 @@ public final class Holdfast implements Runnable {
     VersionText.install(line);
     line.setParameterExceptionHandler(new UsageErrors());
     line.setStopAtPositional(false);
-    line.setExecutionExceptionHandler(
-        (failure, command, parsed) -> report(failure, command, global.stackTrace));
+    line.setExecutionExceptionHandler(new FailureHandler(global));
     return line.execute(args);
   }
 
@@ -158,5 +157,15 @@ public final class Holdfast implements Runnable {
     return failure.getMessage() == null
         ? "unexpected error: " + failure + "; rerun with --stacktrace for details"
         : failure.getMessage();
+  }
+
+  /** Not a lambda; see {@link Startup}. */
+  private record FailureHandler(CommandTree.GlobalOptions global)
+      implements CommandLine.IExecutionExceptionHandler {
+    @Override
+    public int handleExecutionException(
+        Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
+      return report(failure, command, global.stackTrace);
+    }
   }
 }

@@ -10,10 +10,10 @@ final class IntegerConverters {
 
   /** Registers the converters with {@code line} and its subcommands. */
   static void registerAt(CommandLine line) {
-    line.registerConverter(int.class, text -> read(text, Integer::valueOf, Integer.MAX_VALUE));
-    line.registerConverter(Integer.class, text -> read(text, Integer::valueOf, Integer.MAX_VALUE));
-    line.registerConverter(long.class, text -> read(text, Long::valueOf, Long.MAX_VALUE));
-    line.registerConverter(Long.class, text -> read(text, Long::valueOf, Long.MAX_VALUE));
+    line.registerConverter(int.class, new Converter<>(Integer::valueOf, Integer.MAX_VALUE));
+    line.registerConverter(Integer.class, new Converter<>(Integer::valueOf, Integer.MAX_VALUE));
+    line.registerConverter(long.class, new Converter<>(Long::valueOf, Long.MAX_VALUE));
+    line.registerConverter(Long.class, new Converter<>(Long::valueOf, Long.MAX_VALUE));
   }
 
   private static <N> N read(String text, Function<String, N> parser, long largest) {
@@ -26,6 +26,15 @@ final class IntegerConverters {
               + text
               + "' is "
               + (number ? "out of range: the maximum is " + largest : "not a whole number"));
+    }
+  }
+
+  /** Not a lambda; see {@link Startup}. */
+  private record Converter<N>(Function<String, N> parser, long largest)
+      implements CommandLine.ITypeConverter<N> {
+    @Override
+    public N convert(String text) {
+      return read(text, parser, largest);
     }
   }
 }

@@ -1,12 +1,16 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.kv.BucketCommand;
 import io.holdfast.kv.internal.DaemonThreads;
-import io.holdfast.net.json.JsonBody;
-import io.holdfast.net.json.JsonFields;
-import java.security.SecureRandom;
-import org.slf4j.LoggerFactory;
+import io.holdfast.net.remote.internal.connection.ClientLibraries;
+import java.util.List;
 
-/** Keeps libraries from loading what a command does not need, which dominates short commands. */
+/**
+ * Keeps libraries from loading what a command does not need, which dominates short commands.
+ *
+ * <p>Do not implement picocli's interfaces with lambdas. They have an old class file version, and
+ * Java 17 then leaves them and all their implementations out of the class data sharing archive.
+ */
 final class Startup {
   private Startup() {}
 
@@ -16,6 +20,7 @@ final class Startup {
     properties.putIfAbsent("picocli.disable.closures", "true");
     properties.putIfAbsent("picocli.converters.excludes", "java.sql.*,java.time.*");
     if (args.length > 0 && args[0].equals("kv")) {
+      nameLogProvider();
       DaemonThreads.create("holdfast-preload", Startup::preloadClient).start();
     } else {
       // Log timestamps load locale data.
@@ -25,10 +30,22 @@ final class Startup {
     }
   }
 
-  /** Initializes the client's slowest dependencies while the main thread parses the arguments. */
+  /**
+   * Generates the proxies of option annotations and initializes the client while the main thread
+   * parses the arguments.
+   */
   private static void preloadClient() {
-    LoggerFactory.getILoggerFactory();
-    new SecureRandom().nextInt();
-    JsonFields.parse(JsonBody.of(body -> body.flag("preload", true)));
+    for (var type : List.of(BucketCommand.class, ClientOptions.class)) {
+      for (var field : type.getDeclaredFields()) {
+        var unused = field.getAnnotations();
+      }
+    }
+    ClientLibraries.preload();
+  }
+
+  /** Keeps SLF4J from opening every jar in search of a provider. */
+  private static void nameLogProvider() {
+    System.getProperties().putIfAbsent("slf4j.provider", "org.slf4j.simple.SimpleServiceProvider");
+    System.getProperties().putIfAbsent("slf4j.internal.verbosity", "WARN");
   }
 }

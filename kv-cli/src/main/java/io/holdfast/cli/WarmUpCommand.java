@@ -40,6 +40,7 @@ final class WarmUpCommand implements Callable<Integer> {
       bucket.keys();
       bucket.watch(WatchOptions.all(), entry -> {}).close();
       String url = "--url=" + node.url().orElseThrow();
+      Startup.prepare(new String[] {"kv"});
       Holdfast.run("kv", "put", url, "warm-up", "key", "value");
       Holdfast.run("kv", "get", url, "warm-up", "key");
       Holdfast.run("lock", url, "warm-up", "--", "true");

@@ -216,6 +216,7 @@ final class ReplicatedLog implements CommandLog {
     try {
       log.join();
     } catch (RuntimeException e) {
+      log.writes.stop(new StoreClosedException("the store could not be opened")).run();
       context.link().close();
       context.storage().close();
       throw e;

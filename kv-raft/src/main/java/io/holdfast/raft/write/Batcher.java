@@ -5,6 +5,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
+import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,14 +48,26 @@ final class Batcher {
 
   private final OpenBatch open = new OpenBatch();
   private final SealedBatches sealed;
+  private final @Nullable CommitDelay delay;
   private boolean sealing;
 
   /** Creates a batcher. {@code hasSpace} is called under the lock to check for disk space. */
   Batcher(
       BatchLimits limits, WaitLimit waitLimit, BooleanSupplier hasSpace, Dispatcher dispatcher) {
+    this(limits, waitLimit, null, hasSpace, dispatcher);
+  }
+
+  /** Creates a batcher that uses a {@link CommitDelay}, unless {@code timer} is null. */
+  Batcher(
+      BatchLimits limits,
+      WaitLimit waitLimit,
+      @Nullable Scheduler timer,
+      BooleanSupplier hasSpace,
+      Dispatcher dispatcher) {
     this.limits = limits;
     this.waitLimit = waitLimit;
     this.dispatcher = dispatcher;
+    this.delay = timer == null ? null : new CommitDelay(timer, () -> change(() -> {}));
     this.gate = new WriteGate(hasSpace);
     this.admission = new AdmissionControl(limits);
     this.sealed = new SealedBatches(limits.batchesUnderWay());
@@ -154,15 +167,31 @@ final class Batcher {
     if (sealing || open.isEmpty() || sealed.isFull() || gate.term() == 0) {
       return null;
     }
+    if (delay != null && !open.fills(limits) && delay.shouldWait(open.size())) {
+      return null;
+    }
     sealing = true;
     Batch batch = open.take(gate.term(), limits.batchCommands(), limits.batchBytes());
     sealed.add(batch);
+    if (delay != null) {
+      delay.sealed(batch);
+    }
     return batch;
+  }
+
+  private void finished(Batch batch) {
+    if (delay != null) {
+      delay.finished(batch, open.size());
+    }
   }
 
   /** Marks a batch as committed, so that the next one can be dispatched. */
   void committed(Batch batch) {
-    change(() -> sealed.settle(batch));
+    change(
+        () -> {
+          finished(batch);
+          sealed.settle(batch);
+        });
   }
 
   /** Completes the commands of an applied batch. */
@@ -270,6 +299,7 @@ final class Batcher {
     try {
       boolean first = sealed.claim(batch);
       if (first) {
+        finished(batch);
         leave(batch);
       }
       return first;

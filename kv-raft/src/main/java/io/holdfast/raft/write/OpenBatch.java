@@ -9,18 +9,21 @@ import org.jspecify.annotations.Nullable;
 /** The FIFO queue of commands waiting to be batched. Guarded by the {@link Batcher}. */
 final class OpenBatch {
   private final Deque<Submission> waiting = new ArrayDeque<>();
+  private long waitingBytes;
 
   /** A command to place at the end of the next batch. */
   private @Nullable Submission last;
 
   void add(Submission submission) {
     waiting.add(submission);
+    waitingBytes += submission.bytes();
   }
 
   /** Returns submissions to the front of the queue, preserving their order. */
   void addFirst(List<Submission> submissions) {
     for (int i = submissions.size() - 1; i >= 0; i--) {
       waiting.addFirst(submissions.get(i));
+      waitingBytes += submissions.get(i).bytes();
     }
   }
 
@@ -34,7 +37,17 @@ final class OpenBatch {
       taken.add(waiting.remove());
       bytes += first.bytes();
     }
+    waitingBytes -= bytes;
     return new Batch(0, taken, bytes);
+  }
+
+  int size() {
+    return waiting.size();
+  }
+
+  /** Returns whether the queued commands fill a batch. */
+  boolean fills(BatchLimits limits) {
+    return waiting.size() >= limits.batchCommands() || waitingBytes >= limits.batchBytes();
   }
 
   boolean hasLast() {
@@ -58,6 +71,7 @@ final class OpenBatch {
       taken.add(submission);
       bytes += submission.bytes();
     }
+    waitingBytes -= bytes;
     if (last != null) {
       taken.add(last);
       bytes += last.bytes();

@@ -6,6 +6,7 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Origin;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.Member;
 import java.time.Duration;
@@ -28,6 +29,11 @@ public final class WritePath {
     /** Returns whether this node is leader in {@code term}. */
     boolean leadsIn(long term);
 
+    /** Returns whether this node belongs to a cluster. */
+    default boolean hasPeers() {
+      return false;
+    }
+
     /** Returns whether the log has disk space for ordinary writes. */
     boolean hasRoom();
 
@@ -42,6 +48,7 @@ public final class WritePath {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
   private final Node node;
+  private final @Nullable ThreadScheduler timer;
   private final Batcher batcher;
   private final Proposer proposer;
   private final Forwarder forwarder;
@@ -52,7 +59,10 @@ public final class WritePath {
       BatchLimits limits, Duration hold, Scheduler scheduler, LeaseClock clock, Node node) {
     var waitLimit = new WaitLimit(scheduler.clock(), hold);
     this.node = node;
-    this.batcher = new Batcher(limits, waitLimit, node::hasRoom, this::propose);
+    // A commit delay gains nothing without replication. It has its own thread because the
+    // application's scheduler may be blocked on a write.
+    this.timer = node.hasPeers() ? ThreadScheduler.on("holdfast-batch", Runnable::run) : null;
+    this.batcher = new Batcher(limits, waitLimit, timer, node::hasRoom, this::propose);
     this.proposer = new Proposer(clock, batcher, scheduler, node::group);
     this.forwarder =
         new Forwarder(
@@ -166,6 +176,9 @@ public final class WritePath {
    * that fails the pending ones.
    */
   public Runnable stop(UnavailableException cause) {
+    if (timer != null) {
+      timer.close();
+    }
     return batcher.stop(cause);
   }
 

@@ -23,6 +23,11 @@ public record WritePathAdapter(
   }
 
   @Override
+  public boolean hasPeers() {
+    return spec.hasPeers();
+  }
+
+  @Override
   public boolean hasRoom() {
     return spec.storage().log().hasRoomAhead();
   }

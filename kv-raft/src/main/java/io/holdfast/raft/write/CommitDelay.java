@@ -1,0 +1,79 @@
+package io.holdfast.raft.write;
+
+import io.holdfast.kv.time.Scheduler;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether the next batch should wait for the callers of the previous one. Without a delay,
+ * callers that write in a loop split into two groups, each of which waits for the other's commit: a
+ * lock's release, for example, would queue behind the previous holder's new ticket.
+ *
+ * <p>A single caller never waits. Delays that time out use up a budget, so traffic that does not
+ * depend on replies is rarely delayed. Guarded by the {@link Batcher}.
+ */
+final class CommitDelay {
+  /** The longest delay. It is also limited to twice the time that the previous batch took. */
+  static final Duration MAX_DELAY = Duration.ofMillis(4);
+
+  /** Each batch earns one credit, so delays continue while about three in four succeed. */
+  private static final int TIMEOUT_COST = 64;
+
+  private static final int SUCCESS_CREDIT = 20;
+  private static final int MAX_CREDIT = 8 * TIMEOUT_COST;
+
+  private final Scheduler timer;
+  private final Runnable onTimeout;
+  private Scheduler.@Nullable Cancellation timeout;
+  private @Nullable Batch latest;
+  private long sealedNanos;
+  private long deadlineNanos;
+  private int expected;
+  private int credit;
+
+  CommitDelay(Scheduler timer, Runnable onTimeout) {
+    this.timer = timer;
+    this.onTimeout = onTimeout;
+  }
+
+  /** Ends any delay, and records whether it succeeded. */
+  void sealed(Batch batch) {
+    if (timeout != null) {
+      timeout.cancel();
+      timeout = null;
+      credit += batch.size() >= expected ? SUCCESS_CREDIT : -TIMEOUT_COST;
+    }
+    credit = Math.min(MAX_CREDIT, credit + 1);
+    expected = 0;
+    latest = batch;
+    sealedNanos = timer.clock().nanos();
+  }
+
+  /**
+   * Called before the callers of {@code batch} are answered, with the number of commands queued
+   * behind it. Only the first call counts.
+   */
+  void finished(Batch batch, int queued) {
+    if (batch != latest) {
+      return;
+    }
+    latest = null;
+
+    if (credit >= 0) {
+      long now = timer.clock().nanos();
+      expected = batch.size() + queued;
+      deadlineNanos = now + Math.min(MAX_DELAY.toNanos(), 2 * (now - sealedNanos));
+    }
+  }
+
+  /**
+   * Returns whether the {@code queued} commands should wait for more, and if so starts the timer.
+   */
+  boolean shouldWait(int queued) {
+    long left = queued < expected ? deadlineNanos - timer.clock().nanos() : 0;
+    if (left > 0 && timeout == null) {
+      timeout = timer.schedule(Duration.ofNanos(left), onTimeout);
+    }
+    return left > 0;
+  }
+}

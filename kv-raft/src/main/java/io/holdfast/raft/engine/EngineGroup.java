@@ -84,6 +84,7 @@ public final class EngineGroup implements ConsensusGroup {
     // Never unregistered, because other groups in this JVM may use the same node number.
     NodeManager.getInstance().addAddress(self.getEndpoint());
     loadEngine();
+    JRaftExecutor.register(settings.group());
     Node node = RaftServiceFactory.createRaftNode(settings.group(), self);
     var group =
         new EngineGroup(node, self, log, sole, storage.snapshots(), snapshots.chunks(), link);

@@ -4,8 +4,11 @@ import com.alipay.sofa.jraft.core.Scheduler;
 import com.alipay.sofa.jraft.core.TimerManager;
 import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.DefaultTimer;
+import com.alipay.sofa.jraft.util.timer.HashedWheelTimer;
 import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timer;
+import io.holdfast.kv.internal.DaemonThreads;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A JRaft service that gives each timer its own lazily started thread. JRaft's default timers
@@ -44,7 +47,9 @@ public final class EngineTimers implements RaftTimerFactory {
 
   @Override
   public Timer createTimer(String name) {
-    return timer("timer");
+    // JRaft never cancels the timeout of a read, so an exact timer would wake up once for each.
+    return new HashedWheelTimer(
+        DaemonThreads.named(PREFIX + "timer"), 250, TimeUnit.MILLISECONDS, 16);
   }
 
   @Override

@@ -77,7 +77,10 @@ public final class ConsumerApi {
     String name = name(subjectName, config);
     ConsumerConfig wanted = ConsumerConfig.read(stream, name, config);
     checkReplicas(config.number("num_replicas", 0));
+    // Continuing on the requester's loop places the consumer there, which saves a thread switch per
+    // delivery.
     return reads
+        .forRequest(request.reply())
         .bucket(stream, bucket -> bucket)
         .thenCompose(
             bucket -> {

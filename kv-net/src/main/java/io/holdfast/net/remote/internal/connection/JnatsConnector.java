@@ -135,7 +135,9 @@ record JnatsConnector(
                 new ReconnectBackoff(ConnectionSettings.backoff(settings.options())))
             .pingInterval(PING_INTERVAL)
             .maxPingsOut(MAX_SILENT_PINGS)
-            .reportNoResponders()
+            .reportNoResponders() // Queued requests then share a write. A single request is still
+                                  // sent at once.
+            .dontForceFlushOnRequest()
             .supportUTF8Subjects()
             .executor(threads)
             .connectExecutor(threads)

@@ -29,8 +29,8 @@ import org.slf4j.event.Level;
  * A transport backed by one jnats connection. Exposes no jnats types or exceptions. Thread-safe.
  *
  * <p>The reconnect buffer is disabled, so a request is either sent now or fails as not sent.
- * Requests are flushed immediately and hold no thread. jnats reconnects with jittered backoff until
- * a server rejects the login, which closes this transport.
+ * Requests are sent immediately and hold no thread. jnats reconnects with jittered backoff until a
+ * server rejects the login, which closes this transport.
  */
 final class JnatsTransport implements Transport {
   private static final Logger log = LoggerFactory.getLogger(JnatsTransport.class);

@@ -5,6 +5,7 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.StorageKind;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.time.DurationText;
@@ -47,12 +48,27 @@ public final class LockBucket {
 
   /**
    * Opens or creates the bucket. Fails with {@link InvalidArgumentException} if it is unsuitable.
-   *
-   * @param plain whether locks expire through the bucket's TTL, as on plain NATS
    */
-  static CompletionStage<Bucket> open(KeyValueStore store, LocksOptions options, boolean plain) {
-    Duration ttl = plain ? options.leaseTtl() : Duration.ZERO;
+  static CompletionStage<Bucket> open(KeyValueStore store, LocksOptions options) {
     Capabilities server = store.capabilities();
+    if (isPlain(server) || server.durability() != Capabilities.Durability.UNKNOWN) {
+      return open(store, options, server);
+    }
+    // A store that connects in the background only assumes its capabilities until it has a reply.
+    return store
+        .bucketAsync(options.bucket())
+        .handle(
+            (bucket, failure) ->
+                failure == null || Waiting.causeOf(failure) instanceof NotFoundException
+                    ? open(store, options, store.capabilities())
+                    : CompletableFuture.<Bucket>failedStage(failure))
+        .thenCompose(opening -> opening);
+  }
+
+  private static CompletionStage<Bucket> open(
+      KeyValueStore store, LocksOptions options, Capabilities server) {
+    boolean plain = isPlain(server);
+    Duration ttl = plain ? options.leaseTtl() : Duration.ZERO;
     int replicas = plain ? options.replicas().orElse(server.recommendedReplicas()) : 1;
     return openOrCreate(
             store, config(options.bucket(), ttl, replicas, server), options.replicas().isEmpty())
@@ -74,6 +90,11 @@ public final class LockBucket {
                           }
                           return bucket;
                         }));
+  }
+
+  /** Returns whether locks expire through the bucket's TTL, as on plain NATS. */
+  static boolean isPlain(Capabilities server) {
+    return !server.ownedKeys() || !server.transactions();
   }
 
   private static BucketConfig config(String name, Duration ttl, int replicas, Capabilities store) {

@@ -1,7 +1,6 @@
 package io.holdfast.locks.internal.session;
 
 import io.holdfast.kv.Bucket;
-import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
@@ -103,8 +102,7 @@ public final class Session {
    */
   public boolean isPlain() {
     // Not cached: a store that connects in the background learns its capabilities later.
-    Capabilities capabilities = store.capabilities();
-    return !capabilities.ownedKeys() || !capabilities.transactions();
+    return LockBucket.isPlain(store.capabilities());
   }
 
   /** Rejects a feature, named in the plural, if the store is {@link #isPlain}. */
@@ -345,7 +343,7 @@ public final class Session {
 
   private CompletionStage<Bucket> openBucket() {
     if (bucket == null) {
-      bucket = LockBucket.open(store, options, isPlain()).thenApply(Bucket::direct);
+      bucket = LockBucket.open(store, options).thenApply(Bucket::direct);
     }
     return bucket;
   }

@@ -63,7 +63,7 @@ public final class DurableStore {
     return openNode(options, opener).store();
   }
 
-  private static DurableNode openNode(DurableStoreOptions options, ConsensusGroup.Opener opener) {
+  static DurableNode openNode(DurableStoreOptions options, ConsensusGroup.Opener opener) {
     Scheduler shared = options.scheduler();
     if (shared != null) {
       return open(options, opener, shared, () -> {});

@@ -130,6 +130,7 @@ final class ReplicatedLog implements CommandLog {
             clock,
             writes,
             context.hasPeers(),
+            groupHandle::group,
             this::asked,
             snapshots,
             checkpoints,

@@ -10,6 +10,7 @@ import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
 import java.io.IOException;
@@ -40,6 +41,7 @@ final class TestCluster implements AutoCloseable {
   private final Duration election;
   private final SortedMap<String, InetSocketAddress> addresses = new TreeMap<>();
   private final Map<String, DurableNode> nodes = new TreeMap<>();
+  private ConsensusGroup.Opener opener = ConsensusGroup::open;
 
   /** Finds ports for {@code size} nodes; none runs yet. */
   TestCluster(Path folder, int size) throws IOException {
@@ -81,12 +83,16 @@ final class TestCluster implements AutoCloseable {
       ClusterOptions cluster,
       UnaryOperator<DurableStoreOptions.Builder> more) {
     var options = DurableStoreOptions.at(directory).cluster(cluster.electionTimeout(election));
-    nodes.put(name, DurableStore.openNode(more.apply(options).build()));
+    nodes.put(name, DurableStore.openNode(more.apply(options).build(), opener));
   }
 
   /** Where the nodes listen for each other, by name. */
   SortedMap<String, InetSocketAddress> addresses() {
     return Collections.unmodifiableSortedMap(addresses);
+  }
+
+  void openGroupsWith(ConsensusGroup.Opener other) {
+    opener = other;
   }
 
   Path directory(int number) {

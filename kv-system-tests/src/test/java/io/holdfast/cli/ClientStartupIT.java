@@ -1,21 +1,23 @@
 package io.holdfast.cli;
 
-import org.junit.jupiter.api.BeforeEach;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.holdfast.node.HoldfastNode;
+import io.holdfast.testkit.Eventually;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import java.time.Duration;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.holdfast.node.HoldfastNode;
-import org.junit.jupiter.api.io.TempDir;
-import io.holdfast.testkit.Eventually;
-import java.util.List;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import java.util.Map;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 /**
  * The {@code kv} commands of an installation, which run with fewer jars and their own class
  * archive.

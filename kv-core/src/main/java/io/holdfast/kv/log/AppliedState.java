@@ -47,6 +47,14 @@ public interface AppliedState {
     return MemberList.NONE;
   }
 
+  /**
+   * Returns whether a local reader may be waiting for changes. Unlike the other methods, this may
+   * be called from any thread.
+   */
+  default boolean isWatched() {
+    return false;
+  }
+
   /** Returns the index of the last applied log entry, or 0 if none. */
   long appliedIndex();
 

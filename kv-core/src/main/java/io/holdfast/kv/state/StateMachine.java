@@ -97,6 +97,11 @@ public final class StateMachine implements AppliedState {
   }
 
   @Override
+  public boolean isWatched() {
+    return buckets.tables.isWatched();
+  }
+
+  @Override
   public List<Outcome> apply(EntryHeader header, List<Command> commands) {
     try {
       return applyAll(header, commands);

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The read views of all buckets. Written by the apply thread and readable from any thread. */
 final class Tables implements StoreView {
+  private static final int MAX_CHECKED_BUCKETS = 256;
+
   private final ConcurrentHashMap<String, EntryTable> byName = new ConcurrentHashMap<>();
   final Republishing republishing = new Republishing();
   private volatile StateUsage usage = new StateUsage(0, StateUsage.NO_QUOTA);
@@ -81,6 +83,21 @@ final class Tables implements StoreView {
   void fail(Throwable cause) {
     failure = cause;
     byName.values().forEach(table -> table.fail(cause));
+  }
+
+  /**
+   * Returns whether any bucket is watched. With many buckets, assuming so is cheaper than checking.
+   */
+  boolean isWatched() {
+    if (byName.size() > MAX_CHECKED_BUCKETS) {
+      return true;
+    }
+    for (EntryTable table : byName.values()) {
+      if (table.isWatched()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean isSound() {

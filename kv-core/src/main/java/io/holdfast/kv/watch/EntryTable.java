@@ -316,6 +316,11 @@ public final class EntryTable implements BucketView {
     return signals;
   }
 
+  /** Returns whether any cursor is open. Thread-safe. */
+  public boolean isWatched() {
+    return !signals.cursors().isEmpty();
+  }
+
   private Contents contents() {
     return published.contents();
   }

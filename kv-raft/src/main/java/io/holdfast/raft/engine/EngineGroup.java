@@ -137,13 +137,19 @@ public final class EngineGroup implements ConsensusGroup {
    */
   @Override
   public boolean learnCommitted(Member leader, long term, long committed) {
+    long last;
+    try {
+      last = node.getLastLogIndex();
+    } catch (IllegalStateException stopped) {
+      return false;
+    }
     var heartbeat =
         RpcRequests.AppendEntriesRequest.newBuilder()
             .setGroupId(node.getGroupId())
             .setServerId(leader.peer().toString())
             .setPeerId(self.toString())
             .setTerm(term)
-            .setPrevLogIndex(Math.min(committed, node.getLastLogIndex()))
+            .setPrevLogIndex(Math.min(committed, last))
             .setPrevLogTerm(term)
             .setCommittedIndex(committed)
             .build();

@@ -73,6 +73,11 @@ final class FailureRecordingReplica implements Replica {
   }
 
   @Override
+  public void received(long term, long index) {
+    replica.received(term, index);
+  }
+
+  @Override
   public void voting(Set<Member> voters) {
     replica.voting(voters);
   }

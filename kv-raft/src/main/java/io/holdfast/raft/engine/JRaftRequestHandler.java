@@ -62,6 +62,9 @@ final class JRaftRequestHandler implements PeerRequests {
     Message reply = begin(request, answer);
     if (request instanceof RpcRequests.AppendEntriesRequest append) {
       lastTerm = append.getTerm();
+      if (reply == null) {
+        replica.received(append.getTerm(), append.getPrevLogIndex() + append.getEntriesCount());
+      }
     }
     monitor.observe(request, reply);
     if (reply != null) {

@@ -44,6 +44,11 @@ public interface Replica {
   void notFollowing();
 
   /**
+   * Reports that the leader of {@code term} has sent entries up to {@code index}. Must not block.
+   */
+  default void received(long term, long index) {}
+
+  /**
    * Reports the voters of a configuration about to be appended, including old voters during joint
    * consensus.
    */

@@ -271,6 +271,19 @@ final class Forwarder {
     return pending.remove(what.number, what);
   }
 
+  synchronized boolean awaitsReply() {
+    for (PendingBatch each : pending.values()) {
+      if (each.awaitingReply) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  synchronized boolean hasPending() {
+    return !pending.isEmpty();
+  }
+
   private synchronized boolean isPending(PendingBatch what) {
     return pending.get(what.number) == what;
   }

@@ -159,6 +159,16 @@ public final class WritePath {
     return batcher.waiting();
   }
 
+  /** Returns whether a batch has been forwarded and not yet applied. */
+  public boolean isForwarding() {
+    return forwarder.hasPending();
+  }
+
+  /** Returns whether the leader has yet to answer a forwarded batch. */
+  public boolean awaitsLeader() {
+    return forwarder.awaitsReply();
+  }
+
   /**
    * Fails pending commands and rejects new ones until {@link #resume}, because the disk is full.
    */

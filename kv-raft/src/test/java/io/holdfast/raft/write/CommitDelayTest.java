@@ -52,7 +52,7 @@ class CommitDelayTest {
     time.advance(Duration.ofSeconds(1));
 
     assertEquals(1000, plain.latencies.getCount());
-    assertEquals(1600, delayed.latencies.getCount(), 2);
+    assertEquals(1600.0, (double) delayed.latencies.getCount(), 2);
   }
 
   @Test

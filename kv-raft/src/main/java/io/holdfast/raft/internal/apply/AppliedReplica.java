@@ -13,6 +13,7 @@ import io.holdfast.kv.log.MemberList;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.SnapshotReport;
 import io.holdfast.raft.StorageListener;
+import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.Proposal;
 import io.holdfast.raft.engine.Replica;
@@ -63,6 +64,8 @@ public final class AppliedReplica implements Replica {
   private final Consumer<MemberList> onMembers;
   private final Consumer<Set<Member>> onVoters;
   private final Runnable onLeader;
+  private final CommitPoller commitPoller;
+  private final CommitNotifier commitNotifier = new CommitNotifier();
   private final ApplyLock applyLock = new ApplyLock();
   private final AtomicBoolean full = new AtomicBoolean();
   private final CompletableFuture<Void> serving = new CompletableFuture<>();
@@ -92,6 +95,7 @@ public final class AppliedReplica implements Replica {
       LeaseClock clock,
       WritePath writes,
       boolean hasPeers,
+      Supplier<@Nullable ConsensusGroup> group,
       PeerHandler peerHandler,
       SnapshotTrigger snapshots,
       StateCheckpoints checkpoints,
@@ -115,6 +119,10 @@ public final class AppliedReplica implements Replica {
     this.onMembers = onMembers;
     this.onVoters = onVoters;
     this.onLeader = onLeader;
+    // The reply to a forwarded write reports the commit index, but it can overtake the entry.
+    this.commitPoller =
+        CommitPoller.on(
+            group, () -> !writes.awaitsLeader() && (writes.isForwarding() || state.isWatched()));
   }
 
   /**
@@ -159,6 +167,7 @@ public final class AppliedReplica implements Replica {
     var header = new EntryHeader(index, term, content.wall(), content.lease());
     if (hasPeers) {
       history.applying(appliedIndex, index, term, content.wall().epochNanos());
+      commitNotifier.committed(new LogPosition(term, index));
     }
     LeaseTime deadlineBefore = nextDeadline;
     List<Outcome> outcomes =
@@ -180,6 +189,7 @@ public final class AppliedReplica implements Replica {
         clock.resume(content.wall(), content.lease());
       }
       writes.applied(term, content.origin(), outcomes);
+      commitPoller.applied(new LogPosition(term, index));
       checkMembers();
     }
     if (mine != null) {
@@ -250,6 +260,7 @@ public final class AppliedReplica implements Replica {
   public void following(Member leader, long term) {
     leaderState.setLeader(leader, term);
     writes.following(leader, term);
+    commitPoller.follow(leader, term);
     onLeader.run();
     logger.info("Following leader {} in term {}", leaderState.nameOf(leader), term);
   }
@@ -261,18 +272,27 @@ public final class AppliedReplica implements Replica {
   }
 
   @Override
+  public void received(long term, long index) {
+    commitPoller.received(new LogPosition(term, index));
+  }
+
+  @Override
   public void voting(Set<Member> voters) {
     onVoters.accept(voters);
   }
 
   @Override
   public boolean answersQuickly(byte firstByte) {
-    return WritePath.isForwardedWrite(firstByte);
+    return WritePath.isForwardedWrite(firstByte) || firstByte == LogPosition.MARK;
   }
 
   @Override
   public void asked(byte[] request, Consumer<byte[]> answer) {
-    peerHandler.asked(request, answer);
+    if (request.length > 0 && request[0] == LogPosition.MARK) {
+      commitNotifier.handle(request, answer);
+    } else {
+      peerHandler.asked(request, answer);
+    }
   }
 
   @Override

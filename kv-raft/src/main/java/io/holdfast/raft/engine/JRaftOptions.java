@@ -36,7 +36,7 @@ final class JRaftOptions {
   /** JRaft requires a storage URI even though the storage is injected. */
   private static final String UNUSED_URI = "storage of this node";
 
-  /** Heartbeats also tell followers what is committed, so their watches need frequent ones. */
+  /** Heartbeats also tell followers what is committed, so local reads need frequent ones. */
   private static final int HEARTBEAT_MILLIS = 30;
 
   /** Only a backstop: a transfer that stalls or loses its connection fails much sooner. */

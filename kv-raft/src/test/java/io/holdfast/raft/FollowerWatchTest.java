@@ -1,6 +1,5 @@
 package io.holdfast.raft;
 
-import org.junit.jupiter.api.Tag;
 import static io.holdfast.raft.TestCluster.LONG;
 import static io.holdfast.raft.TestCluster.once;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -21,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

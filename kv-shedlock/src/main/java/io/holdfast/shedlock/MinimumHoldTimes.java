@@ -30,8 +30,8 @@ final class MinimumHoldTimes {
     this.bucket = bucket;
     this.plain = new PlainHoldTimes(store, bucket);
   }
-  /** Not cached: a store that connects in the background learns its capabilities later. */
 
+  /** Not cached: a store that connects in the background learns its capabilities later. */
   private boolean isPlain() {
     return !store.capabilities().ownedKeys() || !store.capabilities().transactions();
   }

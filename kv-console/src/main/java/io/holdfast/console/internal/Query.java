@@ -63,8 +63,8 @@ final class Query {
         .number("pageSize", PAGE_SIZE)
         .objects("rows", rows, row);
   }
-  /** Returns where the requested page of {@code total} rows starts. */
 
+  /** Returns where the requested page of {@code total} rows starts. */
   int offset(int total) {
     String requested = parameter("offset");
     int lastPage = Math.max(0, total - 1) / PAGE_SIZE * PAGE_SIZE;

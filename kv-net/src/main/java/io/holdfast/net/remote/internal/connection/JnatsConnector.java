@@ -135,8 +135,8 @@ record JnatsConnector(
                 new ReconnectBackoff(ConnectionSettings.backoff(settings.options())))
             .pingInterval(PING_INTERVAL)
             .maxPingsOut(MAX_SILENT_PINGS)
-            .reportNoResponders() // Queued requests then share a write. A single request is still
-                                  // sent at once.
+            .reportNoResponders()
+            // Queued requests then share a write. A single request is still sent at once.
             .dontForceFlushOnRequest()
             .supportUTF8Subjects()
             .executor(threads)

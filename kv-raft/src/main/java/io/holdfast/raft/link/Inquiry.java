@@ -20,17 +20,33 @@ final class Inquiry extends SimpleChannelInboundHandler<LinkFrame> {
   static final long ID = 0;
 
   private static final long TIMEOUT_SECONDS = 5;
+  private static final int ATTEMPTS = 3;
 
   private final String question;
   private final CompletableFuture<String> answer = new CompletableFuture<>();
+  private volatile boolean connected;
+  private volatile boolean dropped;
 
   private Inquiry(String question) {
     this.question = question;
   }
 
-  /** Completes with the response, or with an empty string after any failure. */
+  /**
+   * Completes with the response, or with an empty string after any failure. Retries if the peer
+   * closes the connection, because a JVM that is still loading classes can miss the peer's
+   * handshake timeout.
+   */
   static CompletableFuture<String> send(
       Bootstrap bootstrap, LinkOptions options, InetSocketAddress address, String question) {
+    return send(bootstrap, options, address, question, ATTEMPTS);
+  }
+
+  private static CompletableFuture<String> send(
+      Bootstrap bootstrap,
+      LinkOptions options,
+      InetSocketAddress address,
+      String question,
+      int attempts) {
     var inquiry = new Inquiry(question);
     Channel channel =
         bootstrap
@@ -50,15 +66,26 @@ final class Inquiry extends SimpleChannelInboundHandler<LinkFrame> {
             .connect(address)
             .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
             .channel();
-    channel.closeFuture().addListener(closed -> inquiry.answer.complete(""));
+    channel.closeFuture().addListener(closed -> inquiry.closed());
     return inquiry
         .answer
         .completeOnTimeout("", TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .whenComplete((text, failure) -> channel.close());
+        .whenComplete((text, failure) -> channel.close())
+        .thenCompose(
+            text ->
+                inquiry.dropped && attempts > 1
+                    ? send(bootstrap, options, address, question, attempts - 1)
+                    : CompletableFuture.completedFuture(text));
+  }
+
+  private void closed() {
+    dropped = connected && !answer.isDone();
+    answer.complete("");
   }
 
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
+    connected = true;
     ctx.writeAndFlush(new LinkFrame.Request(ID, BytesValue.of(ByteString.copyFromUtf8(question))));
   }
 

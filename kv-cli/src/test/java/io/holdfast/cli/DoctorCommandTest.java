@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code holdfast doctor} on the files of a real store, and {@code server --heal}. */
 @Tag("G12")
@@ -117,6 +119,19 @@ class DoctorCommandTest {
     String said = out.toString(StandardCharsets.UTF_8);
     assertEquals(1, said.lines().filter(line -> line.startsWith("refused: ")).count(), said);
     assertTrue(said.contains("30 other files and folders, such as mine-"), said);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"restoring, holdfast restore", "installing, holdfast recover"})
+  void shouldNameTheCommandThatFinishesAnInterruptedRebuild(String marker, String command)
+      throws IOException {
+    Files.createDirectories(data.resolve(marker));
+
+    assertEquals(ExitCode.LOCAL_FAULT, run("doctor", data.toString()));
+
+    String said = err.toString(StandardCharsets.UTF_8);
+    assertTrue(said.contains(command), said);
+    assertEquals("", out.toString(StandardCharsets.UTF_8));
   }
 
   @Test

@@ -137,15 +137,7 @@ public final class DataDirectory implements AutoCloseable {
   /** Lists the directory, rejecting it if it contains unrelated files. */
   private static List<String> refuseForeign(Path root, Disk disk) {
     var names = names(root, disk);
-    if (names.contains(DirectoryRebuild.INSTALLING)) {
-      throw new DirectoryRefusedException(
-          "the restore or recovery of %s was interrupted: run 'holdfast recover' to finish it"
-              .formatted(root));
-    }
-    if (names.contains(DirectoryRebuild.RESTORING)) {
-      throw new DirectoryRefusedException(
-          "the restore into %s did not finish: run 'holdfast restore' again".formatted(root));
-    }
+    DirectoryRebuild.requireFinished(root, names);
     var foreign = foreign(names);
     if (!foreign.isEmpty()) {
       throw new DirectoryRefusedException(

@@ -50,6 +50,19 @@ public final class DirectoryRebuild implements Closeable {
     }
   }
 
+  /** Checks that a directory with these entries has no unfinished restore or recovery. */
+  static void requireFinished(Path root, List<String> names) {
+    if (names.contains(INSTALLING)) {
+      throw new DirectoryRefusedException(
+          "the restore or recovery of %s was interrupted: run 'holdfast recover' to finish it"
+              .formatted(root));
+    }
+    if (names.contains(RESTORING)) {
+      throw new DirectoryRefusedException(
+          "the restore into %s did not finish: run 'holdfast restore' again".formatted(root));
+    }
+  }
+
   /** Creates and locks a directory for a restore. */
   public static DirectoryRebuild ofEmpty(Path root, Disk disk) throws IOException {
     requireEmpty(root, disk);

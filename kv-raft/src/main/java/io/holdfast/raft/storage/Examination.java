@@ -27,7 +27,8 @@ public final class Examination {
   /**
    * Inspects a stopped node's directory, preventing servers from opening it meanwhile.
    *
-   * @throws DirectoryRefusedException if it is in use or unreadable
+   * @throws DirectoryRefusedException if it is in use or unreadable, or its restore or recovery is
+   *     unfinished
    */
   public static DirectoryReport of(Path root) {
     try {
@@ -66,6 +67,7 @@ public final class Examination {
 
   private DirectoryReport report() throws IOException {
     var names = disk.list(root);
+    DirectoryRebuild.requireFinished(root, names);
     refuse(DataDirectory.foreign(names), names.size());
     var identity = identity(names);
     boolean member = identity != null && identity.member();

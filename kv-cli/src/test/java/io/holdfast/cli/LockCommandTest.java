@@ -43,6 +43,15 @@ class LockCommandTest {
   }
 
   @Test
+  void shouldNotAdviseCreatingAMissingLockBucketByHand() {
+    lock.refused(
+        ExitCode.REFUSED,
+        "bucket 'team' does not exist: check its name; the first lock or election creates it",
+        "ls",
+        "--bucket=team");
+  }
+
+  @Test
   void shouldTellWhoHoldsUpWhom() throws Exception {
     assertEquals("orders: it is free, 0 waiting\n", lock.done("why", "orders"));
     var thread = Executors.newSingleThreadExecutor();

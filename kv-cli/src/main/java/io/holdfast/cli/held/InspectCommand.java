@@ -55,7 +55,15 @@ public abstract class InspectCommand implements Callable<Integer> {
 
   /** Opens the inspected bucket. */
   protected final Bucket bucket() throws InterruptedException {
-    return Objects.requireNonNull(connected).bucket(bucket);
+    try {
+      return Objects.requireNonNull(connected).bucket(bucket);
+    } catch (NotFoundException e) {
+      // The usual advice, 'kv add', would create a bucket that cannot store locks.
+      throw new NotFoundException(
+          "bucket '%s' does not exist: check its name; the first lock or election creates it"
+              .formatted(bucket),
+          e);
+    }
   }
 
   /** Rejects arguments placed before the subcommand, which would otherwise be silently ignored. */

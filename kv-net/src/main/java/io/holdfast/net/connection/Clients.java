@@ -79,6 +79,19 @@ public final class Clients {
     }
   }
 
+  /**
+   * Returns a task that sends the advertised servers if they have changed since this call. A client
+   * misses the updates that precede its {@code CONNECT}.
+   */
+  Runnable catchUp(Client client) {
+    List<String> initial = alternatives;
+    return () -> {
+      if (!alternatives.equals(initial)) {
+        sendInfoUpdate(client, false);
+      }
+    };
+  }
+
   /** Only clients that declared protocol 1 in {@code CONNECT} accept {@code INFO} updates. */
   private void sendInfoUpdate(Client client, boolean lameDuck) {
     if (client.connection().options().protocol() >= 1) {

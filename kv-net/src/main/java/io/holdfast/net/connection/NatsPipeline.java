@@ -103,7 +103,7 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
         SESSION,
         new SessionHandler(
             connection,
-            new Session(connection, router, limits.maxSubscriptions()),
+            new Session(connection, router, limits.maxSubscriptions(), clients.catchUp(client)),
             new KeepAlive(connection, limits.pingInterval()),
             violations,
             limits.writeDeadline(),

@@ -21,12 +21,16 @@ final class Session {
   private final Connection connection;
   private final Router router;
   private final int maxSubscriptions;
+  private final Runnable onConnected;
   private final Map<String, Subscription> subscriptions = new HashMap<>();
+  private boolean connected;
 
-  Session(Connection connection, Router router, int maxSubscriptions) {
+  /** {@code onConnected} runs after the first {@code PONG}, which ends a client's handshake. */
+  Session(Connection connection, Router router, int maxSubscriptions, Runnable onConnected) {
     this.connection = connection;
     this.router = router;
     this.maxSubscriptions = maxSubscriptions;
+    this.onConnected = onConnected;
   }
 
   void accept(ClientFrame frame) {
@@ -37,7 +41,7 @@ final class Session {
     } else if (frame instanceof ClientFrame.Unsubscribe unsubscribe) {
       unsubscribe(unsubscribe);
     } else if (frame instanceof ClientFrame.Ping) {
-      connection.inOrder(() -> connection.write(new ServerFrame.Pong()));
+      connection.inOrder(this::pong);
     } else if (frame instanceof ClientFrame.Connect connect) {
       connect(connect);
     } else if (frame instanceof ClientFrame.Violation violation) {
@@ -53,6 +57,14 @@ final class Session {
   void close() {
     subscriptions.values().forEach(router::unsubscribe);
     subscriptions.clear();
+  }
+
+  private void pong() {
+    connection.write(new ServerFrame.Pong());
+    if (!connected) {
+      connected = true;
+      onConnected.run();
+    }
   }
 
   private void connect(ClientFrame.Connect connect) {

@@ -17,8 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -157,41 +155,68 @@ class ServerLimitsTest {
 
   @Test
   @Tag("W34")
-  void shouldWarnThenSendAwayOneAfterAnother_34() throws Exception {
+  void shouldWarnAndServeClientsUntilTheyLeave_34() throws Exception {
     try (var served = ServerFixture.start()) {
-      RawClient first = served.raw().connect();
-      RawClient second = served.raw().connect();
-      first.untilPong();
-      second.untilPong();
-      var drained = CompletableFuture.runAsync(() -> drain(served, Duration.ofSeconds(2)));
+      RawClient client = served.raw().connect();
+      client.untilPong();
+      Thread draining = drain(served, Duration.ofHours(1), Duration.ZERO);
 
-      assertTrue(first.line().contains("\"ldm\":true"));
-      assertTrue(second.line().contains("\"ldm\":true"));
-      assertEquals("", second.untilPong(), "still served");
+      assertTrue(client.line().contains("\"ldm\":true"));
+      assertEquals("", client.untilPong(), "still served");
       assertThrows(IOException.class, served::raw);
-      long between = nanosFromFirstToLastClose(served);
-      assertEquals("<closed>", first.line());
-      assertEquals("<closed>", second.line());
-      // Half of the time that they are spread over, less what a busy machine sees late.
-      assertTrue(between > Duration.ofMillis(150).toNanos(), "both went within ns " + between);
-      drained.get(20, TimeUnit.SECONDS);
+      client.close();
+      draining.join();
     }
   }
 
-  /** Of two clients. */
-  private static long nanosFromFirstToLastClose(ServerFixture served) throws Exception {
-    awaitConnections(served, 1);
-    long first = System.nanoTime();
-    awaitConnections(served, 0);
-    return System.nanoTime() - first;
+  @Test
+  @Tag("W34")
+  void shouldNotCloseAllConnectionsAtOnce_34() throws Exception {
+    try (var served = ServerFixture.start()) {
+      served.raw().connect().untilPong();
+      served.raw().connect().untilPong();
+      Thread draining = drain(served, Duration.ofMillis(300), Duration.ofHours(1));
+
+      awaitConnections(served, 1);
+      draining.join(300);
+
+      assertEquals(1, served.connections());
+      draining.interrupt();
+      draining.join();
+    }
   }
 
-  private static void drain(ServerFixture served, Duration spread) {
-    try {
-      served.server().drain(Duration.ofMillis(300), spread);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  @Test
+  @Tag("W34")
+  void shouldCloseEveryConnectionThatRemains_34() throws Exception {
+    try (var served = ServerFixture.start()) {
+      var clients = List.of(served.raw().connect(), served.raw().connect());
+      for (RawClient client : clients) {
+        client.untilPong();
+      }
+
+      served.server().drain(Duration.ofMillis(50), Duration.ofMillis(100));
+
+      for (RawClient client : clients) {
+        assertTrue(client.line().contains("\"ldm\":true"));
+        assertEquals("<closed>", client.line());
+      }
     }
+  }
+
+  private static Thread drain(ServerFixture served, Duration grace, Duration spread) {
+    var thread =
+        new Thread(
+            () -> {
+              try {
+                served.server().drain(grace, spread);
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+              }
+            });
+    thread.setDaemon(true);
+    thread.start();
+    return thread;
   }
 
   @Test
@@ -208,6 +233,19 @@ class ServerLimitsTest {
       String told = early.line();
       assertTrue(told.startsWith("INFO {") && told.contains(expected), told);
       assertTrue(served.raw().info().contains(expected));
+    }
+  }
+
+  @Test
+  @Tag("W36")
+  void shouldAdvertiseServersThatAppearDuringTheHandshake_36() throws Exception {
+    try (var served = ServerFixture.start()) {
+      RawClient client = served.raw();
+      served.server().advertise(List.of("127.0.0.2:4222"));
+
+      String received = client.connect().untilPong() + client.untilPong();
+
+      assertTrue(received.contains("\"connect_urls\":[\"127.0.0.2:4222\"]"), received);
     }
   }
 

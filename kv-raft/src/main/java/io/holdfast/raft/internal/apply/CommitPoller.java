@@ -86,7 +86,6 @@ final class CommitPoller {
   }
 
   private void poll() {
-
     Request request;
     synchronized (this) {
       boolean due = received.term() == term && term != blockedTerm && received.isAfter(covered);
@@ -107,12 +106,10 @@ final class CommitPoller {
   }
 
   private final class Request implements PeerAnswer {
-
     final Member to;
     final LogPosition position;
 
     Request(Member to, LogPosition position) {
-
       this.to = to;
       this.position = position;
     }
@@ -120,8 +117,7 @@ final class CommitPoller {
     @Override
     public void answered(byte[] answer) {
       LogPosition entry = LogPosition.decode(answer);
-      // An entry of a later term proves nothing about this log: it may have replaced the requested
-      // one.
+      // An entry of a later term may have replaced the requested one.
       if (entry.term() == position.term()) {
         unblock(position.term());
         learner.committed(to, entry.term(), entry.index());

@@ -256,7 +256,7 @@ final class LockClient implements Locks {
     } catch (TimeoutException e) {
       log.warn("Timed out deleting the lease; it will expire after its TTL");
     } catch (ExecutionException e) {
-      throw new IllegalStateException("closing cannot fail", e);
+      throw new IllegalStateException("unexpected failure while closing the lock client", e);
     }
   }
 

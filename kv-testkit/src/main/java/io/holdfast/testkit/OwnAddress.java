@@ -29,11 +29,11 @@ public final class OwnAddress {
     try {
       return new OwnAddress(InetAddress.getByAddress(parts));
     } catch (IOException e) {
-      throw new UncheckedIOException("four bytes are an address", e);
+      throw new UncheckedIOException("cannot create a loopback address", e);
     }
   }
 
-  /** Returns 127.0.0.1, which is portable, but where another process may take a free port. */
+  /** Returns 127.0.0.1. It works on every platform, but other processes may take its ports. */
   public static OwnAddress shared() {
     return new OwnAddress(InetAddress.getLoopbackAddress());
   }

@@ -20,7 +20,8 @@ public interface QuotaControl {
   CompletableFuture<QuotaStatus> setQuota(long bytes);
 
   /**
-   * Returns to the default, a quarter of the smallest heap. All nodes must be reachable.
+   * Resets the quota to its default, a quarter of the smallest maximum heap among the nodes. All
+   * nodes must be reachable.
    *
    * @return the new status
    */

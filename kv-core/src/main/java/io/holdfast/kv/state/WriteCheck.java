@@ -29,8 +29,9 @@ final class WriteCheck {
   /**
    * Returns the reason {@code write} is rejected, or null if it is allowed.
    *
-   * @param asked the write before hand-over expansion, used for the value size check so that
-   *     lowering the limit cannot block a hand-over of an existing value
+   * @param asked the write as the client sent it. Only its values are checked against the size
+   *     limit, so that a lower limit cannot block the hand-over of a value that is already stored.
+   * @param write the same write, with its hand-overs replaced by the operations that perform them
    */
   @Nullable Refusal refusal(Command.Write asked, Command.Write write, ApplyTime now) {
     if (now.leaseNanos() > write.notAfter().nanos()) {

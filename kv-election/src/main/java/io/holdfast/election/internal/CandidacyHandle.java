@@ -135,7 +135,7 @@ final class CandidacyHandle implements Candidacy {
     } catch (TimeoutException e) {
       log.warn("Closing the candidacy in election '{}' continues in the background", election());
     } catch (ExecutionException e) {
-      throw new IllegalStateException("closing cannot fail", e);
+      throw new IllegalStateException("unexpected failure while closing the candidacy", e);
     }
   }
 }

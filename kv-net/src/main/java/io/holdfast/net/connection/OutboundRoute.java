@@ -135,7 +135,9 @@ final class OutboundRoute {
     }
   }
 
-  /** Returns a future that completes when the queue is short again, or null if it is short now. */
+  /**
+   * Returns a stage for the publisher to wait on if the queue holds two batches or more, else null.
+   */
   synchronized @Nullable CompletionStage<Void> backlog() {
     if (bytes < 2 * BATCH_BYTES) {
       return null;
@@ -154,7 +156,7 @@ final class OutboundRoute {
     return left;
   }
 
-  /** Sends the next batch, a ping or a request to open, if one is due. Event loop only. */
+  /** Sends the next batch, a ping or the request that opens the route, if due. Event loop only. */
   void flush() {
     if (inFlight || left.isDone()) {
       return;

@@ -28,7 +28,10 @@ public final class SecretKeys {
 
   private SecretKeys() {}
 
-  /** Tests mainly the key's last segment, so {@code tokens.lifetime} is not a secret. */
+  /**
+   * Returns whether a key names a secret. Most words count only in the last segment, so {@code
+   * tokens.lifetime} does not.
+   */
   public static boolean isSecret(String key) {
     String words = key.replaceAll("([a-z0-9])([A-Z])", "$1_$2").toLowerCase(Locale.ROOT);
     return SECRET.matcher(words.substring(words.lastIndexOf('.') + 1)).find()

@@ -72,7 +72,8 @@ record BarrierRound(
   }
 
   /**
-   * Returns whether the participants were listed, as {@link #pass} and {@link #breakUp} require.
+   * Returns whether this snapshot includes the participants' entries, which {@link #pass} and
+   * {@link #breakUp} need.
    */
   boolean isListed() {
     return present == 0 || !waiting.isEmpty();

@@ -31,7 +31,7 @@ public final class StateCallbacks {
   private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Appended to under the lock and drained in the mailbox. */
+  /** The callbacks that have yet to run. Added under the lock and run in the mailbox. */
   private final Queue<Runnable> due = new ConcurrentLinkedQueue<>();
 
   /** Guarded by the lock. */

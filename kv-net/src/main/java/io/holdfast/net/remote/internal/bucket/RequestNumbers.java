@@ -26,7 +26,7 @@ public final class RequestNumbers {
     this.client = client;
   }
 
-  /** Allocates and opens the next number. */
+  /** Returns the next request number, which stays open until {@link #settle} is called. */
   MessageId.Request next() {
     lock.lock();
     try {

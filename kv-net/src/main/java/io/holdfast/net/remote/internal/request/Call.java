@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param lane whether the client may reject the call under load
  * @param effect whether the call is safe to retry
  * @param message builds the message for each attempt
- * @param existence run once on "no responders" while the call is retried; if null, "no responders"
- *     is the result
+ * @param existence checks whether the target still exists after the first "no responders" reply; if
+ *     null, only JetStream API requests are retried after such a reply
  * @param writeBytes the size of a write to a bucket, or -1 for any other request
  */
 public record Call(

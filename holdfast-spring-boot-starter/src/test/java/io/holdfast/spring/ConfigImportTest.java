@@ -19,8 +19,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.refresh.ContextRefresher;
@@ -92,6 +95,44 @@ class ConfigImportTest {
         assertEquals("1", environment.getProperty("size"));
         assertEquals("4", environment.getProperty("max-retries"));
         assertEquals(Optional.of("ciao"), context.getBean(ConfigView.class).get("greeting"));
+      }
+    }
+  }
+
+  @ConfigurationProperties("mail")
+  public static class Mail {
+    private volatile int port;
+
+    public int getPort() {
+      return port;
+    }
+
+    public void setPort(int port) {
+      this.port = port;
+    }
+  }
+
+  @ImportAutoConfiguration(ConfigurationPropertiesRebinderAutoConfiguration.class)
+  @EnableConfigurationProperties(Mail.class)
+  static class Rebinding extends Refreshing {}
+
+  @Test
+  void aValueThatCannotBeBoundDoesNotSuppressTheEvent() throws Exception {
+    try (var node = HoldfastNode.builder().memory().listen(0).start()) {
+      var writer = ConfigWriter.on(node.store().createBucket(BucketConfig.of("shop")));
+      writer.edit().put("greeting", "hello").put("mail.port", 25).commit();
+      try (var context =
+          Applications.start(
+              Rebinding.class, Applications.url(node), "spring.config.import=holdfast:shop")) {
+        var events = context.getBean(Rebinding.class).events;
+
+        writer.edit().put("greeting", "ciao").put("mail.port", "many").commit();
+        assertEquals(Set.of("greeting", "mail.port"), events.take().keys());
+        assertEquals("ciao", context.getBean("greeter", Supplier.class).get());
+
+        writer.edit().put("mail.port", 587).commit();
+        assertEquals(Set.of("mail.port"), events.take().keys());
+        assertEquals(587, context.getBean(Mail.class).getPort());
       }
     }
   }

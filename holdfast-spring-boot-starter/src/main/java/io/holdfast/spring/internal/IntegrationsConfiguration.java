@@ -7,6 +7,8 @@ import io.holdfast.spring.ConfigChangedEvent;
 import io.holdfast.spring.internal.method.LockName;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
@@ -48,6 +50,8 @@ class IntegrationsConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(RefreshScope.class)
   static class SpringCloud {
+    private static final Logger log = LoggerFactory.getLogger(SpringCloud.class);
+
     private final ApplicationContext context;
 
     SpringCloud(ApplicationContext context) {
@@ -60,6 +64,14 @@ class IntegrationsConfiguration {
     void refresh(ConfigChangedEvent event) {
       try {
         context.publishEvent(new EnvironmentChangeEvent(context, event.keys()));
+      } catch (RuntimeException e) {
+        // Throwing would keep the event from the application's listeners.
+        log.error(
+            "Cannot rebind beans after {} changed in bucket '{}'; some may keep their old values"
+                + " until the setting is corrected",
+            event.keys(),
+            event.bucket(),
+            e);
       } finally {
         context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
       }

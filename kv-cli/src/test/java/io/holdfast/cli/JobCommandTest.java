@@ -47,7 +47,7 @@ class JobCommandTest {
 
   @Test
   void shouldFindTheJobsOfAnotherBucket() throws Exception {
-    job.refused(ExitCode.REFUSED, "nightly", "ls", "--bucket", "nightly");
+    job.refused(ExitCode.REFUSED, "the first job creates it", "ls", "--bucket", "nightly");
     try (var nightly = Jobs.on(job.store(), options -> options.bucket("nightly"))) {
       nightly.start(Job.every("clean", Duration.ofDays(300), run -> {}));
       Eventually.until(LONG, "a leader", () -> !nightly.statuses().isEmpty());

@@ -3,6 +3,8 @@ package io.holdfast.cli.job;
 import io.holdfast.cli.ClientOptions;
 import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.Json;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.NotFoundException;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Jobs;
 import java.io.PrintWriter;
@@ -33,8 +35,7 @@ abstract class FleetCommand implements Callable<Integer> {
     return client.call(
         store -> {
           if (!bucket.equals(Jobs.BUCKET)) {
-            // Fail on a misspelled bucket name instead of creating the bucket.
-            store.bucket(bucket);
+            requireBucket(store);
           }
           try (var jobs = Jobs.on(store, (LocksOptions options) -> options.bucket(bucket))) {
             with(jobs);
@@ -42,6 +43,18 @@ abstract class FleetCommand implements Callable<Integer> {
           spec.commandLine().getOut().flush();
           return ExitCode.DONE;
         });
+  }
+
+  /** Fails on a misspelled bucket name instead of creating the bucket. */
+  private void requireBucket(KeyValueStore store) throws InterruptedException {
+    try {
+      store.bucket(bucket);
+    } catch (NotFoundException e) {
+      // The usual advice, 'kv add', would create a bucket that cannot store jobs.
+      throw new NotFoundException(
+          "bucket '%s' does not exist: check its name; the first job creates it".formatted(bucket),
+          e);
+    }
   }
 
   /** Runs the command. */

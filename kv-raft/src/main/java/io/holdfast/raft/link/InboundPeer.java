@@ -134,7 +134,8 @@ final class InboundPeer extends SimpleChannelInboundHandler<LinkFrame> {
       return "%s was replaced by %s".formatted(options.nameOf(hello.to()), options.ownName());
     }
     if (!hello.to().equals(options.self())) {
-      return "the peer expected %s but reached %s: check the address of %s"
+      return ("the peer expected %s but reached %s: check the address of %s, and that neither node"
+              + " still has its data from before a restore or recovery")
           .formatted(options.nameOf(hello.to()), options.ownName(), options.nameOf(hello.to()));
     }
     return hello.from().equals(options.self())

@@ -112,7 +112,9 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
           .tryLock(properties.shutdownTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
         running.writeLock().unlock();
       } else {
-        log.warn("A @LeaderOnly method outlasts its term; only its token protects its writes");
+        log.warn(
+            "A @LeaderOnly method is still running after its term ended; another instance may now"
+                + " lead, so only the fencing token protects its writes");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -86,7 +86,7 @@ final class BackupStream {
       return read;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
+      throw new IOException("the backup was interrupted", e);
     }
   }
 }

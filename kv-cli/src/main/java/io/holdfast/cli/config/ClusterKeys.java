@@ -58,11 +58,7 @@ public record ClusterKeys(
       named
           .entries()
           .forEach(
-              (name, at) ->
-                  nodes.put(
-                      name,
-                      named.at(
-                          at, name, () -> PeerAddress.parse("the node", named.text(at, name)))));
+              (name, at) -> nodes.putAll(named.attempt(() -> member(named, name, at), Map.of())));
     }
     Node routes = cluster.node("routes");
     if (named == null && routes != null) {
@@ -87,6 +83,11 @@ public record ClusterKeys(
         tls,
         electionTimeout,
         clusterName);
+  }
+
+  private static Map<String, InetSocketAddress> member(SectionReader nodes, String name, Node at) {
+    return Map.of(
+        name, nodes.at(at, name, () -> PeerAddress.parse("the node", nodes.text(at, name))));
   }
 
   /**

@@ -45,7 +45,10 @@ final class PermissionKeys {
       return fallback;
     }
     var permissions =
-        new Permissions(rules(named, "publish", side), rules(named, "subscribe", side), false);
+        new Permissions(
+            named.attempt(() -> rules(named, "publish", side), SubjectRules.NONE),
+            named.attempt(() -> rules(named, "subscribe", side), SubjectRules.NONE),
+            false);
     named.rejectUnknownKeys();
     return permissions;
   }

@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -92,17 +93,18 @@ final class SectionReader {
   }
 
   @Nullable Path path(String key) {
-    Node node = node(key);
-    return node == null ? null : ConfigFiles.resolveSibling(node.place().file(), text(node, key));
+    return optional(node -> ConfigFiles.resolveSibling(node.place().file(), text(node, key)), key);
   }
 
-  /** Reads a required file path. A missing key is reported at {@code of}, this section's node. */
+  /**
+   * Reads a required file path. A missing key is reported at {@code of}, this section's node. After
+   * an error the result is an empty path.
+   */
   Path requiredPath(Node of, String key) {
-    Path file = path(key);
-    if (file == null) {
-      throw error(of, key, "is missing: specify a PEM file");
+    if (node(key) == null) {
+      report(of, key, "is missing: specify a PEM file");
     }
-    return file;
+    return Objects.requireNonNullElse(path(key), Path.of(""));
   }
 
   @Nullable Integer number(int min, int max, String... keys) {

@@ -136,23 +136,19 @@ public record ServerConfig(
   }
 
   private static @Nullable Path directory(SectionReader fields) {
-    Path outer = storeDirectory(fields);
+    Path outer = fields.path("store_dir");
     if (!(fields.node("jetstream") instanceof Node.Section section)) {
       requireEnabled(fields, "jetstream");
       return outer;
     }
     SectionReader jetStream = fields.section(section, "jetstream");
-    Path inner = storeDirectory(jetStream);
+    Path inner = jetStream.path("store_dir");
     if (inner != null && outer != null && !inner.equals(outer)) {
       jetStream.report(section, "store_dir", "conflicts with the top-level store_dir: remove one");
     }
     requireEnabled(jetStream, "enabled", "enable");
     jetStream.rejectUnknownKeys();
     return inner == null ? outer : inner;
-  }
-
-  private static @Nullable Path storeDirectory(SectionReader fields) {
-    return fields.optional(node -> fields.requiredPath(node, "store_dir"), "store_dir");
   }
 
   private static void requireEnabled(SectionReader fields, String... keys) {

@@ -38,11 +38,10 @@ record TlsKeys(@Nullable TlsOptions options, boolean mapped) {
     boolean mapped = fields.flag("verify_and_map");
     boolean verify = fields.flag("verify") || mapped;
     if (verify && authorities == null) {
-      throw fields.error(
-          node, "ca_file", "is missing: specify the CA that signs client certificates");
+      fields.report(node, "ca_file", "is missing: specify the CA that signs client certificates");
     }
     if (!verify && authorities != null) {
-      throw fields.error(
+      fields.report(
           node, "verify", "must be true when ca_file is set: enable it, or remove ca_file");
     }
     TlsOptions options = TlsOptions.of(certificate, key);
@@ -52,7 +51,8 @@ record TlsKeys(@Nullable TlsOptions options, boolean mapped) {
     if (offered) {
       options = options.start(TlsOptions.Start.OFFERED);
     }
-    options = beginning(fields, options, offered);
+    TlsOptions base = options;
+    options = fields.attempt(() -> beginning(fields, base, offered), base);
     Duration timeout = fields.duration(Duration.ofMillis(1), "timeout");
     fields.rejectUnknownKeys();
     return new TlsKeys(timeout == null ? options : options.timeout(timeout), mapped);

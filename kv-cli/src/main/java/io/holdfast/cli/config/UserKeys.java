@@ -53,10 +53,14 @@ final class UserKeys {
     boolean single = fields.node("user", "username") != null;
     int ways = (token == null ? 0 : 1) + (listed == null ? 0 : 1) + (single ? 1 : 0);
     if (ways != 1) {
-      throw top.error(
+      top.report(
           node,
           "authorization",
           "needs exactly one of users, user with password, or token; found " + ways);
+      fields.node("password", "pass");
+      fields.node("nkey");
+      fields.rejectUnknownKeys();
+      return AccessRules.OPEN; // Never used: the reported error rejects the file.
     }
     AccessRules rules;
     if (token != null && !mapped) {

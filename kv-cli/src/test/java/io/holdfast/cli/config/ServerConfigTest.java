@@ -318,4 +318,26 @@ prot: 1
             .sorted()
             .toList());
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "tls { ca_file: a, min_version: 1.3 } | tls.cert_file tls.key_file tls.verify tls.min_version",
+        "tls { cert_file: c, key_file: k, first: x, pinned: a } | tls.handshake_first tls.pinned",
+        "tls { cert_file: c, key_file: k, verify_and_map: true }, authorization { user: a } | tls.ca_file",
+        "authorization { password: p, auth_callout { } } | authorization authorization.auth_callout",
+        "authorization { token: t, default_permissions { pub: 'a b', sub: 'a b' } } | authorization.default_permissions.publish authorization.default_permissions.subscribe",
+        "cluster { nodes { a: x, b: y }, nmae: c } | cluster.nodes.a cluster.nodes.b cluster.nmae",
+        "cluster { tls { cert_file: c } } | cluster.tls.ca_file cluster.tls.key_file",
+      })
+  void shouldReportEveryProblemOfASection(String text, String keys) {
+    var refused = assertThrows(InvalidArgumentException.class, () -> read(text));
+    assertEquals(
+        List.of(keys.split(" ", -1)),
+        String.valueOf(refused.getMessage())
+            .lines()
+            .map(line -> line.replaceFirst(".*?h.conf:1: '(.*?)'.*", "$1"))
+            .toList());
+  }
 }

@@ -76,6 +76,12 @@ public final class BucketCopy {
     if (prepared.isEmpty()) {
       to.updateBucket(config.toBuilder().replicas(target.status().config().replicas()).build());
     }
+    long kept = target.status().entries();
+    if (kept < copied) {
+      warnings.add(
+          "the copy holds only %d of the %d entries: the others expired or exceed its history or size limit"
+              .formatted(kept, copied));
+    }
     if (source.status().lastRevision() != before) {
       warnings.add("the source changed during the copy, so its newest changes may be missing");
     }
@@ -101,11 +107,17 @@ public final class BucketCopy {
         warnings.add("the setting '" + setting + "' was not copied");
       }
     }
+    int history = config.history();
+    // A NATS stream may keep more entries per key than a bucket can, or all of them.
+    if (stream.number("max_msgs_per_subject", history) != history) {
+      history = BucketConfig.MAX_HISTORY;
+      warnings.add("the source's history exceeds the maximum, " + history + " entries per key");
+    }
     Republish rule = config.republish();
     return new BucketConfig(
         name,
         config.description(),
-        config.history(),
+        history,
         config.ttl(),
         config.maxValueBytes(),
         config.maxBytes(),

@@ -2,6 +2,7 @@ package io.holdfast.net.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.Bucket;
@@ -9,10 +10,12 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.command.Command;
 import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
 import io.holdfast.net.remote.internal.connection.Transport.Incoming;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
+import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.testkit.NatsServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,6 +79,44 @@ class BucketCopyTest {
       assertThrows(
           AlreadyExistsException.class,
           () -> new BucketCopy(from, to).run(source, "B", done -> {}));
+    }
+  }
+
+  @Test
+  void shouldWarnIfTheTargetDropsEntries() throws Exception {
+    try (var fixture = new RemoteFixture();
+        var store = fixture.connect()) {
+      store.createBucket(BucketConfig.builder("C").history(1).build());
+
+      var result = new BucketCopy(store, store).run(filled(store), "C", done -> {});
+
+      assertTrue(result.warnings().toString().contains("only 3 of the 5"), result.toString());
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void shouldKeepTheLongestHistoryOfAnUnlimitedStream(@TempDir Path folder) throws Exception {
+    try (var server = NatsServerProcess.startOrSkip(folder);
+        var nats = RemoteStore.connect(RemoteOptions.to(server.url()).build());
+        var fixture = new RemoteFixture();
+        var holdfast = fixture.connect()) {
+      var create =
+          new Outgoing(
+              "$JS.API.STREAM.CREATE.KV_B",
+              Bytes.utf8("{\"name\":\"KV_B\",\"subjects\":[\"$KV.B.>\"]}"));
+      Waiting.on(((RemoteStore) nats).requester().send(Call.read("create a stream", create)));
+      Bucket source = nats.bucket("B");
+      for (int i = 0; i < 3; i++) {
+        source.put("a", "v" + i);
+      }
+
+      var result = new BucketCopy(nats, holdfast).run(source, "B", done -> {});
+
+      assertEquals(3, holdfast.bucket("B").history("a").items().size());
+      assertEquals(
+          List.of("the source's history exceeds the maximum, 64 entries per key"),
+          result.warnings());
     }
   }
 

@@ -46,7 +46,6 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
   private final Runnable afterClose;
 
   private HoldfastLockProvider(KeyValueStore store, LocksOptions options, Runnable afterClose) {
-
     this.locks = Locks.on(store, options);
     this.minimumHoldTimes = new MinimumHoldTimes(store, options.bucket());
     this.scheduler = options.scheduler();

@@ -49,7 +49,6 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
    * @return the scheduler
    */
   public static ThreadScheduler create(String name) {
-
     ExecutorService pool =
         Executors.newCachedThreadPool(DaemonThreads.numbered(name + "-callback"));
     return new ThreadScheduler(name, pool, pool::shutdown);

@@ -120,7 +120,6 @@ record ConsumerConfig(
   }
 
   private static void refuseUnsupported(JsonFields config) {
-
     if (!config.textOrEmpty("deliver_group").isEmpty()) {
       throw ApiError.consumerRefused("deliver groups are not supported; remove deliver_group");
     }

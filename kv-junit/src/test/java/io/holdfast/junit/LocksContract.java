@@ -358,6 +358,7 @@ abstract class LocksContract {
 
   @Test
   @Tag("extended")
+  @Timeout(value = 6, unit = TimeUnit.MINUTES) // Hand-offs on plain NATS are slow.
   void shouldServeAThousandWaitersAndKeepAnUnrelatedLock() throws Exception {
     var unrelated = bob.mutex(name + "-unrelated").acquire(LONG);
     var first = alice.mutex(name).acquire(LONG);
@@ -365,7 +366,7 @@ abstract class LocksContract {
         Stream.generate(
                 () ->
                     bob.mutex(name)
-                        .acquireAsync(LONG.multipliedBy(2))
+                        .acquireAsync(Duration.ofMinutes(5))
                         .thenCompose(MutexHandle::releaseAsync))
             .limit(1_000)
             .toList();

@@ -47,7 +47,12 @@ class JobCommandTest {
 
   @Test
   void shouldFindTheJobsOfAnotherBucket() throws Exception {
-    job.refused(ExitCode.REFUSED, "the first job creates it", "ls", "--bucket", "nightly");
+    job.refused(
+        ExitCode.REFUSED,
+        "bucket 'nightly' does not exist: check its name; the first job creates it",
+        "ls",
+        "--bucket",
+        "nightly");
     try (var nightly = Jobs.on(job.store(), options -> options.bucket("nightly"))) {
       nightly.start(Job.every("clean", Duration.ofDays(300), run -> {}));
       Eventually.until(LONG, "a leader", () -> !nightly.statuses().isEmpty());

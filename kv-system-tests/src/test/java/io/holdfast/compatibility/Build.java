@@ -1,5 +1,9 @@
 package io.holdfast.compatibility;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.holdfast.cli.Holdfast;
+import io.holdfast.testkit.Eventually;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -16,7 +20,10 @@ import java.util.stream.Stream;
 
 /** The jars of one version of Holdfast, as {@code .ci/compatibility} collects them. */
 final class Build {
-  static final Build RELEASED = new Build("released");
+  /** Oldest first. */
+  static final List<Build> RELEASES =
+      Stream.of(property("holdfast.releases").split(" ")).map(Build::new).toList();
+
   static final Build CURRENT = new Build("current");
 
   private final String name;
@@ -25,11 +32,8 @@ final class Build {
 
   private Build(String name) {
     this.name = name;
-    String directory =
-        Objects.requireNonNull(
-            System.getProperty("holdfast." + name),
-            "the " + name + " jars are not configured; run this test with .ci/compatibility");
-    try (Stream<Path> jars = Files.list(Path.of(directory))) {
+    Path directory = Path.of(property("holdfast.builds"), name);
+    try (Stream<Path> jars = Files.list(directory)) {
       classPath.addAll(jars.sorted().toList());
       classPath.add(
           Path.of(Build.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
@@ -40,6 +44,27 @@ final class Build {
       loader = new IsolatingLoader(name, urls);
     } catch (IOException | URISyntaxException e) {
       throw new IllegalStateException("cannot load the jars in " + directory, e);
+    }
+  }
+
+  private static String property(String key) {
+    return Objects.requireNonNull(
+        System.getProperty(key), key + " is not set; run this test with .ci/compatibility");
+  }
+
+  /** The first release has no backups, durable consumers or term history. */
+  boolean isFirstRelease() {
+    return equals(RELEASES.get(0));
+  }
+
+  /** Runs a {@code holdfast} command, which must succeed. */
+  void run(Path log, String... arguments) throws Exception {
+    Process process = start(Holdfast.class, List.of(arguments), log);
+    try {
+      Eventually.until(Client.TIMEOUT, "the end of " + arguments[0], () -> !process.isAlive());
+      assertEquals(0, process.exitValue(), Files.readString(log));
+    } finally {
+      process.destroyForcibly();
     }
   }
 
@@ -69,7 +94,7 @@ final class Build {
 
   @Override
   public String toString() {
-    return name;
+    return name.substring(0, Math.min(8, name.length()));
   }
 
   /** Shares only the JDK and {@link Client} with the test. */

@@ -33,6 +33,9 @@ public interface Client extends AutoCloseable {
   /** Reads back what {@link #write} stored, one line per fact. */
   List<String> describe(String name, Path directory) throws Exception;
 
+  /** Like {@link #describe}, but only the facts that a restore keeps. */
+  List<String> describeBackedUp(String name, Path directory) throws Exception;
+
   /** Disconnects without releasing anything, as a crashed process does. */
   void abandon();
 

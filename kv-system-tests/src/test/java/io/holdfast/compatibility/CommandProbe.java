@@ -50,6 +50,7 @@ final class CommandProbe {
       locks(node.store());
       electionsAndJobs(node.store());
     }
+    administration();
     failures();
     cluster();
     localCluster();
@@ -73,6 +74,7 @@ final class CommandProbe {
     }
     json("kv watch", "b", "--count", "2");
     json("kv ls");
+    json("kv copy", "b", "copy", "--to", server.substring(server.indexOf("nats://")));
     json("kv ls", "b");
     exit("key exists", "kv create b k v" + server);
     exit("wrong revision", "kv update b k v 1" + server);
@@ -166,6 +168,21 @@ final class CommandProbe {
         json("job " + verb, "j");
       }
     }
+  }
+
+  private void administration() throws Exception {
+    String backup = directory.resolve("backup").toString();
+    String restored = "--data=" + directory.resolve("restored");
+    try (var node = HoldfastNode.builder().data(directory.resolve("admin")).listen(0).start()) {
+      use(node);
+      node.store().createBucket(BucketConfig.of("b")).put("k", "v");
+      json("quota");
+      json("backup", backup);
+    }
+    server = "";
+    json("restore", backup, restored);
+    json("recover", restored, "--yes");
+    exit("directory is not empty", "restore", backup, restored);
   }
 
   private void failures() throws Exception {

@@ -35,6 +35,22 @@ final class ConfigKeyProbe {
       max_pending: 64m
       write_deadline: 10s
       ping_interval: 2m
+      io_threads: 2
+      expose_metrics: true
+      debug: true
+      jetstream: enabled
+      max_conn: 10, max_subs: 10
+      jetstream { storedir: data }
+      jetstream { store: data }
+      jetstream { domain: d, sync_interval: always, max_file_store: 1g, max_memory_store: 1g }
+      pid_file: pid, log_file: log, lame_duck_duration: 30s
+      accounts { SYS { users [ { user: s, password: p } ] } }, system_account: SYS
+      server_name: a, cluster { name: c, routes [ "nats://a.kv:6222", "nats://b.kv:6222" ] }
+      tls { IDENTITY, first: true }
+      tls { IDENTITY, immediate: auto }
+      authorization { token: t, default_permission { pub: a, sub: b } }
+      authorization { users [ { user: a, password: p, permission { publish: a } } ] }
+      authorization { users [ { user: a, password: p, monitor: true } ] }
       cluster { node: a, nodes { a: "127.0.0.1:6222" }, election_timeout: 1s }
       cluster { node: a, tls { IDENTITY, ca_file: ca-cert.pem } }
       tls { IDENTITY, timeout: 2s, handshake_first: true }

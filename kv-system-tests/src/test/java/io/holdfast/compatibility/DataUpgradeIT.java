@@ -2,31 +2,42 @@ package io.holdfast.compatibility;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.DamagedException;
+import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
 import io.holdfast.net.remote.RemoteStore;
+import io.holdfast.raft.internal.history.HistoryGuard;
+import io.holdfast.raft.storage.DataDirectory;
+import io.holdfast.raft.storage.Disk;
+import io.holdfast.raft.storage.HistoryFile;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.testkit.Eventually;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The current build opens what the released build left behind when it was killed. */
+/** The current build opens what a released build left behind when it was killed. */
 @Tag("compatibility")
 @Timeout(900)
 class DataUpgradeIT {
@@ -36,16 +47,28 @@ class DataUpgradeIT {
 
   @TempDir Path directory;
 
-  @ParameterizedTest(name = "{0} node(s)")
-  @ValueSource(ints = {1, 3})
-  void shouldOpenReleasedData(int nodes) throws Exception {
+  static Stream<Arguments> deployments() {
+    return Build.RELEASES.stream()
+        .flatMap(release -> Stream.of(Arguments.of(release, 1), Arguments.of(release, 3)));
+  }
+
+  @ParameterizedTest(name = "{0}, {1} node(s)")
+  @MethodSource("deployments")
+  void shouldOpenReleasedData(Build release, int nodes) throws Exception {
+    boolean consumers = !release.isFirstRelease();
     try (var servers = new Servers(directory, nodes)) {
-      servers.start(Build.RELEASED);
+      servers.start(release);
       List<String> written;
-      try (Client client = Build.RELEASED.connect(servers.urls(), LEASE_TTL)) {
+      try (Client client = release.connect(servers.urls(), LEASE_TTL)) {
         client.write(IN_SNAPSHOT, directory);
+        if (consumers) {
+          StoredConsumers.write(servers, IN_SNAPSHOT);
+        }
         servers.forceSnapshot();
         client.write(IN_LOG, directory);
+        if (consumers) {
+          StoredConsumers.write(servers, IN_LOG);
+        }
         written = describe(client);
         client.abandon();
       }
@@ -55,11 +78,14 @@ class DataUpgradeIT {
             .put("key", Bytes.EMPTY, WriteOptions.DEFAULT.ttl(Duration.ofSeconds(2)));
       }
       servers.kill();
+      if (nodes > 1 && !release.isFirstRelease()) {
+        assertTermHistoryOpens(servers);
+      }
 
       servers.start(Build.CURRENT);
 
       for (String url : servers.urls()) {
-        for (Build build : List.of(Build.CURRENT, Build.RELEASED)) {
+        for (Build build : List.of(Build.CURRENT, release)) {
           try (Client client = build.connect(List.of(url), LEASE_TTL)) {
             assertIterableEquals(written, describe(client), build + " client at " + url);
           }
@@ -69,12 +95,69 @@ class DataUpgradeIT {
         for (String name : List.of(IN_SNAPSHOT, IN_LOG)) {
           assertKeysStillWork(store.bucket(name));
           assertJobContinues(store, name);
+          if (consumers) {
+            StoredConsumers.assertResumes(servers, name);
+          }
         }
         assertLocksLastUntilTheirLeaseEnds(store);
         Bucket expiring = store.bucket("expiring");
         Eventually.until(Client.TIMEOUT, "expiry of the key", () -> expiring.get("key").isEmpty());
       }
       servers.checkAlive();
+    }
+  }
+
+  static Stream<Build> releasesWithBackups() {
+    return Build.RELEASES.stream().filter(release -> !release.isFirstRelease());
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("releasesWithBackups")
+  void shouldRestoreAReleasedBackup(Build release) throws Exception {
+    String backup = directory.resolve("backup").toString();
+    Path log = directory.resolve("commands.log");
+    List<String> written;
+    FencingToken token;
+    try (var servers = new Servers(directory, 1)) {
+      servers.start(release);
+      try (Client client = release.connect(servers.urls(), LEASE_TTL);
+          var store = connect(servers);
+          var locks = Locks.on(store)) {
+        client.write(IN_LOG, directory);
+        StoredConsumers.write(servers, IN_LOG);
+        written = client.describeBackedUp(IN_LOG, directory);
+        token = locks.status(IN_LOG).holder().orElseThrow().token();
+        release.run(log, "backup", backup, "--timeout", "1m", "--url", servers.urls().get(0));
+      }
+    }
+
+    try (var servers = new Servers(Files.createDirectory(directory.resolve("restored")), 1)) {
+      Build.CURRENT.run(log, "restore", backup, "--data=" + servers.data(0), "--lock-delay=0s");
+      servers.start(Build.CURRENT);
+
+      try (Client client = Build.CURRENT.connect(servers.urls(), LEASE_TTL);
+          var store = connect(servers);
+          var locks = Locks.on(store)) {
+        assertIterableEquals(written, client.describeBackedUp(IN_LOG, directory));
+        assertTrue(locks.mutex(IN_LOG).acquire(Client.TIMEOUT).token().isAfter(token));
+        StoredConsumers.assertResumes(servers, IN_LOG);
+      }
+    }
+  }
+
+  /** A node replaces a history that it cannot read, so a successful start would prove nothing. */
+  private static void assertTermHistoryOpens(Servers servers) {
+    for (int node : servers.nodes()) {
+      Path root = servers.data(node);
+      try (var data =
+          DataDirectory.open(root, DataDirectory.identityAt(root, Disk.real()).orElseThrow())) {
+        var history = new HistoryFile(data.voteFolder(), data.scope(fault -> fail(fault)));
+        var guard = new HistoryGuard(history, Long.MAX_VALUE, failure -> fail(failure));
+        assertThrows(
+            DamagedException.class,
+            () -> guard.applying(0, 1_000, 1_000, 1),
+            "the term history of n" + node + " accepts another term for a committed entry");
+      }
     }
   }
 

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Loaded once for each build, so it must use only the released API. */
+/** Loaded once for each build, so it must use only the first release's API. */
 public final class LibraryClient implements Client {
   private final KeyValueStore store;
   private final Locks locks;
@@ -61,6 +61,11 @@ public final class LibraryClient implements Client {
   @Override
   public List<String> describe(String name, Path directory) throws Exception {
     return new StoredData(store, locks, name, directory).describe();
+  }
+
+  @Override
+  public List<String> describeBackedUp(String name, Path directory) throws Exception {
+    return new StoredData(store, locks, name, directory).describeBackedUp();
   }
 
   @Override

@@ -3,12 +3,14 @@ package io.holdfast.compatibility;
 import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.HoldfastException;
 import io.holdfast.locks.Locks;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.OwnAddress;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.URI;
@@ -17,22 +19,32 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /** Records the HTTP routes of a node and the meters of a node, a client and every recipe. */
 final class MonitoringProbe {
   private MonitoringProbe() {}
 
   static void run(Surface surface, Path directory) throws Exception {
-    routes(surface, directory);
+    routes(surface, HoldfastNode.builder().data(directory.resolve("routes")));
+    routes(
+        surface,
+        HoldfastNode.builder()
+            .data(directory.resolve("cluster-routes"))
+            .node("n1")
+            .cluster(Map.of("n1", OwnAddress.choose().free(1).get(0)))
+            .newCluster());
     meters(surface, directory);
   }
 
-  private static void routes(Surface surface, Path directory) throws Exception {
-    try (var node =
-        HoldfastNode.builder().data(directory.resolve("routes")).listen(0).http(0).start()) {
-      node.store().createBucket(BucketConfig.of("b")).put("k", "v");
+  private static void routes(Surface surface, HoldfastNode.Builder builder) throws Exception {
+    try (var node = builder.listen(0).http(0).start()) {
+      Eventually.once(
+          Client.TIMEOUT,
+          HoldfastException.class,
+          () -> node.store().openOrCreateBucket(BucketConfig.of("b")).put("k", "v"));
       var http = HttpClient.newHttpClient();
-      for (String route : List.of("/healthz", "/readyz", "/metrics", "/status")) {
+      for (String route : List.of("/healthz", "/readyz", "/metrics", "/status", "/ui")) {
         var request =
             HttpRequest.newBuilder(URI.create(node.httpUrl().orElseThrow() + route))
                 .timeout(Client.TIMEOUT)

@@ -7,9 +7,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Upgrades a cluster node by node while released and current clients share its locks. */
 @Tag("compatibility")
@@ -20,13 +21,14 @@ class RollingUpgradeIT {
 
   @TempDir Path directory;
 
-  @Test
-  void shouldKeepLocksSafeAndLive() throws Exception {
+  @ParameterizedTest(name = "from {0}")
+  @FieldSource("io.holdfast.compatibility.Build#RELEASES")
+  void shouldKeepLocksSafeAndLive(Build release) throws Exception {
     try (var servers = new Servers(directory, 3);
         var traffic = new LockTraffic(servers)) {
-      servers.start(Build.RELEASED);
-      assertBuildsExcludeEachOther(servers);
-      traffic.start(Build.RELEASED, LEASE_TTL);
+      servers.start(release);
+      assertBuildsExcludeEachOther(release, servers);
+      traffic.start(release, LEASE_TTL);
       traffic.start(Build.CURRENT, LEASE_TTL);
       traffic.awaitProgress("all nodes released");
 
@@ -44,13 +46,14 @@ class RollingUpgradeIT {
       }
 
       traffic.finish();
-      assertBuildsExcludeEachOther(servers);
+      assertBuildsExcludeEachOther(release, servers);
     }
   }
 
   /** Unlike the traffic, does not depend on timing, and lets each lock fall idle between uses. */
-  private static void assertBuildsExcludeEachOther(Servers servers) throws Exception {
-    try (Client released = Build.RELEASED.connect(servers.urls(), LEASE_TTL);
+  private static void assertBuildsExcludeEachOther(Build release, Servers servers)
+      throws Exception {
+    try (Client released = release.connect(servers.urls(), LEASE_TTL);
         Client current = Build.CURRENT.connect(servers.urls(), LEASE_TTL)) {
       for (Access access : Access.values()) {
         assertExcludes(released, current, access);

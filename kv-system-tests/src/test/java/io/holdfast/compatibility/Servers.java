@@ -63,7 +63,7 @@ final class Servers implements AutoCloseable {
   }
 
   private List<String> arguments(int node) {
-    Path data = directory.resolve("n" + node);
+    Path data = data(node);
     var arguments = new ArrayList<>(List.of("server", "--data", data.toString()));
     arguments.addAll(List.of("--host", address.host(), "--port", port(node)));
     arguments.addAll(List.of("--http-host", address.host(), "--http", port(size + node)));
@@ -92,10 +92,7 @@ final class Servers implements AutoCloseable {
       }
     }
     for (int node : nodes()) {
-      Eventually.until(
-          Client.TIMEOUT,
-          "a snapshot on n" + node,
-          () -> hasSnapshot(directory.resolve("n" + node)));
+      Eventually.until(Client.TIMEOUT, "a snapshot on n" + node, () -> hasSnapshot(data(node)));
     }
   }
 
@@ -164,6 +161,10 @@ final class Servers implements AutoCloseable {
     processes.values().forEach(Process::destroyForcibly);
     processes.values().forEach(process -> process.onExit().join());
     processes.clear();
+  }
+
+  Path data(int node) {
+    return directory.resolve("n" + node);
   }
 
   private String port(int index) {

@@ -33,8 +33,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * One of everything that Holdfast stores. Runs on both builds, so it must use only the released
- * API. Descriptions name each field, because {@code toString} may change between versions.
+ * One of everything that Holdfast stores. Runs on both builds, so it must use only the first
+ * release's API. Descriptions name each field, because {@code toString} may change between
+ * versions.
  */
 record StoredData(KeyValueStore store, Locks locks, String name, Path directory) {
   private static final Duration DAY = Duration.ofDays(1);
@@ -124,6 +125,13 @@ record StoredData(KeyValueStore store, Locks locks, String name, Path directory)
   List<String> describe() throws Exception {
     return Stream.of(describeKeys(), describeLocks(), describeJob(), describeConfig())
         .flatMap(List::stream)
+        .toList();
+  }
+
+  /** A restore changes incarnations and the last revision, and ends leases. */
+  List<String> describeBackedUp() throws InterruptedException {
+    return Stream.concat(describeKeys().stream(), describeJob().stream())
+        .filter(line -> !line.matches("\\[(bucket|size|lease|owned),.*"))
         .toList();
   }
 

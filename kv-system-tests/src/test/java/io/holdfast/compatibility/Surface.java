@@ -1,10 +1,13 @@
 package io.holdfast.compatibility;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.holdfast.bench.load.Workload;
 import io.holdfast.cli.Holdfast;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +19,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Lists the names that scripts and dashboards rely on, by exercising the build on the class path.
- * The probes run on both builds, so they must use only the released API.
+ * The probes also run on the latest release, so they must use only its API.
  */
 public final class Surface {
   private final Set<String> lines = new TreeSet<>();
@@ -29,10 +32,10 @@ public final class Surface {
       Path directory = Path.of(args[0]);
       var surface = new Surface();
       surface.addCommand("holdfast", new CommandLine(Holdfast.class));
-      Class<?> workloads = workloadEnum();
-      for (Object workload : workloads.getEnumConstants()) {
-        surface.add("workload " + workloads.getMethod("word").invoke(workload));
+      for (Workload workload : Workload.values()) {
+        surface.add("workload " + workload.word());
       }
+      surface.addSpringProperties();
       ConfigKeyProbe.run(surface, directory);
       MonitoringProbe.run(surface, directory);
       new CommandProbe(surface, directory).run();
@@ -88,12 +91,18 @@ public final class Surface {
             });
   }
 
-  /** Finds the enum by name, because the released build has it in a different package. */
-  private static Class<?> workloadEnum() throws ClassNotFoundException {
-    try {
-      return Class.forName("io.holdfast.bench.load.Workload");
-    } catch (ClassNotFoundException released) {
-      return Class.forName("io.holdfast.cli.bench.load.Workload");
+  /** Reads the metadata that the starter's build generates from its properties class. */
+  private void addSpringProperties() throws IOException {
+    String name = "META-INF/spring-configuration-metadata.json";
+    for (URL file : Collections.list(ClassLoader.getSystemResources(name))) {
+      for (Object each : (List<?>) JSON.std.mapFrom(file).get("properties")) {
+        var property = (Map<?, ?>) each;
+        String line = "property " + property.get("name") + " ";
+        add(line + property.get("type"));
+        if (property.containsKey("defaultValue")) {
+          add(line + "= " + property.get("defaultValue"));
+        }
+      }
     }
   }
 }

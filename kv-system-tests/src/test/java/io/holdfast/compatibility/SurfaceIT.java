@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The current build still offers everything recorded from the released one. */
+/** The current build still offers everything recorded from the releases. */
 @Tag("compatibility")
 class SurfaceIT {
   @TempDir Path directory;
@@ -38,6 +38,6 @@ class SurfaceIT {
     Files.readAllLines(found).forEach(missing::remove);
     assertTrue(
         missing.isEmpty(),
-        "removed or changed since the release; restore:\n" + String.join("\n", missing));
+        "removed or changed since a release; restore:\n" + String.join("\n", missing));
   }
 }

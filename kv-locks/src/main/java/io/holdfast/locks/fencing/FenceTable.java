@@ -16,15 +16,36 @@ import java.util.Map;
  * admit several resources in the same order.
  */
 public final class FenceTable {
-  /** The statement that creates the table, for a migration. */
+  /**
+   * The statement that creates the table, for a migration. For Oracle see {@link #CREATE_ORACLE}.
+   */
   public static final String CREATE =
       "CREATE TABLE holdfast_fence ("
           + "resource VARCHAR(200) NOT NULL PRIMARY KEY, "
           + "fence VARCHAR(39) NOT NULL)";
 
+  /** The statement that creates the table in Oracle, where {@code RESOURCE} is a reserved word. */
+  public static final String CREATE_ORACLE =
+      "CREATE TABLE holdfast_fence ("
+          + "\"RESOURCE\" VARCHAR2(200 CHAR) NOT NULL PRIMARY KEY, "
+          + "fence VARCHAR2(39) NOT NULL)";
+
   private static final JdbcFence ROWS = new JdbcFence("holdfast_fence", "resource", "fence");
+  private static final JdbcFence ORACLE_ROWS =
+      new JdbcFence("holdfast_fence", "\"RESOURCE\"", "fence");
 
   private FenceTable() {}
+
+  /**
+   * Returns the statement that creates the table in the connection's database.
+   *
+   * @param connection a connection to the database
+   * @return {@link #CREATE_ORACLE} for Oracle, otherwise {@link #CREATE}
+   * @throws SQLException if the database reports an error
+   */
+  public static String createStatement(Connection connection) throws SQLException {
+    return Dialect.of(connection) == Dialect.ORACLE ? CREATE_ORACLE : CREATE;
+  }
 
   /**
    * Checks a token and locks the resource for the rest of the transaction. Call this before reading
@@ -46,6 +67,7 @@ public final class FenceTable {
               + resource
               + "' can only be fenced in a transaction: call setAutoCommit(false) first");
     }
-    ROWS.put(connection, resource, token, Map.of());
+    JdbcFence rows = Dialect.of(connection) == Dialect.ORACLE ? ORACLE_ROWS : ROWS;
+    rows.put(connection, resource, token, Map.of());
   }
 }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Deleting a row discards its token. Mark the row as deleted instead, or use {@link FenceTable}.
  *
  * <p>Tested on PostgreSQL, H2, and MariaDB with the MySQL driver. Requires {@code SELECT … FOR
- * UPDATE} and a driver that reports matched rather than changed rows, as the MySQL driver does by
- * default.
+ * UPDATE}, or SQL Server's {@code UPDLOCK} hint, and a driver that reports matched rather than
+ * changed rows, as the MySQL driver does by default.
  */
 public final class JdbcFence {
   /** The length of a token's text form. */

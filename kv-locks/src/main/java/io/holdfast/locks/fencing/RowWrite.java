@@ -83,7 +83,7 @@ final class RowWrite {
       return insert(sql);
     } catch (SQLException e) {
       if (!UNIQUE.equals(e.getSQLState())
-          || !connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")
+          || Dialect.of(connection) != Dialect.POSTGRESQL
           || connection.getTransactionIsolation() < Connection.TRANSACTION_REPEATABLE_READ) {
         throw e;
       }
@@ -120,8 +120,7 @@ final class RowWrite {
    * could miss the conflicting write, and on MySQL would pin the snapshot for later reads.
    */
   Optional<FencingToken> newestToken() throws SQLException {
-    String sql =
-        "SELECT %s FROM %s WHERE %s = ? FOR UPDATE".formatted(names.fence, names.table, names.id);
+    String sql = Dialect.of(connection).lockingSelect(names.fence, names.table, names.id);
     try (PreparedStatement select = prepare(sql, Collections.singletonList(row));
         ResultSet found = select.executeQuery()) {
       if (!found.next()) {

@@ -7,6 +7,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.raft.cluster.Birth;
+import io.holdfast.raft.cluster.ClusterNode;
 import io.holdfast.raft.cluster.Founding;
 import io.holdfast.raft.cluster.JoinToken;
 import io.holdfast.raft.cluster.Joining;
@@ -15,6 +16,7 @@ import io.holdfast.raft.engine.GroupSettings;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.internal.disk.FaultRelay;
 import io.holdfast.raft.internal.disk.NodeStorage;
+import io.holdfast.raft.internal.node.AddressSharingLink;
 import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.raft.internal.node.NodeIdentity;
 import io.holdfast.raft.internal.node.PeerLinks;
@@ -144,7 +146,9 @@ final class NodeBootstrap {
                   + "this machine")
               .formatted(cluster.self(), own));
     }
-    return PeerLinks.open(cluster, place.self(), listen, place.book(), belonging);
+    var self = new ClusterNode(cluster.self(), place.self(), own.getHostString(), own.getPort(), 0);
+    return new AddressSharingLink(
+        PeerLinks.open(cluster, place.self(), listen, place.book(), belonging), self, place.book());
   }
 
   LogContext spec(

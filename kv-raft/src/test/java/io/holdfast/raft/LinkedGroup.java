@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -184,6 +185,14 @@ final class LinkedGroup implements AutoCloseable {
               new Member(leading.node().number, 0),
               leading.term(),
               leading.node().group().committed());
+    }
+
+    /** Starts to remove this node, which leads, from the voters. */
+    void removeItself() {
+      var voters = group().voters().orElseThrow();
+      var others = new HashSet<>(voters.now());
+      others.remove(new Member(number, 0));
+      voters.change(others, reason -> {});
     }
 
     void confirm() throws Exception {

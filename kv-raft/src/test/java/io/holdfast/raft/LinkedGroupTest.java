@@ -4,6 +4,7 @@ import static io.holdfast.raft.LinkedGroup.LONG_SECONDS;
 import static io.holdfast.raft.LinkedGroup.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.raft.LinkedGroup.Asked;
@@ -11,6 +12,7 @@ import io.holdfast.raft.LinkedGroup.Leading;
 import io.holdfast.raft.LinkedGroup.Node;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -59,6 +61,20 @@ class LinkedGroupTest {
             holds(() -> node.applied().equals(expected)), () -> node + ": " + node.applied());
       }
     }
+  }
+
+  /** The leader and one follower are no majority of the two new voters. */
+  @Test
+  @Tag("G1")
+  void shouldNotConfirmReadsOnALeaderOutsideTheNewVoters() throws Exception {
+    Leading leading = group.leader();
+    write(leading, 0, 1);
+    group.nodes().stream().filter(each -> each != leading.node()).findFirst().orElseThrow().close();
+    leading.node().confirm();
+
+    leading.node().removeItself();
+
+    assertThrows(ExecutionException.class, leading.node()::confirm);
   }
 
   @Test

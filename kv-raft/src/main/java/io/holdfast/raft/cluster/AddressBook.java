@@ -5,6 +5,7 @@ import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.link.LinkSecurity;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,9 @@ public final class AddressBook implements LinkSecurity.Names {
 
   /** Previous members by number. A removed node must stay reachable until it loses its vote. */
   private final Map<Integer, ClusterNode> former = new ConcurrentHashMap<>();
+
+  /** Addresses that peers have reported themselves and that the member list lacks, by number. */
+  private final Map<Integer, ClusterNode> reported = new ConcurrentHashMap<>();
 
   private volatile Roster roster;
 
@@ -57,7 +61,21 @@ public final class AddressBook implements LinkSecurity.Names {
       former.put(node.member().number(), node);
     }
     roster = found;
+    reported.values().removeIf(this::isListed);
     return true;
+  }
+
+  /** Records where a peer says that it listens. This does not make it a member. */
+  public synchronized void learnAddress(ClusterNode peer) {
+    if (isListed(peer)) {
+      reported.remove(peer.member().number());
+    } else {
+      reported.put(peer.member().number(), peer);
+    }
+  }
+
+  private boolean isListed(ClusterNode peer) {
+    return roster.node(peer.member().number()).filter(peer::isAt).isPresent();
   }
 
   /** Returns all current members. */
@@ -95,6 +113,10 @@ public final class AddressBook implements LinkSecurity.Names {
                 }
               }
             });
+    ClusterNode own = reported.get(number);
+    if (own != null && !places.contains(own.unresolved())) {
+      places.add(own.unresolved());
+    }
     return places;
   }
 
@@ -132,7 +154,8 @@ public final class AddressBook implements LinkSecurity.Names {
    * one. Unknown peers are described by their Raft identity.
    */
   public String nameOf(Endpoint peer) {
-    return Stream.concat(roster.nodes().stream(), former.values().stream())
+    return Stream.of(roster.nodes(), former.values(), reported.values())
+        .flatMap(Collection::stream)
         .filter(node -> node.member().endpoint().getIp().equals(peer.getIp()))
         .findFirst()
         .map(

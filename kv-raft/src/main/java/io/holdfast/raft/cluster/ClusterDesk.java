@@ -143,6 +143,12 @@ public final class ClusterDesk {
             roster -> {
               String against = roster.refusal(member);
               ClusterNode node = roster.node(member.number()).orElse(null);
+              if (node != null && node.member().incarnation() > member.incarnation()) {
+                throw new InvalidArgumentException(
+                    ("the join token is out of date because node '%s' has been healed since: start it"
+                            + " with the new join token that 'holdfast cluster heal' printed")
+                        .formatted(node.name()));
+              }
               if (against != null || node == null || !node.member().equals(member)) {
                 throw new InvalidArgumentException(
                     against != null

@@ -14,6 +14,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.raft.internal.jraft.JRaftProtobuf;
 import io.holdfast.raft.link.PeerLink;
 import io.holdfast.raft.storage.SnapshotFolder;
 import java.nio.ByteBuffer;
@@ -45,6 +46,7 @@ public final class EngineGroup implements ConsensusGroup {
   private final SnapshotFolder snapshots;
   private final SnapshotChunks transfers;
   private final PeerLink link;
+  private final ReadIndexGuard reads;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private EngineGroup(
@@ -52,14 +54,15 @@ public final class EngineGroup implements ConsensusGroup {
       PeerId self,
       JRaftLogStorage log,
       SoleVoter sole,
-      SnapshotFolder snapshots,
+      GroupStorage storage,
       SnapshotChunks transfers,
       PeerLink link) {
     this.node = node;
     this.self = self;
     this.log = log;
     this.sole = sole;
-    this.snapshots = snapshots;
+    this.snapshots = storage.snapshots();
+    this.reads = new ReadIndexGuard(node, storage.vote());
     this.transfers = transfers;
     this.link = link;
   }
@@ -86,8 +89,7 @@ public final class EngineGroup implements ConsensusGroup {
     loadEngine();
     JRaftExecutor.register(settings.group());
     Node node = RaftServiceFactory.createRaftNode(settings.group(), self);
-    var group =
-        new EngineGroup(node, self, log, sole, storage.snapshots(), snapshots.chunks(), link);
+    var group = new EngineGroup(node, self, log, sole, storage, snapshots.chunks(), link);
     if (!node.init(options)) {
       group.close();
       throw start.failure(settings);
@@ -95,7 +97,13 @@ public final class EngineGroup implements ConsensusGroup {
     var monitor = new LeaderMonitor(link);
     options.electEarlyIf(node, monitor::isLeaderGone);
     link.serve(
-        new JRaftRequestHandler((RaftServerService) node, snapshots.chunks(), start, monitor));
+        new JRaftRequestHandler(
+            (RaftServerService) node,
+            new PreVotes(node, storage),
+            group.reads,
+            snapshots.chunks(),
+            start,
+            monitor));
     settings.founders().stream()
         .filter(each -> !each.equals(settings.self()))
         .forEach(each -> link.isConnected(each.endpoint()));
@@ -170,13 +178,15 @@ public final class EngineGroup implements ConsensusGroup {
 
   @Override
   public void confirmReads(ReadConfirmation confirmation) {
+    long before = reads.before();
     try {
       node.readIndex(
           ReadOnlyOption.ReadOnlySafe,
           NO_CONTEXT,
           new ReadIndexClosure() {
             @Override
-            public void run(Status status, long index, byte[] context) {
+            public void run(Status result, long index, byte[] context) {
+              Status status = reads.after(before, result);
               if (status.isOk()) {
                 confirmation.confirmed();
               } else {

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class JRaftRequestHandler implements PeerRequests {
   private static final int MAX_QUICK_BYTES = 64 << 10;
   private final RaftServerService node;
+  private final PreVotes preVotes;
+  private final ReadIndexGuard reads;
   private final SnapshotChunks snapshots;
   private final Replica replica;
   private final LeaderMonitor monitor;
@@ -30,9 +32,16 @@ final class JRaftRequestHandler implements PeerRequests {
   private volatile long lastTerm;
 
   JRaftRequestHandler(
-      RaftServerService node, SnapshotChunks snapshots, Replica replica, LeaderMonitor monitor) {
+      RaftServerService node,
+      PreVotes preVotes,
+      ReadIndexGuard reads,
+      SnapshotChunks snapshots,
+      Replica replica,
+      LeaderMonitor monitor) {
     this.monitor = monitor;
     this.node = node;
+    this.preVotes = preVotes;
+    this.reads = reads;
     this.snapshots = snapshots;
     this.replica = replica;
   }
@@ -79,9 +88,7 @@ final class JRaftRequestHandler implements PeerRequests {
           append, later(answer, RpcRequests.AppendEntriesResponse.getDefaultInstance()));
     }
     if (request instanceof RpcRequests.RequestVoteRequest vote) {
-      return vote.getPreVote()
-          ? node.handlePreVoteRequest(vote)
-          : node.handleRequestVoteRequest(vote);
+      return vote.getPreVote() ? preVotes.answer(vote) : node.handleRequestVoteRequest(vote);
     }
     if (request instanceof RpcRequests.ReadIndexRequest read) {
       node.handleReadIndexRequest(read, new ReadAnswer(answer));
@@ -131,16 +138,17 @@ final class JRaftRequestHandler implements PeerRequests {
     }
   }
 
-  private static final class ReadAnswer
-      extends RpcResponseClosureAdapter<RpcRequests.ReadIndexResponse> {
+  private final class ReadAnswer extends RpcResponseClosureAdapter<RpcRequests.ReadIndexResponse> {
     private final Consumer<Message> answer;
+    private final long before = reads.before();
 
     ReadAnswer(Consumer<Message> answer) {
       this.answer = answer;
     }
 
     @Override
-    public void run(Status status) {
+    public void run(Status result) {
+      Status status = reads.after(before, result);
       answer.accept(
           status.isOk() && getResponse() != null
               ? getResponse()

@@ -5,6 +5,7 @@ import io.holdfast.kv.command.CommandBatch;
 import io.holdfast.kv.command.CommandCodec;
 import io.holdfast.kv.command.EntryHeader;
 import io.holdfast.kv.log.AppliedState;
+import io.holdfast.raft.internal.jraft.JRaftProtobuf;
 import io.holdfast.raft.storage.DirectoryReader;
 import io.holdfast.raft.storage.LogRecord;
 import io.holdfast.raft.storage.SnapshotFolder;

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.holdfast.raft.internal.jraft.JRaftProtobuf;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The wire numbers of message types. They are part of the protocol, so only append. */
 final class MessageTypes {
+  static {
+    // A joining node exchanges messages before its engine starts.
+    JRaftProtobuf.quiet();
+  }
+
   private static final List<Message> IN_ORDER =
       List.of(
           RpcRequests.RequestVoteRequest.getDefaultInstance(),

@@ -1,7 +1,7 @@
-package io.holdfast.raft.engine;
+package io.holdfast.raft.internal.jraft;
 
 /** Configures JRaft's protobuf classes, which snapshots use even when JRaft is not running. */
-final class JRaftProtobuf {
+public final class JRaftProtobuf {
   private static final String SILENCE = "com.google.protobuf.use_unsafe_pre22_gencode";
 
   private JRaftProtobuf() {}
@@ -10,7 +10,7 @@ final class JRaftProtobuf {
    * Suppresses protobuf's warning about JRaft's old generated code, which users cannot fix. Call
    * before loading those classes.
    */
-  static void quiet() {
+  public static void quiet() {
     if (System.getProperty(SILENCE) == null) {
       System.setProperty(SILENCE, "true");
     }

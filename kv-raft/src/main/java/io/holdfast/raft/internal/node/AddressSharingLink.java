@@ -1,0 +1,95 @@
+package io.holdfast.raft.internal.node;
+
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+import io.holdfast.kv.log.MemberList;
+import io.holdfast.raft.cluster.AddressBook;
+import io.holdfast.raft.cluster.ClusterNode;
+import io.holdfast.raft.cluster.Roster;
+import io.holdfast.raft.link.PeerLink;
+import io.holdfast.raft.link.PeerRequests;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Attaches this node's name and address to vote requests and snapshot offers. A follower dials the
+ * leader to download a snapshot, and may have missed the entry that added or moved it. Thread-safe.
+ *
+ * @param self this node at the address that it listens on
+ */
+public record AddressSharingLink(PeerLink link, ClusterNode self, AddressBook book)
+    implements PeerLink {
+  /** A protobuf field that JRaft does not define, and that earlier releases ignore. */
+  private static final int FIELD = 1001;
+
+  @Override
+  public void send(Endpoint peer, Message request, InvokeCallback callback, Duration timeout)
+      throws RemotingException {
+    link.send(peer, carriesAddress(request) ? withAddress(request) : request, callback, timeout);
+  }
+
+  private static boolean carriesAddress(Message request) {
+    return request instanceof RequestVoteRequest || request instanceof InstallSnapshotRequest;
+  }
+
+  private Message withAddress(Message request) {
+    String text = new Roster(1, self.member().number() + 1, List.of(self)).text();
+    var field =
+        UnknownFieldSet.Field.newBuilder().addLengthDelimited(ByteString.copyFromUtf8(text));
+    return request.toBuilder()
+        .mergeUnknownFields(UnknownFieldSet.newBuilder().addField(FIELD, field.build()).build())
+        .build();
+  }
+
+  private void learnAddress(Message request) {
+    for (ByteString text : request.getUnknownFields().getField(FIELD).getLengthDelimitedList()) {
+      Roster.of(new MemberList(1, text.toStringUtf8())).nodes().forEach(book::learnAddress);
+    }
+  }
+
+  @Override
+  public void serve(PeerRequests handler) {
+    link.serve(
+        new PeerRequests() {
+          @Override
+          public void handle(Message request, Consumer<Message> answer) {
+            if (carriesAddress(request)) {
+              learnAddress(request);
+            }
+            handler.handle(request, answer);
+          }
+
+          @Override
+          public boolean takesLong(Message request) {
+            return handler.takesLong(request);
+          }
+
+          @Override
+          public boolean isQuick(Message request) {
+            return handler.isQuick(request);
+          }
+        });
+  }
+
+  @Override
+  public boolean isConnected(Endpoint peer) {
+    return link.isConnected(peer);
+  }
+
+  @Override
+  public void disconnect(Endpoint peer) {
+    link.disconnect(peer);
+  }
+
+  @Override
+  public void close() {
+    link.close();
+  }
+}

@@ -47,7 +47,13 @@ enum Fault {
   /** One file of a node that is down ends earlier. */
   TRUNCATE,
   /** A node loses its directory. */
-  WIPE;
+  WIPE,
+  /** While a node is down, a fourth is added and becomes the leader. */
+  ADD_NODE,
+  /** While a node is down, a second is replaced; the third fails as the first returns. */
+  REMOVE_NODE,
+  /** While a node is down, another changes its address and becomes the leader. */
+  MOVE_NODE;
 
   private static final Set<Fault> OF_LINKS =
       EnumSet.of(ISOLATE_LEADER, ISOLATE, ONE_WAY, BRIDGE, DELAY, CUTS, TRANSFER);
@@ -101,6 +107,9 @@ enum Fault {
       case FLIP -> DiskFaults.flip(cluster, any, random);
       case TRUNCATE -> DiskFaults.truncate(cluster, any, random);
       case WIPE -> DiskFaults.wipe(cluster, any);
+      case ADD_NODE -> MembershipFaults.add(cluster, any);
+      case REMOVE_NODE -> MembershipFaults.remove(cluster, any);
+      case MOVE_NODE -> MembershipFaults.move(cluster, any);
     };
   }
 

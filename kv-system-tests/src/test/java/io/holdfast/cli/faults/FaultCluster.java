@@ -4,7 +4,6 @@ import io.holdfast.cli.ServerProcess;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterStatus;
-import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.kv.cluster.ClusterStatus.Role;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.net.remote.RemoteCluster;
@@ -16,11 +15,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -34,10 +36,14 @@ import org.jspecify.annotations.Nullable;
 final class FaultCluster implements AutoCloseable {
   static final int NODES = 3;
 
+  /** The number of a fourth node, which is a member only during a membership fault. */
+  static final int SPARE = NODES + 1;
+
   private final Path directory;
   private final FaultNet net;
   private final Map<Integer, ServerProcess> nodes = new ConcurrentHashMap<>();
   private final Map<Integer, String> tokens = new HashMap<>();
+  private final Set<Integer> moved = new HashSet<>();
   private final ThreadScheduler scheduler = ThreadScheduler.create("fault-mix");
 
   private FaultCluster(Path directory, FaultNet net) {
@@ -95,7 +101,13 @@ final class FaultCluster implements AutoCloseable {
     program.addAll(environment);
     var options = new ArrayList<>(List.of("--host", net.host(node), "--node", "n" + node));
     String token = tokens.get(node);
-    options.addAll(token == null ? List.of("--cluster", net.names()) : List.of("--join", token));
+    if (token != null) {
+      options.addAll(List.of("--join", token));
+    }
+    if (node != SPARE) {
+      // Only a node itself is told that it has moved.
+      options.addAll(List.of("--cluster", net.names(moved.contains(node) ? node : 0)));
+    }
     options.addAll(List.of(more));
     ServerProcess started =
         ServerProcess.startUnder(
@@ -121,6 +133,117 @@ final class FaultCluster implements AutoCloseable {
       }
     }
     start(node);
+  }
+
+  /** Adds a node that is no member, through the node {@code at}, and starts it without data. */
+  void add(int node, int at) throws IOException, InterruptedException {
+    delete(data(node));
+    String name = "n" + node;
+    tokens.put(node, insist(at, "adding " + name, cluster -> addOrRenew(cluster, node)));
+    start(node);
+    await(at, name + " to vote", status -> hasRole(status, node, Role.FOLLOWER, Role.LEADER));
+  }
+
+  /** An attempt whose reply was lost may have added the node already. */
+  private CompletionStage<String> addOrRenew(RemoteCluster cluster, int node) {
+    return cluster
+        .status()
+        .thenCompose(
+            status ->
+                hasRole(status, node, Role.values())
+                    ? cluster.heal("n" + node)
+                    : cluster.add("n" + node, net.peerAddress(node, false)));
+  }
+
+  /** Removes a member through the node {@code at}, and then kills it. */
+  void remove(int node, int at) throws IOException, InterruptedException {
+    Question<?> removal =
+        cluster ->
+            cluster
+                .status()
+                .thenCompose(
+                    status ->
+                        hasRole(status, node, Role.values())
+                            ? cluster.remove("n" + node).thenApply(done -> true)
+                            : CompletableFuture.completedFuture(true));
+    var unused = insist(at, "removing n" + node, removal);
+    await(
+        at,
+        "n" + node + " to leave",
+        status -> status.leader().isPresent() && !hasRole(status, node, Role.values()));
+    node(node).kill();
+  }
+
+  /** Restarts a node at its other peer address, and waits until the node {@code at} lists that. */
+  void move(int node, int at) throws IOException, InterruptedException {
+    node(node).kill();
+    boolean away = moved.add(node);
+    if (!away) {
+      moved.remove(node);
+    }
+    start(node);
+    String address = net.peerAddress(node, away);
+    await(
+        at,
+        "n" + node + " at " + address,
+        status -> status.nodes().stream().anyMatch(each -> each.address().equals(address)));
+  }
+
+  /** Makes a node the leader. */
+  void transferTo(int node) throws IOException, InterruptedException {
+    await(
+        node,
+        "n" + node + " to lead",
+        status -> {
+          if (hasRole(status, node, Role.LEADER)) {
+            return true;
+          }
+          var unused = ask(node, cluster -> cluster.transfer("n" + node));
+          return false;
+        });
+  }
+
+  /** A condition on the cluster's status. */
+  @FunctionalInterface
+  interface Expectation {
+    boolean isMet(ClusterStatus status) throws InterruptedException;
+  }
+
+  /** Waits for up to a minute until the status at a node meets an expectation. */
+  void await(int at, String what, Expectation expected) throws IOException, InterruptedException {
+    var unused =
+        Insist.on(
+            "waiting for " + what,
+            () -> {
+              try {
+                ClusterStatus status = ask(at, RemoteCluster::status);
+                if (!expected.isMet(status)) {
+                  throw new IOException("n" + at + " reports " + status);
+                }
+                return status;
+              } catch (HoldfastException notYet) {
+                throw new IOException(notYet.getMessage(), notYet);
+              }
+            });
+  }
+
+  /** Repeats a request for up to a minute until it succeeds. */
+  private <T> T insist(int at, String what, Question<T> question)
+      throws IOException, InterruptedException {
+    return Insist.on(
+        what,
+        () -> {
+          try {
+            return ask(at, question);
+          } catch (HoldfastException notYet) {
+            throw new IOException(notYet.getMessage(), notYet);
+          }
+        });
+  }
+
+  private static boolean hasRole(ClusterStatus status, int node, Role... roles) {
+    return status.nodes().stream()
+        .anyMatch(each -> each.name().equals("n" + node) && List.of(roles).contains(each.role()));
   }
 
   private static void delete(Path directory) throws IOException {
@@ -190,7 +313,8 @@ final class FaultCluster implements AutoCloseable {
     for (int node = 1; node <= NODES; node++) {
       @Nullable ClusterStatus status = status(node);
       if (status != null && status.leader().isPresent()) {
-        return status.leader().map(NodeStatus::number);
+        // A node that is added again keeps its name, but gets a new number in the member list.
+        return status.leader().map(leader -> Integer.valueOf(leader.name().substring(1)));
       }
     }
     return Optional.empty();

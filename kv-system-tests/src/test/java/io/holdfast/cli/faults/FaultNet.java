@@ -15,16 +15,17 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * Where three nodes listen, and a {@link LinkProxy} for each way from one to another: all of them
- * are told the same names, and every one has its own file of what these names mean. Confined to the
- * thread that runs the mix.
+ * Where three nodes and a spare one listen, and a {@link LinkProxy} for each way from one to
+ * another: all of them are told the same names, and every one has its own file of what these names
+ * mean. Confined to the thread that runs the mix.
  */
 final class FaultNet implements AutoCloseable {
-  private static final int NODES = FaultCluster.NODES;
+  private static final int NODES = FaultCluster.SPARE;
 
   private final Path directory;
   private final String net;
   private final int[] peerPorts = new int[NODES + 1];
+  private final int[] movedPorts = new int[NODES + 1];
   private final int[] clientPorts = new int[NODES + 1];
   private final Map<String, LinkProxy> links = new HashMap<>();
 
@@ -54,7 +55,7 @@ final class FaultNet implements AutoCloseable {
     var held = new ArrayList<ServerSocket>();
     try {
       for (int node = 1; node <= NODES; node++) {
-        for (int[] ports : List.of(peerPorts, clientPorts)) {
+        for (int[] ports : List.of(peerPorts, movedPorts, clientPorts)) {
           // All are held until the last is found, so that none is found twice.
           var socket = new ServerSocket(0, 1, InetAddress.getByName(host(node)));
           held.add(socket);
@@ -74,6 +75,10 @@ final class FaultNet implements AutoCloseable {
         if (from != to) {
           int port = peerPorts[to];
           links.put(from + ">" + to, new LinkProxy(at(proxy(from, to), port), at(host(to), port)));
+          int moved = movedPorts[to];
+          links.put(
+              from + ">moved " + to,
+              new LinkProxy(at(proxy(from, to), moved), at(host(to), moved)));
         }
       }
     }
@@ -111,11 +116,16 @@ final class FaultNet implements AutoCloseable {
     return clientPorts[node];
   }
 
-  /** What each node is told of all, as {@code --cluster} takes it. */
-  String names() {
+  /** Returns a node's usual peer address, or the one that it can move to. */
+  String peerAddress(int node, boolean moved) {
+    return "n" + node + ".test:" + (moved ? movedPorts : peerPorts)[node];
+  }
+
+  /** Returns the {@code --cluster} list, in which the node {@code moved}, unless 0, has moved. */
+  String names(int moved) {
     var names = new ArrayList<String>();
-    for (int node = 1; node <= NODES; node++) {
-      names.add("n" + node + "=n" + node + ".test:" + peerPorts[node]);
+    for (int node = 1; node <= FaultCluster.NODES; node++) {
+      names.add("n" + node + "=" + peerAddress(node, node == moved));
     }
     return String.join(",", names);
   }

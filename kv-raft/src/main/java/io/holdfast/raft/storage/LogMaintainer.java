@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LogMaintainer implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(LogMaintainer.class);
+  private static final long POSITION_NANOS = Duration.ofSeconds(1).toNanos();
   private static final int TICKS_PER_SYNC = 10;
   private static final int TICKS_BETWEEN_ATTEMPTS = 100;
 
@@ -25,6 +26,7 @@ final class LogMaintainer implements Runnable {
   private boolean roomAhead = true;
   private int ticksUntilAttempt;
   private int ticksUnsynced;
+  private long recordedNanos = System.nanoTime();
 
   LogMaintainer(SegmentedLog log, WriteCount writes, Duration tick) {
     this.log = log;
@@ -73,7 +75,8 @@ final class LogMaintainer implements Runnable {
       try {
         boolean prepared = prepare();
         settle(quiet);
-        park(prepared && quiet, seen);
+        boolean recorded = recordPositionIfDue();
+        park(prepared && quiet && recorded, seen);
       } catch (HoldfastException e) {
         LOG.error("Log maintenance failed", e);
         return;
@@ -119,6 +122,16 @@ final class LogMaintainer implements Runnable {
       log.syncIfRelaxed();
       ticksUnsynced = 0;
     }
+  }
+
+  /** Returns whether it was due. The interval spares writes a second sync. */
+  private boolean recordPositionIfDue() {
+    if (System.nanoTime() - recordedNanos < POSITION_NANOS) {
+      return false;
+    }
+    recordedNanos = System.nanoTime();
+    log.recordPosition();
+    return true;
   }
 
   private void park(boolean indefinitely, long seen) {

@@ -75,6 +75,9 @@ final class LogRecovery implements AutoCloseable {
       segments.add(new Scanned(segment, end));
     }
     checkSeals();
+    Segment newest = opened.get(opened.size() - 1);
+    new PositionFile(folder, scope, new FaultLatch(scope.onFault()))
+        .requireReached(newest.durable(), newest.path(), Segment.position(newest.nextSector()));
     replay.checkComplete(opened.get(0).path());
     return replay.index();
   }

@@ -49,11 +49,20 @@ final class LogVerifier {
     } catch (DamagedFileException e) {
       int before = findings.size();
       segmentBySegment();
+      verifyPosition();
       if (findings.size() == before) {
         findings.add(Finding.damage(e)); // the segments are valid but inconsistent with each other
       }
     }
     return null;
+  }
+
+  private void verifyPosition() {
+    try {
+      new PositionFile(folder, scope, new FaultLatch(scope.onFault())).verify();
+    } catch (DamagedFileException e) {
+      findings.add(Finding.damage(e));
+    }
   }
 
   private void describe(LogRecovery recovery, LogIndex index) {

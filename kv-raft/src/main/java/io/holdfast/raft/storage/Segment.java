@@ -64,6 +64,10 @@ final class Segment {
     return remaining() >= 2;
   }
 
+  PositionFile.Position durable() {
+    return new PositionFile.Position(header.sequence(), proven);
+  }
+
   boolean marked() {
     return marked;
   }

@@ -31,6 +31,10 @@ public final class SegmentedLog implements AutoCloseable {
   private final LogOptions options;
   private final FaultLatch latch;
   private final LogIndex index;
+
+  /** Used by the maintainer, and by {@link #close} once that has stopped. */
+  private final PositionFile position;
+
   private final SegmentAllocator allocator;
   private final @Nullable LogMaintainer maintainer;
   private final ReentrantLock writing = new ReentrantLock();
@@ -45,6 +49,7 @@ public final class SegmentedLog implements AutoCloseable {
     this.folder = folder;
     this.options = options;
     this.latch = latch;
+    this.position = new PositionFile(folder, options.scope(), latch);
     this.index = recovered.index();
     this.allocator = new SegmentAllocator(folder, options, latch, recovered.segments());
     this.chain = new SegmentChain(options, index, allocator, recovered.segments());
@@ -269,7 +274,10 @@ public final class SegmentedLog implements AutoCloseable {
       if (!latch.tripped()) {
         chain.settle();
         chain.current().sync();
+        position.write(chain.current().durable());
       }
+    } catch (StorageFaultException e) {
+      LOG.error("Could not close the log", e);
     } catch (IOException e) {
       LOG.error("Could not close the log", latch.failed("closing", folder, e));
     } finally {
@@ -287,6 +295,19 @@ public final class SegmentedLog implements AutoCloseable {
   /** Marks the last frame durable, so that corruption cannot be mistaken for a torn write. */
   void mark() {
     maintain(chain::settle);
+  }
+
+  /** Records the durable position, without blocking appends while it is synced. */
+  void recordPosition() {
+    PositionFile.Position durable;
+    writing.lock();
+    try {
+      latch.check();
+      durable = chain.current().durable();
+    } finally {
+      writing.unlock();
+    }
+    position.write(durable);
   }
 
   /** Treats an unexpected failure as fatal, since it may have interrupted a write. */

@@ -99,6 +99,7 @@ class ExaminationTest {
     var bytes = bytes(sound, newest);
     int torn = lastWritten(bytes) / Sector.BYTES * Sector.BYTES;
     Arrays.fill(bytes, torn, torn + Sector.BYTES, (byte) 0);
+    Files.delete(root.resolve("log/position")); // written on close, after the copy
     RealNode.restore(sound);
 
     var report = Examination.of(root);
@@ -135,7 +136,8 @@ class ExaminationTest {
     for (var file : stored(sound)) {
       Files.delete(file);
       var report = Examination.of(root);
-      assertFalse(report.healthy(), "without " + file);
+      // Earlier releases have no position file.
+      assertEquals(file.endsWith("position"), report.healthy(), "without " + file);
       Files.write(file, bytes(sound, file));
     }
     assertTrue(Examination.of(root).healthy());

@@ -173,7 +173,8 @@ class LogDamageTest {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 60);
     log.close();
-    var files = disk.files();
+    var files =
+        disk.files().stream().filter(each -> SegmentHeader.isSegment(each.toString())).toList();
     assertTrue(files.size() >= 4);
     for (var file : files) {
       var without = disk.copy();

@@ -33,7 +33,9 @@ class MixedUpFilesTest {
     for (var file : files()) {
       var without = disk.copy();
       without.lose(file);
-      assertRefused(without, "without " + file);
+      if (!file.endsWith("position")) { // Earlier releases have none.
+        assertRefused(without, "without " + file);
+      }
     }
   }
 
@@ -77,11 +79,10 @@ class MixedUpFilesTest {
   /**
    * An older copy of one file. Some do no harm or cannot be told: the identity, which only gains a
    * mark; a snapshot that a newer one replaces; a segment that had been deleted, whose records are
-   * void; and the newest segment, whose loss only peers can know, but which never yields anything
-   * but an older state of the log.
+   * void; and the log position, which only proves less.
    */
   @Test
-  void shouldRefuseAnOlderCopyOrLoseNothingButTheTailOfTheLog() {
+  void shouldRefuseAnOlderCopyOrLoseNothing() {
     var now = state(disk.copy());
     var newest = LogFixture.newest(disk);
     int refused = 0;
@@ -95,7 +96,11 @@ class MixedUpFilesTest {
         var stale = disk.copy();
         stale.put(file, older.bytes(file));
         if (file.equals(newest)) {
-          assertTrue(prefixOf(state(stale), now), "an older " + file);
+          try {
+            assertTrue(state(stale).matches(now), "an older " + file);
+          } catch (DamagedFileException shorter) {
+            assertEquals(file, shorter.file());
+          }
         } else if (harmless(file)) {
           assertTrue(state(stale).matches(now), "an older " + file);
         } else if (!disk.files().contains(file)) {
@@ -115,7 +120,9 @@ class MixedUpFilesTest {
   }
 
   private static boolean harmless(Path file) {
-    return file.endsWith("identity") || file.toString().contains("snapshot-");
+    return file.endsWith("identity")
+        || file.endsWith("position")
+        || file.toString().contains("snapshot-");
   }
 
   private void assertRefusedOr(LogModel expected, SimulatedDisk damaged, String what) {
@@ -124,10 +131,6 @@ class MixedUpFilesTest {
     } catch (DamagedFileException e) {
       assertTrue(e.toString().contains("missing"), what + ": " + e);
     }
-  }
-
-  private static boolean prefixOf(LogModel log, LogModel whole) {
-    return log.first() == whole.first() && whole.truncateAfter(log.next() - 1).matches(log);
   }
 
   private void assertRefused(SimulatedDisk damaged, String what) {

@@ -45,7 +45,10 @@ public final class LogMeters implements StorageListener {
       Path folder = file.getParent();
       Path name = folder == null ? null : folder.getFileName();
       return switch (name == null ? "" : name.toString()) {
-        case "log" -> file.toString().endsWith(".tmp") ? SPARE : LOG;
+        case "log" ->
+            file.endsWith("position") || file.endsWith("position.tmp")
+                ? OTHER
+                : file.toString().endsWith(".tmp") ? SPARE : LOG;
         case "snapshots" -> SNAPSHOT;
         case "vote" -> VOTE;
         default -> OTHER;

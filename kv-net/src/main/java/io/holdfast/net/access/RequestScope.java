@@ -114,7 +114,8 @@ public final class RequestScope {
       return Map.of();
     }
     try {
-      return JSON.std.mapFrom(message.payload().toArray());
+      Map<String, Object> fields = JSON.std.mapFrom(message.payload().toArray());
+      return fields == null ? Map.of() : fields;
     } catch (IOException e) {
       return Map.of();
     }

@@ -2,6 +2,7 @@ package io.holdfast.net.connection;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
+import io.holdfast.net.access.Identity;
 import io.holdfast.net.protocol.Message;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -24,7 +25,19 @@ record RoutedReply(Router router, Connection requester, Message request, boolean
     String replyTo = request.replyTo();
     if (replyTo != null) {
       var answer = new Message(replyTo, null, headers.block(), payload);
-      requester.execute(() -> router.send(answer));
+      requester.execute(() -> route(answer));
+    }
+  }
+
+  /** Standard NATS replies, and all replies on a server without users, go to any subscriber. */
+  private void route(Message answer) {
+    Identity user = requester.identity();
+    if (user == null
+        || user.equals(Identity.ANYONE)
+        || !request.subject().startsWith("$HOLDFAST.API.")) {
+      router.send(answer);
+    } else {
+      router.sendPrivately(answer, user.permissions());
     }
   }
 

@@ -110,6 +110,16 @@ public final class Router {
     interest(message.subject()).deliver(message);
   }
 
+  /**
+   * Delivers a reply only to clients of this node that could have made the request (guarantee G40).
+   * Other nodes do not report the rights of their subscribers.
+   */
+  void sendPrivately(Message reply, Permissions requester) {
+    List<Subscription> matches = matches(reply.subject(), null);
+    matches.removeIf(match -> !match.hasRightsOf(requester));
+    Interest.among(matches).deliver(reply);
+  }
+
   /** Routes a client's message. Must run on that client's event loop. */
   void publish(Connection from, Message message, Permissions permissions) {
     Connection silent = from.options().echo() ? null : from;

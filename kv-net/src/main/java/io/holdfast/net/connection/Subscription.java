@@ -21,6 +21,7 @@ final class Subscription {
   private final String sid;
   private final @Nullable Permissions filter;
 
+  private final Permissions permissions;
   private long delivered;
   private long max = Long.MAX_VALUE;
   private Runnable whenExhausted = () -> {};
@@ -33,6 +34,7 @@ final class Subscription {
       Permissions permissions) {
     this.connection = connection;
     this.filter = permissions.filters(pattern) ? permissions : null;
+    this.permissions = permissions;
     this.pattern = pattern;
     this.queue = queue;
     this.sid = sid;
@@ -52,6 +54,11 @@ final class Subscription {
   boolean isReachable() {
     OutboundRoute route = connection.route();
     return route == null || route.isOpen();
+  }
+
+  /** Returns whether the subscriber is known to be allowed every request that {@code user} is. */
+  boolean hasRightsOf(Permissions user) {
+    return connection.route() == null && (permissions.isAll() || permissions.equals(user));
   }
 
   Receiver connection() {

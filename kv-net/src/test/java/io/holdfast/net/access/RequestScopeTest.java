@@ -35,6 +35,7 @@ class RequestScopeTest {
         "{'name':'KV_B','mirror':{'name':'KV_A'}}|false",
         "{'name':'KV_B','republish':{'src':'>','dest':'$KV.A.>'}}|false",
         "{'name':'KV_B','republish':{'src':'>','dest':'_INBOX.>'}}|false",
+        "null|true",
         "not json|true"
       })
   void shouldLookIntoTheConfigurationOfABucket(String json, boolean permitted) {

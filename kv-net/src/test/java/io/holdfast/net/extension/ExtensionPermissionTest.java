@@ -15,6 +15,8 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Ttl;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.cluster.QuotaControl;
+import io.holdfast.kv.cluster.QuotaStatus;
 import io.holdfast.kv.command.MessageId;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
@@ -22,6 +24,7 @@ import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.BucketRight;
 import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.SubjectRules;
+import io.holdfast.net.access.User;
 import io.holdfast.net.server.NatsServer;
 import io.holdfast.net.server.RawClient;
 import io.holdfast.net.server.ServerOptions;
@@ -153,6 +156,18 @@ class ExtensionPermissionTest {
     };
   }
 
+  private static List<Probe> allProbes() {
+    var probes = new ArrayList<Probe>();
+    for (var verb : ExtensionSubject.Verb.values()) {
+      probes.addAll(probes(verb));
+    }
+    for (var verb : ClusterVerb.values()) {
+      Need need = verb == ClusterVerb.STATUS ? Need.CLUSTER_STATUS : Need.CLUSTER_CHANGE;
+      probes.add(probe(need, verb.subject(), ",'node':'n4','address':'127.0.0.1:1'"));
+    }
+    return probes;
+  }
+
   private static List<Probe> transactions() {
     var open = Operation.Put.of("open.o", Bytes.EMPTY);
     var probes = new ArrayList<Probe>();
@@ -215,14 +230,7 @@ class ExtensionPermissionTest {
   void shouldRefuseExactlyWhatTheRulesForbid(String name, Permissions permissions, String refused)
       throws Exception {
     Bucket bucket = store.createBucket(BucketConfig.of("B"));
-    var probes = new ArrayList<Probe>();
-    for (var verb : ExtensionSubject.Verb.values()) {
-      probes.addAll(probes(verb));
-    }
-    for (var verb : ClusterVerb.values()) {
-      Need need = verb == ClusterVerb.STATUS ? Need.CLUSTER_STATUS : Need.CLUSTER_CHANGE;
-      probes.add(probe(need, verb.subject(), ",'node':'n4','address':'127.0.0.1:1'"));
-    }
+    var probes = allProbes();
     try (var server = serve(permissions);
         var client = login(server)) {
       for (Probe probe : probes) {
@@ -235,6 +243,34 @@ class ExtensionPermissionTest {
           assertEquals(effects, bucket.status().lastRevision() + clusterCalls.get(), what);
         }
       }
+    }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("users")
+  void shouldHideAnAdministratorsRepliesFromRestrictedUsers(
+      String name, Permissions permissions, String refused) throws Exception {
+    store.createBucket(BucketConfig.of("B"));
+    var probes = allProbes();
+    probes.add(probe(Need.CLUSTER_CHANGE, EXTENSION + "ADMIN.BACKUP", ",'id':'none','offset':0"));
+    probes.add(probe(Need.CLUSTER_CHANGE, EXTENSION + "ADMIN.QUOTA", ""));
+    var access =
+        AccessRules.ofUsers(
+            List.of(
+                User.withPassword("admin", "p", Permissions.ALL),
+                User.withPassword("other", "p", permissions)));
+
+    try (var server = serve(access);
+        var admin = login(server, "admin");
+        var other = login(server, "other")) {
+      // Every user may subscribe to this inbox. A queue member could otherwise take the reply.
+      other.send("SUB _INBOX.u workers 2\r\n").untilPong();
+      for (Probe probe : probes) {
+        assertFalse(isRefusal(send(admin, probe)));
+      }
+
+      other.send("PING\r\n");
+      assertEquals(!permissions.isAll(), other.line().equals("PONG"), name + ", " + refused);
     }
   }
 
@@ -272,6 +308,10 @@ class ExtensionPermissionTest {
   }
 
   private NatsServer serve(Permissions permissions) {
+    return serve(AccessRules.ofToken("t", permissions));
+  }
+
+  private NatsServer serve(AccessRules access) {
     var cluster =
         (ClusterControl)
             Proxy.newProxyInstance(
@@ -281,18 +321,31 @@ class ExtensionPermissionTest {
                   clusterCalls.incrementAndGet();
                   return CompletableFuture.failedFuture(new UnavailableException("no leader"));
                 });
-    var options =
-        ServerOptions.builder().port(0).access(AccessRules.ofToken("t", permissions)).build();
+    var quota =
+        (QuotaControl)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {QuotaControl.class},
+                (proxy, method, arguments) ->
+                    CompletableFuture.completedFuture(new QuotaStatus(0, 1, true)));
+    var options = ServerOptions.builder().port(0).access(access).build();
     return NatsServer.start(
         options,
         store,
         new ClusterService(cluster),
+        new AdminService(store, quota, Runnable::run, options.maxPayload()),
         new ExtensionService(store, Runnable::run, options.maxPayload()));
   }
 
   private static RawClient login(NatsServer server) throws IOException {
     return new RawClient(server.address().getPort())
         .send("CONNECT {\"verbose\":false,\"auth_token\":\"t\"}\r\nSUB _INBOX.u 1\r\n");
+  }
+
+  private static RawClient login(NatsServer server, String user) throws IOException {
+    return new RawClient(server.address().getPort())
+        .send("CONNECT {\"verbose\":false,\"user\":\"" + user + "\",\"pass\":\"p\"}\r\n")
+        .send("SUB _INBOX.u 1\r\n");
   }
 
   private static String send(RawClient client, Probe probe) throws IOException {

@@ -20,6 +20,9 @@ public final class SizeConverter implements ITypeConverter<Long> {
           "'" + text + "' is not a size: use a value such as 500, 64k, 256m or 1g");
     }
     long amount = Long.parseLong(parts.group(1));
+    if (parts.group(2).equalsIgnoreCase("g") && amount > Long.MAX_VALUE >> 30) {
+      throw new TypeConversionException("'" + text + "' is too large: use at most 8589934591g");
+    }
     return switch (parts.group(2).toLowerCase(Locale.ROOT)) {
       case "k" -> amount << 10;
       case "m" -> amount << 20;

@@ -18,11 +18,22 @@ class SizeConverterTest {
     assertEquals(64 * 1024, converter.convert("64K"));
     assertEquals(256L * 1024 * 1024, converter.convert("256m"));
     assertEquals(3L * 1024 * 1024 * 1024, converter.convert("3g"));
-    assertEquals(999_999_999_999L << 30, converter.convert("999999999999g"));
+    assertEquals(8_589_934_591L << 30, converter.convert("8589934591g"));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "-1", "1T", "1gb", "1.5g", " 1g", "1000000000000000"})
+  @ValueSource(
+      strings = {
+        "",
+        "-1",
+        "1T",
+        "1gb",
+        "1.5g",
+        " 1g",
+        "1000000000000000",
+        "8589934592g",
+        "17179869185g"
+      })
   void shouldRefuseWhatIsNoSize(String text) {
     assertThrows(TypeConversionException.class, () -> converter.convert(text));
   }

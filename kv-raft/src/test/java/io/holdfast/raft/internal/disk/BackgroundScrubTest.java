@@ -196,7 +196,7 @@ class BackgroundScrubTest {
 
   private List<Path> files(String part) throws IOException {
     try (var found = Files.list(folder.resolve(part))) {
-      return found.filter(each -> !each.toString().endsWith(".tmp")).toList();
+      return found.filter(each -> !each.toString().matches(".*([.]tmp|/position)")).toList();
     }
   }
 

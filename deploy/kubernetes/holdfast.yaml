@@ -39,7 +39,8 @@ spec:
   replicas: 3
   # The first pod cannot become ready alone.
   podManagementPolicy: Parallel
-  minReadySeconds: 10
+  # A rolling update would stop a second pod while one is down. See docs/install.md for updates.
+  updateStrategy: {type: OnDelete}
   selector:
     matchLabels: {app.kubernetes.io/name: holdfast}
   template:

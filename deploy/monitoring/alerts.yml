@@ -8,6 +8,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: This node cannot reach a leader. Start or reconnect a majority of the nodes.
+      - alert: HoldfastAbsent
+        expr: absent(holdfast_cluster_has_leader)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No node reports metrics. Check the processes or pods, and the scrape configuration.
       - alert: HoldfastPeerDown
         expr: holdfast_cluster_peers_up < holdfast_cluster_peers
         for: 30s

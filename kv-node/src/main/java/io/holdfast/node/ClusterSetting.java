@@ -6,12 +6,16 @@ import io.holdfast.kv.time.DurationText;
 import io.holdfast.net.ListenAddress;
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.PeerTls;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,14 +81,23 @@ record ClusterSetting(ClusterOptions options) {
   }
 
   /**
-   * Waits until this node's host name resolves. An orchestrator may register it after the start.
+   * Waits until this node's host name resolves to this machine. An orchestrator may register it
+   * after the start, or still serve the address of the previous pod.
    */
   void awaitOwnName(Duration timeout) {
+    awaitOwnName(timeout, host -> Optional.ofNullable(new InetSocketAddress(host, 0).getAddress()));
+  }
+
+  void awaitOwnName(Duration timeout, Function<String, Optional<InetAddress>> resolver) {
     String host = options.own().getHostString();
     long start = System.nanoTime();
     boolean logged = false;
-    while (new InetSocketAddress(host, 0).isUnresolved()
-        && System.nanoTime() - start < timeout.toNanos()) {
+    while (!resolver.apply(host).filter(found -> isLiteral(host) || isLocal(found)).isPresent()) {
+      if (System.nanoTime() - start >= timeout.toNanos()) {
+        throw new UnavailableException(
+            "node '%s' cannot resolve its peer host '%s' to an address of this machine: check the name and DNS"
+                .formatted(options.self(), host));
+      }
       if (!logged) {
         logged = true;
         log.warn(
@@ -98,6 +111,18 @@ record ClusterSetting(ClusterOptions options) {
         Thread.currentThread().interrupt();
         throw new UnavailableException("interrupted while resolving " + host, e);
       }
+    }
+  }
+
+  private static boolean isLiteral(String host) {
+    return host.contains(":") || host.matches("[0-9.]+");
+  }
+
+  private static boolean isLocal(InetAddress address) {
+    try (var probe = new ServerSocket(0, 1, address)) {
+      return probe.isBound();
+    } catch (IOException notLocal) {
+      return false;
     }
   }
 

@@ -5,10 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.UnavailableException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +29,34 @@ class ClusterSettingTest {
   void shouldTakeTheElectionTimeoutThatIsAskedFor() {
     assertEquals(Duration.ofMillis(1500), with(null).options().electionTimeout());
     assertEquals(Duration.ofSeconds(2), with(Duration.ofSeconds(2)).options().electionTimeout());
+  }
+
+  @Test
+  void shouldWaitUntilItsNameResolvesToThisMachine() throws Exception {
+    var previousPod = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 1}); // RFC 5737
+    var answers =
+        new ArrayDeque<>(
+            List.of(
+                Optional.<InetAddress>empty(),
+                Optional.of(previousPod),
+                Optional.of(InetAddress.getLoopbackAddress())));
+
+    named().awaitOwnName(Duration.ofMinutes(1), host -> answers.remove());
+
+    assertEquals(List.of(), List.copyOf(answers));
+  }
+
+  /** A usage error would tell systemd never to start the node again. */
+  @Test
+  void shouldReportAnUnresolvedNameAsUnavailable() {
+    assertThrows(
+        UnavailableException.class,
+        () -> named().awaitOwnName(Duration.ZERO, host -> Optional.empty()));
+  }
+
+  private static ClusterSetting named() {
+    var nodes = Map.of("n1", InetSocketAddress.createUnresolved("n1.test", 6222));
+    return Objects.requireNonNull(ClusterSetting.of("n1", nodes, false, null, null, null));
   }
 
   @Test

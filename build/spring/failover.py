@@ -1,4 +1,4 @@
-"""Runs three order services on a three-node cluster, and kills one instance and one node.
+"""Runs three order services on a three-node cluster and PostgreSQL, through pauses, evictions and crashes.
 
 Usage: failover.py CLIENT_JAR EMBEDDED_JAR EMBEDDED_NODES, from the repository's root; see .ci/spring.
 """
@@ -20,18 +20,28 @@ import zipfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+sys.dont_write_bytecode = True
+from postgres import Postgres
+
 HOME = os.environ.get("JAVA_HOME")
 JAVA = [f"{HOME}/bin/java" if HOME else "java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
 HOLDFAST = ["-cp", "kv-cli/target/classes:kv-cli/target/lib/*", "io.holdfast.cli.Holdfast"]
 HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-TIMEOUT_SECONDS = 90
+TIMEOUT_SECONDS = 120
+LEASE_SECONDS = 5
+SCHEMA = ["samples/order-service/src/main/resources/schema.sql",
+          "holdfast-spring-boot-starter/src/main/resources/io/holdfast/spring/fence.sql"]
 
 
 class Process:
     def __init__(self, log, arguments):
         self.log = log
-        with log.open("w") as output:
-            self.child = subprocess.Popen(JAVA + arguments, stdout=output, stderr=subprocess.STDOUT)
+        self.arguments = arguments
+        self.launch()
+
+    def launch(self):
+        with self.log.open("a") as output:
+            self.child = subprocess.Popen(JAVA + self.arguments, stdout=output, stderr=subprocess.STDOUT)
 
     def printed(self, pattern):
         return re.findall(pattern, self.log.read_text())
@@ -41,7 +51,7 @@ class Process:
         return self.printed("Started OrderService")
 
     def call(self, path, method="GET"):
-        port = self.printed(r"Tomcat started on port (\d+)")[0]
+        port = self.printed(r"Tomcat started on port (\d+)")[-1]
         request = urllib.request.Request(f"http://127.0.0.1:{port}{path}", method=method)
         try:
             return json.load(HTTP.open(request, timeout=TIMEOUT_SECONDS))
@@ -52,9 +62,8 @@ class Process:
         return self.call(f"/actuator/health/{part}")["status"]
 
     def add_item(self, millis=20):
-        receipt = self.call(f"/orders/1/items?workMillis={millis}", "POST")
-        assert "token" in receipt, receipt
-        return receipt["token"], receipt["items"]
+        """Returns the new number of items, or None if the request failed."""
+        return self.call(f"/orders/1/items?workMillis={millis}", "POST").get("items")
 
     def kill(self):
         self.child.kill()
@@ -101,7 +110,11 @@ def start(directory, cleanup, client_jar, embedded_jar, embedded):
     ports = [reserve_port(cleanup) for _ in range(3)]
     peers = [f"n{i}=127.0.0.1:{reserve_port(cleanup)}" for i in range(3)]
     url = ",".join(f"nats://127.0.0.1:{port}" for port in ports)
-    common = ["--server.port=0", "--holdfast.lease-ttl=5s", f"--server.tomcat.basedir={directory}"]
+    database = Postgres(cleanup, reserve_port(cleanup))
+    for file in SCHEMA:
+        database.sql(Path(file).read_text())
+    common = ["--server.port=0", f"--holdfast.lease-ttl={LEASE_SECONDS}s", f"--server.tomcat.basedir={directory}",
+              f"--spring.datasource.url={database.url}"]
     instances, nodes = [], []
     for i, port in enumerate(ports):
         if i < embedded:
@@ -113,10 +126,10 @@ def start(directory, cleanup, client_jar, embedded_jar, embedded):
             flags = [f"--data={directory}/n{i}", f"--node=n{i}", f"--port={port}", "--new-cluster", "--cluster", ",".join(peers)]
             nodes.append(launch(f"server{i}", [*HOLDFAST, "server", *flags]))
             instances.append(launch(f"instance{i}", ["-jar", client_jar, *common, f"--holdfast.url={url}"]))
-    return instances, nodes, url
+    return instances, nodes, url, database
 
 
-def exercise(instances, nodes, url, pool):
+def exercise(instances, nodes, url, database, pool):
     def holdfast(*arguments):
         return subprocess.check_output([*JAVA, *HOLDFAST, *arguments, "--url", url], text=True, timeout=TIMEOUT_SECONDS)
 
@@ -138,13 +151,44 @@ def exercise(instances, nodes, url, pool):
 
     add_bucket = [*JAVA, *HOLDFAST, "kv", "add", "order-settings", "--history", "20", "--url", url]
     until("the nodes", lambda: all(each.started() or each.printed("Ready after") for each in nodes))
-    until("the bucket", lambda: subprocess.run(add_bucket, capture_output=True).returncode == 0)
+    if not set(nodes) & set(instances):  # An embedded node creates the bucket itself.
+        until("the bucket", lambda: subprocess.run(add_bucket, capture_output=True).returncode == 0)
     until("start-up", lambda: all([each.started() for each in instances]))
     await_health(instances)
     receipts = list(pool.map(Process.add_item, instances * 10))
     change_discount(5, instances)
     until("scheduled work", lambda: ticks() and terms(leader()))
     assert any(name.startswith("holdfast.lock") for name in instances[0].call("/actuator/metrics")["names"])
+
+    # Each holder has read the row when it loses the lock, and must not commit.
+    holder, others = instances[-1], instances[:-1]
+    paused = pool.submit(holder.add_item, 3000)
+    until("the hold to pause", lambda: holder.printed("for 3000 ms"))
+    holder.child.send_signal(signal.SIGSTOP)
+    waiting = pool.map(Process.add_item, others * 2)
+    time.sleep(LEASE_SECONDS + 1)
+    holder.child.send_signal(signal.SIGCONT)
+    receipts += waiting
+    assert paused.result() is None, "a holder committed after its lease had ended"
+    await_health(instances)
+    evicted = pool.submit(holder.add_item, 8000)
+    until("the hold to evict", lambda: holder.printed("for 8000 ms"))
+    assert holder.call("/actuator/holdfast")["holds"][0]["name"] == "order:1"
+    holdfast("lock", "evict", "order:1")
+    receipts += pool.map(Process.add_item, others * 2)
+    assert evicted.result() is None, "an evicted holder committed"
+
+    holdfast("config", "set", "order-settings", "limits.max=500")
+    until("the rejections", lambda: holdfast("config", "status", "order-settings").count("'limits.max' must be") == 3)
+    assert [each.call("/limit") for each in instances] == [10] * 3, "an invalid setting reached a bean"
+    if holder not in nodes:
+        holder.child.terminate()
+        holder.child.wait(TIMEOUT_SECONDS)
+        holder.launch()
+        until("a restart with the invalid setting", lambda: len(holder.started()) == 2)
+        assert holder.call("/limit") == 10 and holder.call("/discount") == 5
+    holdfast("config", "set", "order-settings", "limits.max=50")
+    until("the corrected setting", lambda: all(each.call("/limit") == 50 for each in instances))
 
     # The victims are the leading instance, while it holds the lock, and the Raft leader or its own node.
     victim = leader()
@@ -160,8 +204,10 @@ def exercise(instances, nodes, url, pool):
     before = len(ticks())
 
     receipts += waiting
-    counts = [items for _, items in sorted(receipts)]
-    assert counts == list(range(1, 51)), f"updates were lost or out of token order: {counts}"
+    counts = sorted(items for items in receipts if items is not None)
+    row = int(database.sql("SELECT items FROM cart"))
+    assert counts == list(range(1, row + 1)), f"the row has {row} items, but the receipts are {counts}"
+    assert row >= 50, f"only {row} of {len(receipts)} requests succeeded"
     change_discount(7, survivors)
     until("scheduled work on a survivor", lambda: len(ticks()) >= before + 2 and leader() is not victim)
     await_health(survivors)
@@ -174,7 +220,7 @@ def exercise(instances, nodes, url, pool):
     last = next(each for each in survivors if each is not second)
     until("health to show the lost quorum", lambda: last.health("holdfast") == "DOWN")
     assert last.health("liveness") == "UP"
-    print(f"killed {victim.log.stem} and the node in {node.log.stem}: {len(counts)} updates in token order,"
+    print(f"killed {victim.log.stem} and the node in {node.log.stem}: the row is {row} after {len(counts)} successful requests,"
           f" {len(ticks())} ticks once each, {len(all_terms)} terms, 2 config changes followed")
 
 

@@ -1,7 +1,10 @@
 package io.holdfast.spring;
 
 import io.holdfast.kv.FencingToken;
+import io.holdfast.locks.Hold;
 import io.holdfast.spring.internal.method.TokenScope;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 
 /** Gives a {@link DistributedLock} or {@link LeaderOnly} method its fencing token. */
 public final class CurrentToken {
@@ -15,5 +18,34 @@ public final class CurrentToken {
    */
   public static FencingToken get() {
     return TokenScope.current();
+  }
+
+  /**
+   * Returns the hold of the innermost {@link DistributedLock} method on this thread.
+   *
+   * @return the hold, which the annotation releases
+   * @throws IllegalStateException if this thread is not running such a method
+   */
+  public static Hold hold() {
+    return TokenScope.hold();
+  }
+
+  /**
+   * Runs a task with a given token and no lock, as in a unit test of an annotated method.
+   *
+   * @param <T> the result type
+   * @param token the token that {@link #get} returns during the task
+   * @param task the task, which runs on this thread
+   * @return the task's result
+   * @throws Exception if the task throws it
+   */
+  public static <T extends @Nullable Object> T with(FencingToken token, Callable<T> task)
+      throws Exception {
+    var scope = TokenScope.open(token, null);
+    try {
+      return task.call();
+    } finally {
+      scope.close();
+    }
   }
 }

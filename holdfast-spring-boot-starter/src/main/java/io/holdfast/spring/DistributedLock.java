@@ -5,29 +5,79 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.springframework.core.annotation.AliasFor;
 
 /**
- * Runs a bean method while holding a {@link io.holdfast.locks.Mutex}. {@link CurrentToken} has its
- * fencing token.
+ * Runs a bean method while holding a lock. {@link CurrentToken} has its fencing token and its hold.
+ * May be used as a meta-annotation.
  *
  * <p>The lock is acquired before the method's transaction begins. It is released when the method
  * has returned, a transaction of its caller has ended, and a {@link
- * java.util.concurrent.CompletionStage} that it returned has completed. It is reentrant on one
- * thread. As with {@code @Transactional}, a call on {@code this} is not intercepted.
+ * java.util.concurrent.CompletionStage} or {@code Mono} that it returned has completed. Methods
+ * with those return types do not block their caller, and run on another thread. The lock is
+ * reentrant on one thread. As with {@code @Transactional}, a call on {@code this} is not
+ * intercepted.
  *
  * <p>A call throws {@link io.holdfast.locks.LockTimeoutException} if the lock is not granted in
- * time, and {@link io.holdfast.locks.LockLostException} if it was lost while the method ran.
+ * time, and {@link io.holdfast.locks.LockLostException} if it was lost while the method ran. A
+ * transaction rolls back if the lock is known to be lost when it commits.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 public @interface DistributedLock {
+  /** {@return an alias for {@link #name}} */
+  @AliasFor("name")
+  String value() default "";
+
   /**
    * {@return the lock name, with optional property placeholders and expressions over the arguments,
    * as in {@code "order:#{#id}"}}
    */
-  String name();
+  @AliasFor("value")
+  String name() default "";
 
   /** {@return how long to wait, such as {@code "5s"} or a placeholder; {@code "0"} tries once} */
   String timeout() default "30s";
+
+  /**
+   * {@return whether to check the token in the method's transaction, before the method runs; see
+   * {@link io.holdfast.locks.fencing.FenceTable}}
+   */
+  boolean fenced() default false;
+
+  /** {@return the kind of lock} */
+  Mode mode() default Mode.MUTEX;
+
+  /** {@return the size of the semaphore, for {@link Mode#PERMIT}} */
+  int permits() default 0;
+
+  /** {@return what a call does if others have the lock} */
+  IfBusy ifBusy() default IfBusy.WAIT;
+
+  /** {@return how long a mutex stays taken even if the method returns sooner, such as "30s"} */
+  String atLeast() default "";
+
+  /** {@return the time after which a mutex is lost even if the method still runs} */
+  String atMost() default "";
+
+  /** The kinds of lock. Of one name, only {@link #READ} and {@link #WRITE} exclude each other. */
+  enum Mode {
+    /** A {@link io.holdfast.locks.Mutex}. */
+    MUTEX,
+    /** The shared side of a {@link io.holdfast.locks.ReadWriteLock}. */
+    READ,
+    /** The exclusive side of a {@link io.holdfast.locks.ReadWriteLock}. */
+    WRITE,
+    /** One permit of a {@link io.holdfast.locks.Semaphore}. */
+    PERMIT
+  }
+
+  /** The responses to a busy lock. */
+  enum IfBusy {
+    /** Waits for the timeout. */
+    WAIT,
+    /** Returns at once without running the method, which must be {@code void}. */
+    SKIP
+  }
 }

@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.ConfigWriter;
+import io.holdfast.config.Fleet;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.node.HoldfastNode;
+import io.holdfast.testkit.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -117,22 +120,33 @@ class ConfigImportTest {
   static class Rebinding extends Refreshing {}
 
   @Test
-  void aValueThatCannotBeBoundDoesNotSuppressTheEvent() throws Exception {
+  void shouldKeepAnInvalidChangeFromAllBeansAndTheNextStart() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
       var writer = ConfigWriter.on(node.store().createBucket(BucketConfig.of("shop")));
       writer.edit().put("greeting", "hello").put("mail.port", 25).commit();
-      try (var context =
-          Applications.start(
-              Rebinding.class, Applications.url(node), "spring.config.import=holdfast:shop")) {
-        var events = context.getBean(Rebinding.class).events;
+      String[] properties = {
+        Applications.url(node),
+        "spring.config.import=holdfast:shop",
+        "holdfast.config.local-copy-dir=" + directory
+      };
+      try (var context = Applications.start(Rebinding.class, properties)) {
+        writer.edit().put("mail.port", 587).commit();
+        assertEquals(Set.of("mail.port"), context.getBean(Rebinding.class).events.take().keys());
 
         writer.edit().put("greeting", "ciao").put("mail.port", "many").commit();
-        assertEquals(Set.of("greeting", "mail.port"), events.take().keys());
-        assertEquals("ciao", context.getBean("greeter", Supplier.class).get());
-
-        writer.edit().put("mail.port", 587).commit();
-        assertEquals(Set.of("mail.port"), events.take().keys());
+        Eventually.until(
+            Duration.ofSeconds(20),
+            "the reported rejection",
+            () -> Fleet.of(node.store(), "shop").toString().contains("'mail.port' is invalid"));
+        assertEquals("hello", context.getBean("greeter", Supplier.class).get());
         assertEquals(587, context.getBean(Mail.class).getPort());
+      }
+      try (var context = Applications.start(Rebinding.class, properties)) {
+        assertEquals(587, context.getBean(Mail.class).getPort());
+      }
+      try (var withoutCopy = Applications.start(Rebinding.class, properties[0], properties[1])) {
+        assertEquals(0, withoutCopy.getBean(Mail.class).getPort());
+        assertEquals("ciao", withoutCopy.getEnvironment().getProperty("greeting"));
       }
     }
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.Locks;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.NestedExceptionUtils;
-import reactor.core.publisher.Mono;
+import reactor.core.publisher.Flux;
 
 @Timeout(60)
 class StartUpTest {
@@ -35,9 +36,19 @@ class StartUpTest {
 
   static class Reactive {
     @DistributedLock(name = "a")
-    Mono<String> run() {
-      return Mono.empty();
+    Flux<String> run() {
+      return Flux.empty();
     }
+  }
+
+  static class Misspelt {
+    @DistributedLock("order:#{#orderId}")
+    void run(int id) {}
+  }
+
+  static class Fenced {
+    @DistributedLock(name = "a", fenced = true)
+    void run() {}
   }
 
   static class Leading {
@@ -60,6 +71,22 @@ class StartUpTest {
   }
 
   @Test
+  void shouldShareOneStoreOrSwitchOff() throws Exception {
+    String[] recipe = {"holdfast.embedded.shared=true", "spring.config.import=holdfast:shop"};
+    try (var first = Applications.start(Applications.Empty.class, recipe)) {
+      first.getBean(KeyValueStore.class).bucket("shop").put("size", "3");
+    }
+    try (var second = Applications.start(Applications.Empty.class, recipe)) {
+      assertEquals("3", second.getEnvironment().getProperty("size"));
+    }
+    try (var off = Applications.start(Leading.class, "holdfast.enabled=false", recipe[1])) {
+      assertEquals(Map.of(), off.getBeansOfType(KeyValueStore.class));
+    }
+    var token = new FencingToken(1, 2);
+    assertEquals(token, CurrentToken.with(token, CurrentToken::get));
+  }
+
+  @Test
   void theStoreMustBeChosen() {
     fails("Set holdfast.url", Applications.Empty.class);
     fails("Remove one", Applications.Empty.class, Applications.MEMORY, "holdfast.url=127.0.0.1:1");
@@ -70,7 +97,9 @@ class StartUpTest {
   void aMethodThatWouldRunUnprotectedIsRefused() {
     fails("Remove private, static or final", FinalMethod.class, Applications.MEMORY);
     fails("order:#{#id}", BareExpression.class, Applications.MEMORY);
-    fails("acquireAsync", Reactive.class, Applications.MEMORY);
+    fails("Return a Mono", Reactive.class, Applications.MEMORY);
+    fails("the parameters are [id]", Misspelt.class, Applications.MEMORY);
+    fails("CREATE TABLE holdfast_fence", Fenced.class, Applications.MEMORY);
     fails(
         "holdfast.leader.election", Leading.class, Applications.MEMORY, "spring.application.name=");
   }

@@ -37,6 +37,11 @@ public final class LockTimeoutException extends HoldfastException {
     return lock;
   }
 
+  /** {@return true if others had the lock, or false if the store failed; see {@link #getCause}} */
+  public boolean isBusy() {
+    return getCause() == null;
+  }
+
   /** {@return the timeout that expired} */
   public Duration timeout() {
     return timeout;

@@ -20,6 +20,7 @@ import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -29,6 +30,7 @@ import org.springframework.core.env.Environment;
 
 /** Provides the store and the recipes. Each backs off if the application defines its own bean. */
 @AutoConfiguration
+@ConditionalOnProperty(name = "holdfast.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(HoldfastProperties.class)
 @Import({
   StoreConfiguration.class,
@@ -112,11 +114,17 @@ public class HoldfastAutoConfiguration {
       Defaults defaults,
       HoldfastProperties properties,
       ConfigurableApplicationContext context) {
-    var options = ConfigOptions.on(defaults.scheduler());
+    String instance =
+        context.getEnvironment().getProperty("spring.application.name", "application")
+            + "-"
+            + defaults.options().owner();
+    var options =
+        ConfigOptions.on(defaults.scheduler())
+            .instance(instance.replaceAll("[^\\w-]", "-"), properties.config().labels());
     return new LiveConfig(
         store,
         defaults.options().meters().map(options::meters).orElse(options),
-        properties.config(),
+        properties,
         context);
   }
 

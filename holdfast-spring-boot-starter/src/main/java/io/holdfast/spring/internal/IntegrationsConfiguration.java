@@ -4,11 +4,15 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.Locks;
 import io.holdfast.shedlock.HoldfastLockProvider;
 import io.holdfast.spring.ConfigChangedEvent;
+import io.holdfast.spring.internal.health.HoldfastEndpoint;
+import io.holdfast.spring.internal.method.ActiveHolds;
+import io.holdfast.spring.internal.method.ApplicationLeader;
 import io.holdfast.spring.internal.method.LockName;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
@@ -24,6 +28,16 @@ import org.springframework.integration.support.locks.LockRegistry;
 /** Connects Holdfast to the libraries that are on the class path. */
 @Configuration(proxyBeanMethods = false)
 class IntegrationsConfiguration {
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(Endpoint.class)
+  static class Actuator {
+    @Bean
+    HoldfastEndpoint holdfastEndpoint(
+        ActiveHolds holds, ApplicationLeader leader, ApplicationContext context) {
+      return new HoldfastEndpoint(holds, leader, context);
+    }
+  }
+
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(LockProvider.class)
   static class ShedLock {

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.config;
 
 import io.holdfast.config.ConfigSnapshot;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -9,6 +10,7 @@ import java.util.TreeSet;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
@@ -39,12 +41,22 @@ final class BucketImport extends PropertySource.StubPropertySource {
     return environment.getPropertySources().contains(PREFIX + bucket);
   }
 
-  /** Replaces all values at once, and returns the keys that changed. */
-  Set<String> apply(ConfigSnapshot snapshot, ConfigurableEnvironment environment) {
+  /** Returns the values that were last applied. */
+  Map<String, Object> values(ConfigurableEnvironment environment) {
+    return environment.getPropertySources().get(PREFIX + bucket) instanceof MapPropertySource source
+        ? source.getSource()
+        : Map.of();
+  }
+
+  static Map<String, Object> valuesOf(ConfigSnapshot snapshot) {
     var values = new TreeMap<String, Object>();
     snapshot.keys().forEach(key -> values.put(key, snapshot.get(key).orElseThrow()));
+    return values;
+  }
+
+  /** Replaces all values at once, and returns the keys that changed. */
+  Set<String> apply(Map<String, Object> values, MutablePropertySources sources) {
     var next = new MapPropertySource(PREFIX + bucket, values);
-    var sources = environment.getPropertySources();
     var changed = new TreeSet<>(values.keySet());
     if (sources.get(next.getName()) instanceof EnumerablePropertySource<?> before) {
       changed.addAll(List.of(before.getPropertyNames()));

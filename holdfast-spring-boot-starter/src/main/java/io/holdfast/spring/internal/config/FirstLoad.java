@@ -32,7 +32,7 @@ final class FirstLoad implements ApplicationListener<ApplicationEnvironmentPrepa
     var environment = event.getEnvironment();
     for (BucketImport imported : BucketImport.in(environment)) {
       var properties = Binder.get(environment).bindOrCreate("holdfast", HoldfastProperties.class);
-      if (properties.url().isEmpty()) {
+      if (!properties.enabled() || properties.url().isEmpty()) {
         return;
       }
       RemoteOptions client = ClientSettings.of(properties).build();
@@ -42,7 +42,7 @@ final class FirstLoad implements ApplicationListener<ApplicationEnvironmentPrepa
               imported.bucket,
               options -> withLocalCopy(options, imported.bucket, properties.config()))) {
         await(view, imported, properties.config().timeout());
-        imported.apply(view.snapshot(), environment);
+        imported.apply(BucketImport.valuesOf(view.snapshot()), environment.getPropertySources());
       }
     }
   }

@@ -2,6 +2,8 @@ package io.holdfast.spring.internal.config;
 
 import io.holdfast.config.ConfigOptions;
 import io.holdfast.config.ConfigView;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.spring.ConfigChangedEvent;
@@ -12,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -23,11 +26,16 @@ import org.springframework.context.SmartLifecycle;
  */
 public final class LiveConfig
     implements BeanFactoryInitializer<ListableBeanFactory>, SmartLifecycle, AutoCloseable {
+  private static final int HISTORY = 20;
+  private static final long RETRY_MILLIS = 200;
+
   private final KeyValueStore store;
   private final ConfigOptions options;
   private final HoldfastProperties.ConfigSettings settings;
   private final ConfigurableApplicationContext context;
   private final List<BucketImport> imports;
+  private final boolean embedded;
+  private final List<CheckedImport> checked = new CopyOnWriteArrayList<>();
   private final Mailbox updates;
   private final Map<String, ConfigView> views = new ConcurrentHashMap<>();
   private volatile boolean running;
@@ -35,11 +43,12 @@ public final class LiveConfig
   public LiveConfig(
       KeyValueStore store,
       ConfigOptions options,
-      HoldfastProperties.ConfigSettings settings,
+      HoldfastProperties properties,
       ConfigurableApplicationContext context) {
     this.store = store;
     this.options = options;
-    this.settings = settings;
+    this.settings = properties.config();
+    this.embedded = properties.embedded() != null;
     this.context = context;
     this.imports = BucketImport.in(context.getEnvironment());
     this.updates = new Mailbox(options.scheduler());
@@ -70,26 +79,56 @@ public final class LiveConfig
 
   @Override
   public void initialize(ListableBeanFactory beans) {
+    if (imports.isEmpty()) {
+      return;
+    }
+    var environment = context.getEnvironment();
+    for (BucketImport imported : imports) {
+      if (!imported.isApplied(environment)) {
+        if (embedded) {
+          create(imported.bucket);
+        }
+        ConfigView view = view(imported.bucket);
+        FirstLoad.await(view, imported, settings.timeout());
+        imported.apply(BucketImport.valuesOf(view.snapshot()), environment.getPropertySources());
+      }
+    }
+    var check = new SettingsCheck(context);
     for (BucketImport imported : imports) {
       ConfigView view = view(imported.bucket);
-      view.onChange(">", diff -> updateSoon(imported));
-      if (!imported.isApplied(context.getEnvironment())) {
-        FirstLoad.await(view, imported, settings.timeout());
-        imported.apply(view.snapshot(), context.getEnvironment());
-      }
+      var gate = new CheckedImport(imported, view, check, context, settings.localCopyDir());
+      gate.load(imported.values(environment));
+      checked.add(gate);
+      view.onChange(">", diff -> updateSoon(gate));
     }
   }
 
-  private void updateSoon(BucketImport imported) {
+  /** Nobody can create a bucket before its embedded node runs. Retries while a cluster forms. */
+  private void create(String bucket) {
+    long deadline = System.nanoTime() + settings.timeout().toNanos();
+    try {
+      do {
+        try {
+          store.openOrCreateBucket(BucketConfig.builder(bucket).history(HISTORY).build());
+          return;
+        } catch (HoldfastException notReady) {
+          Thread.sleep(RETRY_MILLIS);
+        }
+      } while (System.nanoTime() - deadline < 0);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void updateSoon(CheckedImport imported) {
     updates.run(() -> update(imported));
   }
 
-  private void update(BucketImport imported) {
-    ConfigView view = view(imported.bucket);
-    if (running && view.state() != ConfigView.State.LOADING) {
-      Set<String> changed = imported.apply(view.snapshot(), context.getEnvironment());
+  private void update(CheckedImport imported) {
+    if (running && view(imported.bucket()).state() != ConfigView.State.LOADING) {
+      Set<String> changed = imported.update();
       if (!changed.isEmpty()) {
-        context.publishEvent(new ConfigChangedEvent(imported.bucket, changed));
+        context.publishEvent(new ConfigChangedEvent(imported.bucket(), changed));
       }
     }
   }
@@ -98,7 +137,7 @@ public final class LiveConfig
   @Override
   public void start() {
     running = true;
-    imports.forEach(this::updateSoon);
+    checked.forEach(this::updateSoon);
   }
 
   @Override

@@ -16,6 +16,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -27,6 +28,7 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
   private final ConfigurableListableBeanFactory beans;
   private final LockInterceptor locks;
   private boolean usesLeadership;
+  private boolean usesFence;
 
   AnnotatedMethods(ConfigurableListableBeanFactory beans, LockInterceptor locks) {
     this.beans = beans;
@@ -46,6 +48,15 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
         methodsOf(ClassUtils.getUserClass(type)).forEach(this::inspect);
       }
     }
+    if (usesFence) {
+      if (!ClassUtils.isPresent(
+          "org.springframework.jdbc.datasource.ConnectionHolder", getClass().getClassLoader())) {
+        throw new SetupException(
+            "@DistributedLock(fenced = true) needs a JDBC transaction.",
+            "Add Spring Boot's JDBC or JPA starter.");
+      }
+      TransactionFence.requireTable(beans);
+    }
   }
 
   private static List<Method> methodsOf(Class<?> type) {
@@ -63,12 +74,13 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
       Class<?> result = method.getReturnType();
       if (KotlinDetector.isSuspendingFunction(method)
           || (!CompletionStage.class.isAssignableFrom(result)
+              && !MonoCalls.isMono(result)
               && ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null)) {
         throw new SetupException(
             "@DistributedLock cannot protect the reactive method " + method + ".",
-            "Use Mutex.acquireAsync, or return a CompletableFuture.");
+            "Return a Mono or a CompletableFuture.");
       }
-      locks.prepare(method);
+      usesFence |= locks.prepare(method).annotation().fenced();
     }
     if (AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)) {
       requireInterceptable(method);
@@ -88,6 +100,13 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
   }
 
   private static void requireInterceptable(Method method) {
+    var annotations = MergedAnnotations.from(method);
+    if (annotations.isPresent("jakarta.annotation.PostConstruct")
+        || annotations.isPresent("jakarta.annotation.PreDestroy")) {
+      throw new SetupException(
+          "Spring calls the lifecycle method " + method + " directly, so it would run unprotected.",
+          "Call it from another bean, or on ApplicationReadyEvent or LeadershipEvent.Granted.");
+    }
     if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
       throw new SetupException(
           "Spring cannot intercept " + method + ", so it would run unprotected.",

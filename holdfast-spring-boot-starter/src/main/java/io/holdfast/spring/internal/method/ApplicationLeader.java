@@ -13,6 +13,7 @@ import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,9 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
   /** Leader-only methods hold the read lock, so that the end of a term can wait for them. */
   private final ReentrantReadWriteLock running = new ReentrantReadWriteLock();
 
+  /** Set if start-up found no use for leadership. A lazy bean can still turn out to need it. */
+  private final AtomicBoolean idle = new AtomicBoolean();
+
   private volatile @Nullable Candidacy candidacy;
 
   ApplicationLeader(
@@ -57,6 +61,9 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
   }
 
   @Nullable Object invokeIfLeader(MethodInvocation call) throws Throwable {
+    if (idle.get() && idle.compareAndSet(true, false)) {
+      stand();
+    }
     if (!running.readLock().tryLock()) {
       return null;
     }
@@ -65,7 +72,7 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
       // A method that is finishing its work during a hand-off may still call others.
       boolean nested = running.getReadHoldCount() > 1;
       return term != null && (term.isLeader() || (nested && term.state() instanceof HoldState.Held))
-          ? TokenScope.proceed(call, term.epoch())
+          ? TokenScope.proceed(call, term.epoch(), null)
           : null;
     } finally {
       running.readLock().unlock();
@@ -74,11 +81,16 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
 
   @Override
   public void start() {
+    if (properties.leader().election() == null && !methods.usesLeadership()) {
+      idle.set(true);
+    } else {
+      stand();
+    }
+  }
+
+  private void stand() {
     String name = properties.leader().election();
     if (name == null) {
-      if (!methods.usesLeadership()) {
-        return;
-      }
       name = context.getEnvironment().getProperty("spring.application.name", "");
     }
     if (name.isEmpty()) {
@@ -128,6 +140,7 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
 
   @Override
   public void stop(Runnable done) {
+    idle.set(false);
     Candidacy ending = candidacy;
     candidacy = null;
     if (ending == null) {
@@ -139,6 +152,6 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
 
   @Override
   public boolean isRunning() {
-    return candidacy != null;
+    return candidacy != null || idle.get();
   }
 }

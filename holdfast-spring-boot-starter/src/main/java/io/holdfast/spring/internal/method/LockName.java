@@ -15,6 +15,9 @@ import org.springframework.expression.Expression;
 import org.springframework.expression.ParserContext;
 import org.springframework.expression.common.CompositeStringExpression;
 import org.springframework.expression.common.LiteralExpression;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.VariableReference;
+import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 
 /**
@@ -49,6 +52,34 @@ public final class LockName {
       throw new IllegalArgumentException(
           "'" + template + "' is not a name such as \"order:#{#id}\"");
     }
+    for (Expression part : parts) {
+      if (part instanceof SpelExpression expression) {
+        checkVariables(expression.getAST());
+      }
+    }
+  }
+
+  private void checkVariables(SpelNode node) {
+    if (node instanceof VariableReference) {
+      String variable = node.toStringAST().substring(1);
+      String[] found = PARAMETERS.getParameterNames(method);
+      List<String> names = found == null ? List.of() : List.of(found);
+      boolean known =
+          names.contains(variable) || variable.equals("root") || variable.equals("this");
+      for (int i = 0; i < method.getParameterCount(); i++) {
+        known |= variable.equals("p" + i) || variable.equals("a" + i);
+      }
+      if (!known) {
+        throw new IllegalArgumentException(
+            "#"
+                + variable
+                + " is unknown; "
+                + (found == null ? "compile with -parameters" : "the parameters are " + names));
+      }
+    }
+    for (int i = 0; i < node.getChildCount(); i++) {
+      checkVariables(node.getChild(i));
+    }
   }
 
   String evaluate(MethodInvocation call, BeanFactory beans) {
@@ -60,8 +91,7 @@ public final class LockName {
       Object value = part.getValue(context);
       String what = "'" + part.getExpressionString() + "' in the lock name of " + method.getName();
       if (value == null) {
-        throw new InvalidArgumentException(
-            what + " is null: check the argument and its name, and compile with -parameters");
+        throw new InvalidArgumentException(what + " is null: check the argument");
       }
       name.append(textOf(value, what));
     }

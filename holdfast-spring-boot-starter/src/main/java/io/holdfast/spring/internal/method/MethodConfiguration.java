@@ -14,6 +14,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -37,8 +38,41 @@ public class MethodConfiguration {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  LockInterceptor holdfastLockInterceptor(ConfigurableListableBeanFactory beans) {
-    return new LockInterceptor(beans);
+  ActiveHolds holdfastActiveHolds() {
+    return new ActiveHolds();
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  LockInterceptor holdfastLockInterceptor(
+      ConfigurableListableBeanFactory beans, ActiveHolds active) {
+    return new LockInterceptor(beans, active);
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  Advisor holdfastInsideAdvisor(LockInterceptor interceptor) {
+    return advisor(
+        DistributedLock.class, Ordered.LOWEST_PRECEDENCE, new AdviceOrder.Inside(interceptor));
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static AdviceOrder holdfastAdviceOrder() {
+    return new AdviceOrder();
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  @ConditionalOnClass(name = "org.springframework.transaction.ConfigurableTransactionManager")
+  static class Transactions {
+    private Transactions() {}
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static CommitCheck holdfastCommitCheck() {
+      return new CommitCheck();
+    }
   }
 
   @Bean

@@ -1,41 +1,39 @@
 package io.holdfast.spring.internal.method;
 
-import io.holdfast.kv.FencingToken;
-import io.holdfast.kv.UnavailableException;
-import io.holdfast.locks.LockLostException;
+import io.holdfast.locks.Hold;
 import io.holdfast.locks.Mutex;
-import io.holdfast.locks.MutexHandle;
-import java.time.Duration;
+import io.holdfast.spring.DistributedLock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The locks that threads hold through annotated methods. Unlike {@link Mutex#asLock}, a hold can
  * outlast its thread's call. Thread-safe.
  */
 final class ReentrantHolds {
-  private record Owner(Thread thread, String lock) {}
+  private record Owner(Thread thread, DistributedLock.Mode mode, String lock) {}
 
   private final Map<Owner, SharedHold> holds = new ConcurrentHashMap<>();
 
-  /** Acquires the mutex, or enters this thread's hold again. */
-  SharedHold enter(Mutex mutex, Duration timeout) {
-    var owner = new Owner(Thread.currentThread(), mutex.name());
-    SharedHold hold = holds.get(owner);
-    if (hold == null) {
-      try {
-        hold = new SharedHold(owner, mutex.acquire(timeout));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new UnavailableException(
-            "interrupted while waiting for lock '" + mutex.name() + "'", e);
-      }
-      holds.put(owner, hold);
+  /** Enters this thread's hold again, or returns null if it has none. */
+  @Nullable SharedHold reenter(DistributedLock.Mode mode, String lock) {
+    SharedHold hold = holds.get(new Owner(Thread.currentThread(), mode, lock));
+    if (hold != null) {
+      hold.enter();
+      return hold;
     }
+    return mode == DistributedLock.Mode.READ ? reenter(DistributedLock.Mode.WRITE, lock) : null;
+  }
+
+  /** Enters a new grant. Its last exit releases it if {@code owned} is true. */
+  SharedHold enter(DistributedLock.Mode mode, String lock, Hold granted, boolean owned) {
+    var hold = new SharedHold(new Owner(Thread.currentThread(), mode, lock), granted, owned);
+    holds.put(hold.owner, hold);
     hold.enter();
     return hold;
   }
@@ -43,23 +41,23 @@ final class ReentrantHolds {
   /** One grant. Only the owner thread changes its fields; futures only run the final release. */
   final class SharedHold {
     private final Owner owner;
-    private final MutexHandle handle;
+    private final Hold handle;
     private final List<CompletableFuture<?>> results = new ArrayList<>();
+    private final boolean owned;
     private int entries;
 
-    private SharedHold(Owner owner, MutexHandle handle) {
+    private SharedHold(Owner owner, Hold handle, boolean owned) {
+      this.owned = owned;
       this.owner = owner;
       this.handle = handle;
     }
 
-    FencingToken token() {
-      return handle.token();
+    Hold handle() {
+      return handle;
     }
 
     void check() {
-      if (!handle.held()) {
-        throw new LockLostException(handle.name(), handle.token(), handle.state());
-      }
+      TokenScope.check(handle);
     }
 
     void enter() {
@@ -87,6 +85,9 @@ final class ReentrantHolds {
         return;
       }
       holds.remove(owner);
+      if (!owned) {
+        return;
+      }
       var all = CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new));
       if (all.isDone()) {
         handle.close();

@@ -5,9 +5,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** Keeps a lock until the caller's transaction ends, so that the next holder sees its writes. */
 record TransactionHold(ReentrantHolds.SharedHold hold) implements TransactionSynchronization {
+  static boolean isActive() {
+    return TransactionSynchronizationManager.isSynchronizationActive()
+        && TransactionSynchronizationManager.isActualTransactionActive();
+  }
+
   static void joinIfActive(ReentrantHolds.SharedHold hold) {
-    if (TransactionSynchronizationManager.isSynchronizationActive()
-        && TransactionSynchronizationManager.isActualTransactionActive()) {
+    if (isActive()) {
       var synchronization = new TransactionHold(hold);
       if (!TransactionSynchronizationManager.getSynchronizations().contains(synchronization)) {
         TransactionSynchronizationManager.registerSynchronization(synchronization);

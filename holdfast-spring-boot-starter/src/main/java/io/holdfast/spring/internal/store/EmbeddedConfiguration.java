@@ -88,7 +88,8 @@ class EmbeddedConfiguration {
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
       return Binder.get(context.getEnvironment())
           .bind("holdfast.embedded", HoldfastProperties.Embedded.class)
-          .isBound();
+          .map(settings -> !settings.shared())
+          .orElse(false);
     }
   }
 }

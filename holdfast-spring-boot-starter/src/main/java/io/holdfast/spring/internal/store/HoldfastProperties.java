@@ -11,6 +11,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The starter's properties. The descriptions become the metadata that IDEs show.
  *
+ * @param enabled Whether to configure Holdfast. If false, annotations and imports do nothing.
  * @param url Servers to connect to, such as nats://127.0.0.1:4222.
  * @param user User name.
  * @param password Password of the user.
@@ -27,6 +28,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties("holdfast")
 public record HoldfastProperties(
+    @DefaultValue("true") boolean enabled,
     @DefaultValue List<String> url,
     @Nullable String user,
     @Nullable String password,
@@ -82,17 +84,20 @@ public record HoldfastProperties(
    * @param bucket Bucket of the ConfigView bean. Defaults to the imported bucket, or "settings".
    * @param timeout How long start-up waits for a bucket.
    * @param localCopyDir Directory for the last known values, used if the store is down at start-up.
+   * @param labels Labels by which a staged change can select this instance.
    */
   public record ConfigSettings(
       @Nullable String bucket,
       @DefaultValue("10s") Duration timeout,
-      @Nullable File localCopyDir) {}
+      @Nullable File localCopyDir,
+      @DefaultValue Map<String, String> labels) {}
 
   /**
    * A node in this process.
    *
    * @param dataDir Data directory.
    * @param memory Whether to keep data only in memory, for tests.
+   * @param shared Whether all contexts in this JVM use one store in memory, for tests.
    * @param host Address on which to serve other clients.
    * @param port Port on which to serve other clients. By default none are served.
    * @param node Name of this node in the cluster.
@@ -104,6 +109,7 @@ public record HoldfastProperties(
   public record Embedded(
       @Nullable File dataDir,
       boolean memory,
+      boolean shared,
       @DefaultValue("127.0.0.1") String host,
       @Nullable Integer port,
       @Nullable String node,

@@ -1,19 +1,37 @@
 package io.holdfast.spring.internal.store;
 
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.net.remote.RemoteStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Provides the store. There is no default, because process-local locks would protect nothing. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingBean(KeyValueStore.class)
 @Import(EmbeddedConfiguration.class)
 public class StoreConfiguration {
+  /** Lives as long as the JVM, so that tokens keep growing across cached test contexts. */
+  private static final SingletonSupplier<KeyValueStore> SHARED =
+      SingletonSupplier.of(() -> InMemoryStore.open());
+
+  @Bean(destroyMethod = "")
+  @ConditionalOnProperty("holdfast.embedded.shared")
+  KeyValueStore holdfastSharedStore(HoldfastProperties properties) {
+    if (!properties.url().isEmpty()) {
+      throw new SetupException(
+          "Both holdfast.url and holdfast.embedded.shared are set.",
+          "Remove one. To override the URL in a test or profile, set it to an empty value.");
+    }
+    return SHARED.obtain();
+  }
+
   @Bean
   @ConditionalOnMissingBean
   KeyValueStore holdfastStore(HoldfastProperties properties, ObjectProvider<MeterRegistry> meters)

@@ -13,6 +13,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
@@ -44,8 +45,11 @@ public final class InstanceReports {
 
   /** Builds the report for a view and its bound values. */
   public static InstanceReport of(
-      Instance instance, ConfigView view, Collection<? extends ConfigValue<?>> values) {
-    var refusals = new TreeMap<String, Rejection>();
+      Instance instance,
+      ConfigView view,
+      Collection<? extends ConfigValue<?>> values,
+      Map<String, Rejection> others) {
+    var refusals = new TreeMap<>(others);
     for (ConfigValue<?> value : values) {
       value.rejection().ifPresent(why -> refusals.put(value.key(), why));
     }

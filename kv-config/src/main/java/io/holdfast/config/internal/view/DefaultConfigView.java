@@ -26,6 +26,7 @@ import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.watch.KeyFilter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -60,6 +61,7 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
   private final List<BoundValue<?>> values = new CopyOnWriteArrayList<>();
   private final List<KeyListener> listeners = new CopyOnWriteArrayList<>();
   private final Readiness readiness;
+  private volatile Map<String, ConfigValue.Rejection> rejected = Map.of();
 
   private volatile ViewState current = new ViewState(Snapshots.EMPTY, State.LOADING, 0, "");
 
@@ -101,7 +103,10 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
             .map(
                 who ->
                     new InstanceReporter(
-                        opener, who.name(), () -> InstanceReports.of(who, this, values), scheduler))
+                        opener,
+                        who.name(),
+                        () -> InstanceReports.of(who, this, values, rejected),
+                        scheduler))
             .orElse(null);
   }
 
@@ -286,6 +291,12 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
           e);
       return () -> {};
     }
+  }
+
+  /** Reports what a framework that binds the values itself rejects, replacing its last report. */
+  public void reportRejections(Map<String, ConfigValue.Rejection> byName) {
+    rejected = Map.copyOf(byName);
+    byName.forEach((name, why) -> events.rejected());
   }
 
   private ListenerCall calls(String name) {

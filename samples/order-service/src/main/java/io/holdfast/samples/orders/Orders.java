@@ -1,10 +1,9 @@
 package io.holdfast.samples.orders;
 
-import io.holdfast.kv.Bucket;
-import io.holdfast.kv.BucketConfig;
-import io.holdfast.kv.KeyValueStore;
-import io.holdfast.spring.CurrentToken;
 import io.holdfast.spring.DistributedLock;
+import jakarta.persistence.EntityManager;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -13,28 +12,40 @@ import org.springframework.web.bind.annotation.RestController;
 /** Changes orders, one instance at a time. */
 @RestController
 class Orders {
-  private final KeyValueStore store;
+  private final EntityManager entities;
+  private final Limits limits;
 
-  Orders(KeyValueStore store) {
-    this.store = store;
+  Orders(EntityManager entities, Limits limits) {
+    this.entities = entities;
+    this.limits = limits;
   }
 
-  record Receipt(int items, String token) {}
+  record Receipt(int items) {}
 
   @PostMapping("/orders/{id}/items")
-  @DistributedLock(name = "order:#{#id}")
+  @DistributedLock(name = "order:#{#id}", fenced = true)
+  @Transactional
   Receipt addItem(@PathVariable long id, @RequestParam(defaultValue = "0") long workMillis)
       throws InterruptedException {
-    return new Receipt(increment("items." + id, workMillis), CurrentToken.get().toString());
+    Cart cart = findOrCreate(id);
+    // The pause stands for a call to another system.
+    System.out.println("adding item " + (cart.items + 1) + " for " + workMillis + " ms");
+    Thread.sleep(workMillis);
+    return new Receipt(++cart.items);
   }
 
-  /** Would lose updates without the lock. The pause stands for a call to another system. */
-  private int increment(String key, long workMillis) throws InterruptedException {
-    Bucket orders = store.openOrCreateBucket(BucketConfig.of("orders"));
-    int items = orders.get(key).map(entry -> Integer.parseInt(entry.value().utf8())).orElse(0) + 1;
-    System.out.println("adding item " + items + " for " + workMillis + " ms");
-    Thread.sleep(workMillis);
-    orders.put(key, Integer.toString(items));
-    return items;
+  private Cart findOrCreate(long id) {
+    Cart cart = entities.find(Cart.class, id);
+    if (cart == null) {
+      cart = new Cart();
+      cart.id = id;
+      entities.persist(cart);
+    }
+    return cart;
+  }
+
+  @GetMapping("/limit")
+  int limit() {
+    return limits.getMax();
   }
 }

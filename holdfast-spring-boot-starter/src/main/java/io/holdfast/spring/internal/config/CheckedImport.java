@@ -1,0 +1,190 @@
+package io.holdfast.spring.internal.config;
+
+import io.holdfast.config.ConfigSnapshot;
+import io.holdfast.config.ConfigValue;
+import io.holdfast.config.ConfigView;
+import io.holdfast.config.internal.view.DefaultConfigView;
+import io.holdfast.spring.internal.config.SettingsCheck.Target;
+import java.io.File;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.PropertySource;
+import org.springframework.util.ClassUtils;
+
+/** Lets only valid values of one bucket into the environment. Used by one thread at a time. */
+final class CheckedImport {
+  private static final Logger log = LoggerFactory.getLogger(CheckedImport.class);
+  private static final String LOG_LEVEL = "logging.level.";
+  private static final boolean REBINDING =
+      ClassUtils.isPresent(
+          "org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder",
+          CheckedImport.class.getClassLoader());
+
+  private final BucketImport imported;
+  private final ConfigView view;
+  private final SettingsCheck check;
+  private final ConfigurableApplicationContext context;
+  private final @Nullable AcceptedValues saved;
+  private Map<String, Object> applied = Map.of();
+  private Map<String, Object> seen = Map.of();
+
+  CheckedImport(
+      BucketImport imported,
+      ConfigView view,
+      SettingsCheck check,
+      ConfigurableApplicationContext context,
+      @Nullable File directory) {
+    this.imported = imported;
+    this.view = view;
+    this.check = check;
+    this.context = context;
+    this.saved =
+        directory == null
+            ? null
+            : new AcceptedValues(directory.toPath().resolve(imported.bucket + ".accepted"));
+  }
+
+  String bucket() {
+    return imported.bucket;
+  }
+
+  /** Applies the first values or, if they are invalid, the best valid substitute. */
+  void load(Map<String, Object> values) {
+    seen = values;
+    var problems = check.problems(imported, values);
+    Optional<Map<String, Object>> substitute =
+        problems.isEmpty() ? Optional.empty() : substitute(values, problems.keySet());
+    if (substitute.isPresent()) {
+      report(problems, view.revision());
+    }
+    // Without a substitute, Spring reports the failure itself.
+    apply(substitute.orElse(values));
+    if (problems.isEmpty() && saved != null && view.state() != ConfigView.State.LOADING) {
+      saved.write(values);
+    }
+    warnIfShadowed(applied.keySet());
+  }
+
+  /** Tries the last valid values, then leaving out one key, then all keys of the failing beans. */
+  private Optional<Map<String, Object>> substitute(
+      Map<String, Object> values, Set<Target> failing) {
+    List<String> suspects =
+        values.keySet().stream()
+            .filter(key -> failing.stream().anyMatch(target -> target.reads(key)))
+            .toList();
+    Stream<Map<String, Object>> reduced =
+        Stream.concat(suspects.stream().map(List::of), Stream.of(suspects))
+            .map(
+                omitted -> {
+                  var rest = new TreeMap<>(values);
+                  omitted.forEach(rest::remove);
+                  return rest;
+                });
+    return Stream.concat(saved == null ? Stream.empty() : saved.read().stream(), reduced)
+        .filter(candidate -> check.problems(imported, candidate).isEmpty())
+        .findFirst();
+  }
+
+  /** Applies the view's values, all or none, and returns the keys that changed. */
+  Set<String> update() {
+    ConfigSnapshot snapshot = view.snapshot();
+    Map<String, Object> values = BucketImport.valuesOf(snapshot);
+    if (values.equals(seen)) {
+      return Set.of();
+    }
+    seen = values;
+    var problems = check.problems(imported, values);
+    if (!problems.isEmpty()) {
+      // What also fails with the values in use is a limit of the check, not of the change.
+      problems.entrySet().removeAll(check.problems(imported, applied).entrySet());
+    }
+    report(problems, snapshot.revision());
+    if (!problems.isEmpty()) {
+      return Set.of();
+    }
+    Set<String> changed = apply(values);
+    if (saved != null) {
+      saved.write(values);
+    }
+    warnIfShadowed(changed);
+    warnIfStale(changed);
+    resetLogLevels(changed);
+    return changed;
+  }
+
+  private Set<String> apply(Map<String, Object> values) {
+    applied = values;
+    return imported.apply(values, context.getEnvironment().getPropertySources());
+  }
+
+  private void report(Map<Target, String> problems, long revision) {
+    var rejections = new TreeMap<String, ConfigValue.Rejection>();
+    problems.forEach(
+        (target, why) -> {
+          log.warn(
+              "Rejected revision {} of bucket '{}'; correct the setting: {}",
+              revision,
+              bucket(),
+              why);
+          rejections.put(target.prefix().toString(), new ConfigValue.Rejection(revision, why));
+        });
+    ((DefaultConfigView) view).reportRejections(rejections);
+  }
+
+  private void warnIfShadowed(Set<String> keys) {
+    for (String key : keys) {
+      var name = ConfigurationPropertyName.adapt(key, '.');
+      for (var source : ConfigurationPropertySources.get(context.getEnvironment())) {
+        if (applied.containsKey(key) && source.getConfigurationProperty(name) != null) {
+          if (source.getUnderlyingSource() instanceof PropertySource<?> winner
+              && !winner.getName().startsWith(BucketImport.PREFIX)) {
+            log.warn(
+                "'{}' in bucket '{}' has no effect, because {} overrides it",
+                key,
+                bucket(),
+                winner.getName());
+          }
+          break;
+        }
+      }
+    }
+  }
+
+  private void warnIfStale(Set<String> keys) {
+    for (Target target : check.targets()) {
+      boolean mutable = target.fromFactory() || ClassUtils.hasConstructor(target.type());
+      List<String> read = keys.stream().filter(target::reads).toList();
+      if (!read.isEmpty() && !(REBINDING && mutable)) {
+        log.warn(
+            "{} changed in bucket '{}', but bean '{}' needs a restart to see that",
+            read,
+            bucket(),
+            target.bean());
+      }
+    }
+  }
+
+  /** Spring Cloud sets log levels, but leaves the level of a deleted key in effect. */
+  private void resetLogLevels(Set<String> keys) {
+    for (String key : keys) {
+      if (key.startsWith(LOG_LEVEL)
+          && !key.equalsIgnoreCase(LOG_LEVEL + "root")
+          && !context.getEnvironment().containsProperty(key)) {
+        context
+            .getBeanProvider(LoggingSystem.class)
+            .ifAvailable(system -> system.setLogLevel(key.substring(LOG_LEVEL.length()), null));
+      }
+    }
+  }
+}

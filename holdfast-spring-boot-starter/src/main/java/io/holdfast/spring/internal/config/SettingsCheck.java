@@ -1,0 +1,154 @@
+package io.holdfast.spring.internal.config;
+
+import io.holdfast.config.internal.binding.SecretKeys;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.handler.IgnoreTopLevelConverterNotFoundBindHandler;
+import org.springframework.boot.context.properties.bind.validation.BindValidationException;
+import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+import org.springframework.validation.FieldError;
+import org.springframework.validation.Validator;
+import org.springframework.validation.annotation.Validated;
+
+/** Tries values on scratch instances of the {@code @ConfigurationProperties} beans. */
+final class SettingsCheck {
+  private static final String BEAN_VALIDATION =
+      "org.springframework.validation.beanvalidation.OptionalValidatorFactoryBean";
+
+  /** A properties bean. One from a factory method has defaults that a scratch instance lacks. */
+  record Target(String bean, ConfigurationPropertyName prefix, Class<?> type, boolean fromFactory) {
+    boolean reads(String key) {
+      var name = ConfigurationPropertyName.adapt(key, '.');
+      return prefix.isAncestorOf(name);
+    }
+  }
+
+  private final ConfigurableApplicationContext context;
+  private final List<Target> targets = new ArrayList<>();
+  private final ApplicationConversionService conversion = new ApplicationConversionService();
+  private final SingletonSupplier<Validator> validator =
+      SingletonSupplier.ofNullable(this::validator);
+
+  SettingsCheck(ConfigurableApplicationContext context) {
+    this.context = context;
+    var beans = context.getBeanFactory();
+    ApplicationConversionService.addBeans(conversion, beans, ConfigurationPropertiesBinding.VALUE);
+    for (String name : beans.getBeanDefinitionNames()) {
+      var definition = beans.getBeanDefinition(name);
+      Class<?> type = definition.isAbstract() ? null : beans.getType(name, false);
+      var annotation =
+          type == null
+              ? null
+              : beans.findAnnotationOnBean(name, ConfigurationProperties.class, false);
+      if (type != null && annotation != null && !annotation.ignoreInvalidFields()) {
+        targets.add(
+            new Target(
+                name,
+                ConfigurationPropertyName.of(annotation.prefix()),
+                ClassUtils.getUserClass(type),
+                definition.getFactoryMethodName() != null));
+      }
+    }
+  }
+
+  List<Target> targets() {
+    return targets;
+  }
+
+  /** Returns the reason for each bean that would not accept the values. */
+  Map<Target, String> problems(BucketImport imported, Map<String, Object> values) {
+    var sources = new MutablePropertySources();
+    context.getEnvironment().getPropertySources().stream()
+        .filter(
+            source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
+        .forEach(sources::addLast);
+    imported.apply(values, sources);
+    var binder =
+        new Binder(
+            ConfigurationPropertySources.from(sources),
+            new PropertySourcesPlaceholdersResolver(sources),
+            conversion);
+    var problems = new LinkedHashMap<Target, String>();
+    for (Target target : targets) {
+      if (target.type.getName().startsWith("org.springframework.")
+          && values.keySet().stream().noneMatch(target::reads)) {
+        continue;
+      }
+      try {
+        if (target.fromFactory) {
+          binder.bind(target.prefix, Bindable.of(target.type), handler(target));
+        } else {
+          binder.bindOrCreate(target.prefix, Bindable.of(target.type), handler(target));
+        }
+      } catch (BindException e) {
+        // A bean with injected dependencies has no scratch instance.
+        if (!(NestedExceptionUtils.getMostSpecificCause(e) instanceof NoSuchMethodException)) {
+          problems.put(target, describe(e));
+        }
+      }
+    }
+    return problems;
+  }
+
+  private BindHandler handler(Target target) {
+    BindHandler plain = new IgnoreTopLevelConverterNotFoundBindHandler();
+    Validator constraints =
+        !target.fromFactory && AnnotatedElementUtils.hasAnnotation(target.type, Validated.class)
+            ? validator.get()
+            : null;
+    return constraints == null ? plain : new ValidationBindHandler(plain, constraints);
+  }
+
+  /** Created by name, because Bean Validation is optional. */
+  private @Nullable Validator validator() {
+    ClassLoader loader = context.getClassLoader();
+    if (!ClassUtils.isPresent("jakarta.validation.Validator", loader)) {
+      return null;
+    }
+    return (Validator)
+        context
+            .getAutowireCapableBeanFactory()
+            .createBean(ClassUtils.resolveClassName(BEAN_VALIDATION, loader));
+  }
+
+  /** Reports are stored and logged, so a message that may quote a secret is left out. */
+  private static String describe(BindException failure) {
+    Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
+    if (cause instanceof BindValidationException invalid) {
+      return invalid.getValidationErrors().getAllErrors().stream()
+          .map(
+              error ->
+                  "'"
+                      + error.getObjectName()
+                      + (error instanceof FieldError field ? "." + field.getField() : "")
+                      + "' "
+                      + error.getDefaultMessage())
+          .sorted()
+          .collect(Collectors.joining("; "));
+    }
+    String key = failure.getName().toString();
+    String why = String.valueOf(cause.getMessage());
+    boolean secret = SecretKeys.isSecret(key) || SecretKeys.containsSecret(why);
+    return "'" + key + "' is invalid" + (secret ? "" : ": " + why);
+  }
+}

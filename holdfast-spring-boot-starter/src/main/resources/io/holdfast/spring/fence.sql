@@ -1,0 +1,1 @@
+CREATE TABLE holdfast_fence (resource VARCHAR(200) NOT NULL PRIMARY KEY, fence VARCHAR(39) NOT NULL);

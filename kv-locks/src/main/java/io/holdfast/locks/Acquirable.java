@@ -1,9 +1,13 @@
 package io.holdfast.locks;
 
 import io.holdfast.kv.Waiting;
+import io.holdfast.locks.internal.hold.AsyncSection;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A semaphore, or one side of a read-write lock. Thread-safe.
@@ -61,8 +65,10 @@ public interface Acquirable {
   Optional<Hold> tryAcquire(Duration timeout) throws InterruptedException;
 
   /**
-   * Acquires a hold asynchronously. Cancelling the future withdraws the request and releases a
-   * concurrent grant. Dependent stages run on the scheduler's threads and may block.
+   * Acquires a hold asynchronously. Ending the future in any way, such as with {@code cancel} or
+   * {@code orTimeout}, withdraws the request and releases a concurrent grant. Once it has completed
+   * with a hold, the caller must release that hold; prefer {@link #whileHeldAsync} if the result
+   * may be discarded. Dependent stages run on the scheduler's threads and may block.
    *
    * @param timeout the maximum time to wait, positive
    * @return a future with the result or exception of {@link #acquire}
@@ -83,6 +89,23 @@ public interface Acquirable {
    * @return a cancellable future with the result or exception of {@link #tryAcquire(Duration)}
    */
   CompletableFuture<Optional<Hold>> tryAcquireAsync(Duration timeout);
+
+  /**
+   * Acquires a hold without blocking, starts a task, and releases the hold when the task's stage
+   * completes. Cancellation and loss are handled as in {@link Mutex#whileHeldAsync}.
+   *
+   * @param <T> the result type
+   * @param timeout the maximum time to wait for the hold, positive
+   * @param task starts the work, normally on one of the scheduler's threads
+   * @return a future that completes like the task's stage, after the release. It fails like {@link
+   *     #acquire} if no hold is granted, and with {@link LockLostException} if the hold was lost
+   *     before the stage completed.
+   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
+   */
+  default <T extends @Nullable Object> CompletableFuture<T> whileHeldAsync(
+      Duration timeout, Function<? super Hold, ? extends CompletionStage<T>> task) {
+    return AsyncSection.<Hold, T>run(() -> acquireAsync(timeout), task);
+  }
 
   /**
    * Reads the holders and waiters at one revision.

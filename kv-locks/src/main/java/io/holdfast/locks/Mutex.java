@@ -2,9 +2,13 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.locks.internal.hold.AsyncSection;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A distributed mutual exclusion lock. Thread-safe.
@@ -71,8 +75,10 @@ public interface Mutex {
   Optional<MutexHandle> tryAcquire(Duration timeout) throws InterruptedException;
 
   /**
-   * Acquires the lock asynchronously. Cancelling the future withdraws the request and releases a
-   * concurrent grant. Dependent stages run on the scheduler's threads and may block.
+   * Acquires the lock asynchronously. Ending the future in any way, such as with {@code cancel} or
+   * {@code orTimeout}, withdraws the request and releases a concurrent grant. Once it has completed
+   * with a hold, the caller must release that hold; prefer {@link #whileHeldAsync} if the result
+   * may be discarded. Dependent stages run on the scheduler's threads and may block.
    *
    * @param timeout the maximum time to wait, positive
    * @return a future with the result or exception of {@link #acquire}
@@ -146,6 +152,29 @@ public interface Mutex {
    */
   <T, X extends Exception> T whileHeld(Duration timeout, GuardedTask<T, X> task)
       throws X, InterruptedException;
+
+  /**
+   * Acquires the lock without blocking, starts a task, and releases the lock when the task's stage
+   * completes. The hold belongs to no thread.
+   *
+   * <p>Ending the returned future in any way, such as with {@code cancel} or {@code orTimeout},
+   * withdraws the request or cancels the task's stage, and so releases the lock. The stage is also
+   * cancelled if the lock is lost. If the work does not stop when its stage is cancelled, return a
+   * {@linkplain CompletableFuture#minimalCompletionStage stage that cannot be cancelled}: the lock
+   * is then kept until the work ends.
+   *
+   * @param <T> the result type
+   * @param timeout the maximum time to wait for the lock, positive
+   * @param task starts the work, normally on one of the scheduler's threads
+   * @return a future that completes like the task's stage, after the release. It fails like {@link
+   *     #acquire} if the lock is not granted, and with {@link LockLostException} if the lock was
+   *     lost before the stage completed.
+   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
+   */
+  default <T extends @Nullable Object> CompletableFuture<T> whileHeldAsync(
+      Duration timeout, Function<? super MutexHandle, ? extends CompletionStage<T>> task) {
+    return AsyncSection.<MutexHandle, T>run(() -> acquireAsync(timeout), task);
+  }
 
   /**
    * {@return a reentrant, thread-owned view of this mutex as a {@link

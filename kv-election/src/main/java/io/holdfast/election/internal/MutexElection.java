@@ -69,21 +69,19 @@ final class MutexElection implements Election {
   private <T> CompletableFuture<T> elect(Bytes value, Function<MutexHandle, T> term) {
     var campaign = events.campaigning();
     var granted = mutex.showing(value).acquireAsync(UNTIL_ELECTED);
-    var elected = granted.whenComplete(campaign::ended).thenApply(term);
+    var elected = new CompletableFuture<T>();
     var unused =
-        elected.whenComplete(
-            (leadership, error) -> {
-              if (elected.isCancelled()) {
-                withdraw(granted);
+        granted.whenComplete(
+            (held, error) -> {
+              campaign.ended(held, error);
+              if (error != null) {
+                elected.completeExceptionally(error);
+              } else if (!elected.complete(term.apply(held))) {
+                var unusedRelease = held.releaseAsync();
               }
             });
+    var unusedWithdrawal = elected.whenComplete((leadership, error) -> granted.cancel(false));
     return elected;
-  }
-
-  private static void withdraw(CompletableFuture<MutexHandle> granted) {
-    if (!granted.cancel(false)) {
-      var unused = granted.thenCompose(MutexHandle::releaseAsync);
-    }
   }
 
   @Override

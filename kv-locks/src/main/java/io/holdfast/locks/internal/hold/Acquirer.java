@@ -94,7 +94,11 @@ public record Acquirer<H>(
 
   /** Releases a hold that no caller received, ignoring its minimum hold time. */
   public static void releaseUnclaimed(Hold unclaimed) {
-    ((HeldLock) unclaimed).releaseUnclaimed();
+    if (unclaimed instanceof HeldLock own) {
+      own.releaseUnclaimed();
+    } else {
+      var unused = unclaimed.releaseAsync();
+    }
   }
 
   /** Bounds how long a request that does not queue waits for the store. */

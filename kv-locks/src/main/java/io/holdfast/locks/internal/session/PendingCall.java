@@ -28,7 +28,9 @@ public abstract class PendingCall<T> {
   private Executor completer = Runnable::run;
   private Scheduler.Cancellation deadline = () -> {};
   private boolean overdue;
-  private boolean over;
+
+  /** Volatile so that the thread that completes the future can see whether the call has ended. */
+  private volatile boolean over;
 
   protected PendingCall(Session session, Duration timeout) {
     this.session = session;
@@ -71,7 +73,7 @@ public abstract class PendingCall<T> {
     var unused =
         result.whenComplete(
             (value, error) -> {
-              if (result.isCancelled()) {
+              if (!over) {
                 session.post(() -> end(LockListener.Outcome.CANCELLED));
               }
             });
@@ -165,7 +167,7 @@ public abstract class PendingCall<T> {
     return true;
   }
 
-  /** Completes the future of an ended call, or runs {@code unclaimed} if it was cancelled. */
+  /** Completes the future of an ended call, or runs {@code unclaimed} if the caller ended it. */
   protected final void deliver(Supplier<T> value, Runnable unclaimed) {
     completer.execute(
         () -> {

@@ -1,0 +1,147 @@
+package io.holdfast.locks;
+
+import static io.holdfast.locks.LockWorld.LONG;
+import static io.holdfast.locks.LockWorld.TTL;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.InvalidArgumentException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class WhileHeldAsyncTest {
+  private final LockWorld world = new LockWorld(37);
+  private final LockWorld.Peer alice = world.peer("alice");
+  private final LockWorld.Peer bob = world.peer("bob");
+  private final Mutex mutex = alice.locks.mutex("a");
+  private final CompletableFuture<String> work = new CompletableFuture<>();
+
+  @Test
+  void shouldHoldUntilTheStageCompletesAndReleaseBeforeTheResult() {
+    var result = mutex.whileHeldAsync(LONG, held -> work);
+    world.time.advance(TTL.multipliedBy(2));
+    assertFalse(isFree());
+
+    work.complete("done");
+
+    assertEquals("done", world.get(result));
+    assertTrue(isFree());
+  }
+
+  @Test
+  void shouldFailWithWhatTheTaskThrows() {
+    var thrown = new AssertionError("broken");
+
+    assertSame(
+        thrown,
+        failure(
+            mutex.whileHeldAsync(
+                LONG,
+                held -> {
+                  throw thrown;
+                })));
+    assertTrue(isFree());
+  }
+
+  @Test
+  void shouldReleaseWhenTheTaskReturnsNoStage() {
+    assertInstanceOf(NullPointerException.class, failure(mutex.whileHeldAsync(LONG, held -> null)));
+    assertTrue(isFree());
+  }
+
+  @Test
+  void shouldCancelTheStageWhenTheCallerTimesOut() {
+    var result = mutex.whileHeldAsync(LONG, held -> work);
+    world.settle();
+
+    result.completeExceptionally(new TimeoutException());
+    world.settle();
+
+    assertTrue(work.isCancelled());
+    assertTrue(isFree());
+  }
+
+  @Test
+  void shouldKeepTheLockUntilAStageThatCannotBeCancelledEnds() {
+    var result = mutex.whileHeldAsync(LONG, held -> work.minimalCompletionStage());
+    world.settle();
+
+    result.cancel(true);
+    world.settle();
+    assertFalse(isFree());
+
+    work.complete("late");
+    world.settle();
+    assertTrue(isFree());
+  }
+
+  @Test
+  void shouldNotStartTheTaskOfAWithdrawnRequest() {
+    var blocker = bob.acquire("a");
+    var started = new AtomicBoolean();
+    var result =
+        mutex.whileHeldAsync(
+            LONG, held -> CompletableFuture.completedFuture(started.getAndSet(true)));
+    world.settle();
+
+    result.complete(false);
+    world.get(blocker.releaseAsync());
+    world.settle();
+
+    assertFalse(started.get());
+    assertTrue(isFree());
+  }
+
+  @Test
+  void shouldFailWhenTheLockIsNotGrantedInTime() {
+    bob.acquire("a");
+
+    assertInstanceOf(LockTimeoutException.class, failure(mutex.whileHeldAsync(TTL, held -> work)));
+  }
+
+  @Test
+  void shouldCancelTheStageAndFailWhenTheLockIsLost() {
+    var result = mutex.whileHeldAsync(LONG, held -> work);
+    world.settle();
+
+    alice.link.cut();
+
+    assertInstanceOf(LockLostException.class, failure(result));
+    assertTrue(work.isCancelled());
+  }
+
+  @Test
+  void shouldRejectATimeoutOfZero() {
+    assertThrows(
+        InvalidArgumentException.class, () -> mutex.whileHeldAsync(Duration.ZERO, held -> work));
+  }
+
+  @Test
+  void shouldReleaseAPermitWhenTheStageFails() {
+    var semaphore = alice.locks.semaphore("a", 1);
+    var result = semaphore.whileHeldAsync(LONG, held -> work);
+    world.settle();
+    assertEquals(1, world.get(semaphore.statusAsync()).holders().size());
+
+    work.completeExceptionally(new IllegalStateException("broken"));
+
+    assertInstanceOf(IllegalStateException.class, failure(result));
+    assertEquals(0, world.get(semaphore.statusAsync()).holders().size());
+  }
+
+  private boolean isFree() {
+    return world.get(bob.locks.namesAsync()).isEmpty();
+  }
+
+  private Throwable failure(CompletableFuture<?> result) {
+    return assertThrows(CompletionException.class, () -> world.get(result)).getCause();
+  }
+}

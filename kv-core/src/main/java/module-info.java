@@ -10,6 +10,7 @@ module io.holdfast.kv {
   exports io.holdfast.kv.internal to
       io.holdfast.bench,
       io.holdfast.cli,
+      io.holdfast.config,
       io.holdfast.console,
       io.holdfast.election,
       io.holdfast.junit,
@@ -17,7 +18,8 @@ module io.holdfast.kv {
       io.holdfast.net,
       io.holdfast.node,
       io.holdfast.raft,
-      io.holdfast.schedule;
+      io.holdfast.schedule,
+      io.holdfast.shedlock;
   exports io.holdfast.kv.internal.backup to
       io.holdfast.net,
       io.holdfast.node,

@@ -9,11 +9,15 @@ module io.holdfast.locks {
   exports io.holdfast.locks;
   exports io.holdfast.locks.fencing;
   exports io.holdfast.locks.fencing.servlet;
+  exports io.holdfast.locks.internal.hold to
+      io.holdfast.election,
+      io.holdfast.schedule;
   exports io.holdfast.locks.internal.mutex to
       io.holdfast.cli,
       io.holdfast.console;
   exports io.holdfast.locks.internal.protocol to
       io.holdfast.cli,
       io.holdfast.console,
+      io.holdfast.schedule,
       io.holdfast.spring;
 }

@@ -7,11 +7,14 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.time.ThreadScheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -44,9 +47,7 @@ public interface ConfigView extends AutoCloseable {
    * @throws InvalidArgumentException if the options name an instance, which requires a store
    */
   static ConfigView on(Bucket bucket, UnaryOperator<ConfigOptions> adjust) {
-    var threads = ThreadScheduler.create("holdfast-config");
-    var options = adjust.apply(ConfigOptions.on(threads));
-    return DefaultConfigView.start(opener(bucket, options), options, threads::close);
+    return withOwnThreads(adjust, (options, threads) -> opener(bucket, options));
   }
 
   /**
@@ -59,6 +60,18 @@ public interface ConfigView extends AutoCloseable {
    */
   static ConfigView on(Bucket bucket, ConfigOptions options) {
     return DefaultConfigView.start(opener(bucket, options), options, () -> {});
+  }
+
+  private static ConfigView withOwnThreads(
+      UnaryOperator<ConfigOptions> adjust,
+      BiFunction<ConfigOptions, Executor, BucketOpener> opener) {
+    var threads = ThreadScheduler.create("holdfast-config");
+    return Closing.onFailure(
+        threads::close,
+        () -> {
+          var options = adjust.apply(ConfigOptions.on(threads));
+          return DefaultConfigView.start(opener.apply(options, threads), options, threads::close);
+        });
   }
 
   private static BucketOpener opener(Bucket bucket, ConfigOptions options) {
@@ -87,9 +100,7 @@ public interface ConfigView extends AutoCloseable {
    * @throws InvalidArgumentException if the bucket name is invalid
    */
   static ConfigView on(KeyValueStore store, String bucket, UnaryOperator<ConfigOptions> adjust) {
-    var threads = ThreadScheduler.create("holdfast-config");
-    return DefaultConfigView.start(
-        BucketOpener.of(store, bucket), adjust.apply(ConfigOptions.on(threads)), threads::close);
+    return withOwnThreads(adjust, (options, threads) -> BucketOpener.of(store, bucket));
   }
 
   /**
@@ -119,11 +130,8 @@ public interface ConfigView extends AutoCloseable {
    */
   static ConfigView connecting(
       StoreConnector connector, String bucket, UnaryOperator<ConfigOptions> adjust) {
-    var threads = ThreadScheduler.create("holdfast-config");
-    return DefaultConfigView.start(
-        new ConnectingOpener(connector, bucket, threads),
-        adjust.apply(ConfigOptions.on(threads)),
-        threads::close);
+    return withOwnThreads(
+        adjust, (options, threads) -> new ConnectingOpener(connector, bucket, threads));
   }
 
   /**

@@ -1,5 +1,8 @@
 package io.holdfast.kv;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
 /**
  * Receives the events of a watch. Calls are made one at a time, in order, on the store's callback
  * threads with no lock held. A listener may block, which delays only its own watch. Exceptions are
@@ -40,9 +43,18 @@ public interface WatchListener {
   default void onResync(CompactedException reason) {}
 
   /**
-   * Signals that the watch has failed permanently. Not called after {@link Watch#close}.
+   * Signals that the watch has failed permanently. Not called after {@link Watch#close}. The
+   * default logs a warning, unless the application has closed the store.
    *
    * @param reason the failure
    */
-  default void onClosed(HoldfastException reason) {}
+  default void onClosed(HoldfastException reason) {
+    LoggerFactory.getLogger(WatchListener.class)
+        .atLevel(reason instanceof StoreClosedException ? Level.DEBUG : Level.WARN)
+        .log(
+            "A watch has ended, and its listener {} will receive no more entries: {}."
+                + " Override WatchListener.onClosed to start a new watch",
+            getClass().getName(),
+            reason.getMessage());
+  }
 }

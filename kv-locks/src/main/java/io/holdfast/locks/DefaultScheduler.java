@@ -1,19 +1,34 @@
 package io.holdfast.locks;
 
 import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
-/** Creates the default scheduler of a lock client. */
+/** The threads of a lock client that was given no scheduler. */
 final class DefaultScheduler {
-  private DefaultScheduler() {}
+  private final ThreadPoolExecutor pool =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          1,
+          TimeUnit.MINUTES,
+          new SynchronousQueue<>(),
+          DaemonThreads.numbered("holdfast-locks-pool"));
+  private final ThreadScheduler scheduler = ThreadScheduler.on("holdfast-locks", pool);
+
+  Scheduler scheduler() {
+    return scheduler;
+  }
 
   /**
-   * Returns a scheduler whose daemon workers exit after a minute of idleness rather than on close,
-   * so a closed client can still complete its futures.
+   * Ends the timer and all idle threads. The pool still accepts tasks, so that a closed client can
+   * complete its futures outside its mailbox.
    */
-  static ThreadScheduler scheduler() {
-    var pool = Executors.newCachedThreadPool(DaemonThreads.numbered("holdfast-locks-pool"));
-    return ThreadScheduler.on("holdfast-locks", pool);
+  void close() {
+    scheduler.close();
+    pool.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
   }
 }

@@ -140,8 +140,8 @@ public interface Hold extends AutoCloseable {
 
   /**
    * Releases the hold and waits at most {@link LocksOptions#closeTimeout} for confirmation; the
-   * release then continues in the background. Idempotent. Does not throw if the lock was lost, and
-   * does not wait on an interrupted thread.
+   * release then continues in the background. Idempotent. Does not throw if the lock was lost. It
+   * waits even on an interrupted thread, whose interrupt status stays set.
    */
   @Override
   void close();

@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.internal.barrier.CountedLatch;
 import io.holdfast.locks.internal.barrier.LeasedBarrier;
@@ -29,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -164,6 +164,8 @@ final class LockClient implements Locks {
           if (!closing) {
             observations.add(observation);
             observation.open();
+          } else {
+            log.warn("Cannot observe lock '{}': the lock client is closed", name);
           }
         });
     return observation;
@@ -228,7 +230,7 @@ final class LockClient implements Locks {
       session.calls.close();
       List.copyOf(observations).forEach(HolderWatch::close);
       var unused =
-          session.close().whenComplete((nothing, error) -> session.post(() -> ended(report)));
+          holds.closeLeases().whenComplete((nothing, error) -> session.post(() -> ended(report)));
     }
   }
 
@@ -250,9 +252,7 @@ final class LockClient implements Locks {
   @Override
   public void close() {
     try {
-      closeAsync().get(session.options.closeTimeout().toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      Closing.await(this::closeAsync, session.options.closeTimeout());
     } catch (TimeoutException e) {
       log.warn("Timed out deleting the lease; it will expire after its TTL");
     } catch (ExecutionException e) {

@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Closing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -55,8 +56,12 @@ public interface Locks extends AutoCloseable {
    * @return a client, which the caller must close
    */
   static Locks on(KeyValueStore store, UnaryOperator<LocksOptions> adjust) {
-    var scheduler = DefaultScheduler.scheduler();
-    return new LockClient(store, adjust.apply(LocksOptions.on(scheduler)), scheduler::close);
+    var threads = new DefaultScheduler();
+    return Closing.onFailure(
+        threads::close,
+        () ->
+            new LockClient(
+                store, adjust.apply(LocksOptions.on(threads.scheduler())), threads::close));
   }
 
   /**
@@ -320,7 +325,8 @@ public interface Locks extends AutoCloseable {
 
   /**
    * Closes the client as {@link #closeAsync} does, waiting at most {@link
-   * LocksOptions#closeTimeout}. Idempotent.
+   * LocksOptions#closeTimeout}, even on an interrupted thread, whose interrupt status stays set.
+   * Idempotent.
    */
   @Override
   void close();

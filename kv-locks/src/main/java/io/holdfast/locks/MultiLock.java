@@ -57,8 +57,9 @@ public interface MultiLock {
   Optional<MultiHold> tryAcquire(Duration timeout) throws InterruptedException;
 
   /**
-   * Acquires the mutexes asynchronously. Cancelling the future withdraws the request and releases
-   * those already acquired. Dependent stages run on the scheduler's threads and may block.
+   * Acquires the mutexes asynchronously. Ending the future in any way, such as with {@code cancel}
+   * or {@code orTimeout}, withdraws the request and releases those already acquired. Dependent
+   * stages run on the scheduler's threads and may block.
    *
    * @param timeout the maximum time to wait, positive
    * @return a future with the result or exception of {@link #acquire}

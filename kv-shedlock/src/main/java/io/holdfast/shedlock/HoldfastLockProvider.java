@@ -3,6 +3,7 @@ package io.holdfast.shedlock;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
@@ -60,7 +61,9 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
    */
   public static HoldfastLockProvider on(KeyValueStore store) {
     var threads = ThreadScheduler.create("holdfast-shedlock");
-    return new HoldfastLockProvider(store, LocksOptions.on(threads), threads::close);
+    return Closing.onFailure(
+        threads::close,
+        () -> new HoldfastLockProvider(store, LocksOptions.on(threads), threads::close));
   }
 
   /**

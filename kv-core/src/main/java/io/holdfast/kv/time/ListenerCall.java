@@ -38,7 +38,7 @@ public final class ListenerCall {
     long startNanos = clock.nanos();
     try {
       call.run();
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) { // Kotlin listeners can throw checked exceptions.
       log.error(
           "A listener of {} failed on {}; later events will still be delivered", source, event, e);
     }

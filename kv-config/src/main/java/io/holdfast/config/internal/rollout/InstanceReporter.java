@@ -8,6 +8,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Repeating;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -144,14 +144,14 @@ public final class InstanceReporter {
    */
   public void stop(Runnable after, Duration timeout) {
     poller.close();
-    var gone =
-        last.thenCompose(
-                result -> result.isStored() ? delete() : CompletableFuture.completedFuture(0L))
-            .whenComplete((revision, failure) -> new Mailbox(scheduler).execute(after));
     try {
-      gone.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      Closing.await(
+          () ->
+              last.thenCompose(
+                      result ->
+                          result.isStored() ? delete() : CompletableFuture.completedFuture(0L))
+                  .whenComplete((revision, failure) -> new Mailbox(scheduler).execute(after)),
+          timeout);
     } catch (TimeoutException | ExecutionException e) {
       log.debug("Could not delete the report of instance '{}'; it will expire", instance, e);
     }

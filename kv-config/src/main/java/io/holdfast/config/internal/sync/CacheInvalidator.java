@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Evicts a cached key when the watch reports a change. In-flight reads are in the same map, so a
@@ -74,12 +75,15 @@ public final class CacheInvalidator implements WatchListener {
 
   @Override
   public void onClosed(HoldfastException why) {
+    boolean wasActive = active;
     active = false;
     if (!(why instanceof StoreClosedException) && !watch.isClosed()) {
-      logger.debug(
-          "Caching of bucket '{}' is disabled until its watch is restored: {}",
-          bucket.name(),
-          why.getMessage());
+      logger
+          .atLevel(wasActive ? Level.WARN : Level.DEBUG)
+          .log(
+              "Caching of bucket '{}' is disabled until its watch is restored: {}",
+              bucket.name(),
+              why.getMessage());
       scheduler.schedule(RETRY_DELAY, this::start);
     }
   }

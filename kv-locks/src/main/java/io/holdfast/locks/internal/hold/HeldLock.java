@@ -5,8 +5,10 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.Hold;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockStatus;
@@ -29,9 +31,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +63,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private LockListener.Span hold = LockListener.Span.NONE;
   private Scheduler.Cancellation end = () -> {};
   private volatile @Nullable LossRecord loss;
+  private volatile boolean keptOnClose;
 
   private HeldLock(
       HoldRegistry registry, Granted granted, HoldTimes times, FencingToken token, long revision) {
@@ -272,12 +275,16 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private void release(Executor mailbox) {
     HoldState before = phase.release();
     if (before == null) {
+      keptOnClose = false;
       callbacks.publish(new HoldState.Released());
       mailbox.execute(this::releaseEntry);
     } else if (before instanceof HoldState.Lost lost) {
       released.complete(ReleaseOutcome.LOST);
       if (lost.reason() instanceof LossReason.TimeUp) {
         mailbox.execute(() -> stopped(lost.reason()));
+      } else if (keptOnClose) {
+        keptOnClose = false;
+        mailbox.execute(this::releaseIfAbandoned);
       }
     }
   }
@@ -286,6 +293,41 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private void stopped(LossReason timeUp) {
     lost(timeUp);
     releaseExpired();
+  }
+
+  /**
+   * Declares that work runs under a hold until it is released. If the client closes before that,
+   * the lock is not handed over until the release or the expiry of its lease.
+   */
+  public static void keepOnClose(Hold hold) {
+    if (hold instanceof HeldLock own) {
+      own.keptOnClose = true;
+    }
+  }
+
+  boolean isKept() {
+    return keptOnClose;
+  }
+
+  Lease lease() {
+    return lease;
+  }
+
+  private void releaseIfAbandoned() {
+    if (lease.isAbandoned()) {
+      releaseExpired();
+    }
+  }
+
+  /** Releases the entry, which would otherwise last as long as its abandoned lease. */
+  CompletableFuture<ReleaseOutcome> releaseAbandoned() {
+    if (phase.now() instanceof HoldState.Lost) {
+      var done = new CompletableFuture<ReleaseOutcome>();
+      entry.skipMinimumTime();
+      entry.startRelease(done::complete, done::completeExceptionally);
+      return done;
+    }
+    return released;
   }
 
   /** Completes a pending release after closing the client has ended the lease. */
@@ -329,15 +371,14 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   @Override
   public void close() {
     release(session::run);
-    awaitQuietly(released, name(), session.options.closeTimeout());
+    awaitQuietly(() -> released, name(), session.options.closeTimeout());
   }
 
   /** Waits at most {@code longest} for a release, and logs failures instead of throwing. */
-  public static void awaitQuietly(Future<ReleaseOutcome> released, String name, Duration longest) {
+  public static void awaitQuietly(
+      Supplier<Future<ReleaseOutcome>> release, String name, Duration longest) {
     try {
-      released.get(longest.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      Closing.await(release, longest);
     } catch (TimeoutException e) {
       log.warn("Release of lock '{}' is not confirmed yet and continues in the background", name);
     } catch (ExecutionException e) {

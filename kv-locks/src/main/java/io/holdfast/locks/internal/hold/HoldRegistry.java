@@ -1,9 +1,11 @@
 package io.holdfast.locks.internal.hold;
 
 import io.holdfast.locks.internal.session.Session;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The active holds of one client. Modified only in the session's mailbox. */
@@ -38,6 +40,24 @@ public final class HoldRegistry {
   /** Runs {@code action} after the last hold has ended. */
   public void whenEmpty(Runnable action) {
     onEmpty = action;
+  }
+
+  /**
+   * Ends the client's leases and with them all holds. A lease with a {@linkplain
+   * HeldLock#keepOnClose hold whose work is still running} is left to expire instead of being
+   * deleted, so its other holds are released one by one.
+   */
+  public CompletableFuture<Void> closeLeases() {
+    var active = all();
+    active.stream().filter(HeldLock::isKept).forEach(kept -> kept.lease().abandon());
+    var ending = new ArrayList<CompletableFuture<?>>();
+    ending.add(session.close());
+    for (HeldLock held : active) {
+      if (held.lease().isAbandoned() && !held.isKept()) {
+        ending.add(held.releaseAbandoned());
+      }
+    }
+    return CompletableFuture.allOf(ending.toArray(CompletableFuture<?>[]::new));
   }
 
   void register(HeldLock held) {

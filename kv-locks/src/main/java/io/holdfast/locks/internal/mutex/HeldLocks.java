@@ -134,6 +134,6 @@ final class HeldLocks implements MultiHold {
 
   @Override
   public void close() {
-    HeldLock.awaitQuietly(releaseAsync(), names, session.options.closeTimeout());
+    HeldLock.awaitQuietly(this::releaseAsync, names, session.options.closeTimeout());
   }
 }

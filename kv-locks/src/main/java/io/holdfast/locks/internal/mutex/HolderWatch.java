@@ -13,12 +13,16 @@ import io.holdfast.locks.internal.session.LockWatch;
 import io.holdfast.locks.internal.session.Session;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reports a lock's holder to an observer, and reopens the watch when it fails. The observer runs in
  * its own mailbox; all state but {@code closed} is confined to the session's mailbox.
  */
 public final class HolderWatch implements Observation {
+  private static final Logger log = LoggerFactory.getLogger(HolderWatch.class);
+
   private final Consumer<HolderWatch> onClose;
   private final Session session;
   private final LockKeys keys;
@@ -30,6 +34,7 @@ public final class HolderWatch implements Observation {
   private @Nullable Entry last;
   private boolean seen;
   private boolean reportedFree;
+  private boolean failing;
 
   /** Whether the next entry may be older than the last, as after restoring an old copy. */
   private boolean mayGoBack;
@@ -85,6 +90,7 @@ public final class HolderWatch implements Observation {
   }
 
   private void synced() {
+    failing = false;
     if (!seen) {
       free();
     }
@@ -99,6 +105,11 @@ public final class HolderWatch implements Observation {
 
   private void again() {
     mayGoBack |= watch != null && watch.historyLost();
+    Throwable failure = watch == null ? null : watch.failure();
+    if (failure != null && !failing) {
+      failing = true;
+      log.warn("Cannot observe '{}', retrying: {}", keys.name(), failure.getMessage());
+    }
     endWatch();
     session.after(backoff.next(), this::open);
   }

@@ -57,6 +57,7 @@ public final class Lease {
   private volatile boolean atRisk;
   private boolean over;
   private boolean bucketReopened;
+  private boolean abandoned;
   private Scheduler.Cancellation deadlineTimer = () -> {};
   private @Nullable TicketWatch tickets;
   private @Nullable EvictionMonitor evictionMonitor;
@@ -327,6 +328,9 @@ public final class Lease {
     if (reason instanceof LossReason.UnreachablePastDeadline) {
       // Give holders as much time to stop as expiry in the store would.
       leaving = session.after(margin, this::leave);
+    } else if (abandoned) {
+      leaving = () -> {};
+      gone.complete(true);
     } else {
       deleteFromStore(session.backoff(), 1, false);
     }
@@ -389,6 +393,15 @@ public final class Lease {
           each -> each.failed.accept(new UnavailableException("the lock client is closed")));
     }
     return gone;
+  }
+
+  /** Makes the next {@link #close} stop the renewals and leave the lease to expire. */
+  public void abandon() {
+    abandoned = true;
+  }
+
+  public boolean isAbandoned() {
+    return abandoned;
   }
 
   /** Performs a delayed deletion immediately. */

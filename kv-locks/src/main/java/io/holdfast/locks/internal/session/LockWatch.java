@@ -19,6 +19,7 @@ public final class LockWatch implements WatchListener {
   private @Nullable Watch watch;
   private boolean closed;
   private boolean historyLost;
+  private @Nullable Throwable failure;
 
   private LockWatch(Session session, Consumer<Entry> onEntry, Runnable onSynced, Runnable onGap) {
     this.session = session;
@@ -43,7 +44,7 @@ public final class LockWatch implements WatchListener {
     session.request(
         bucket -> CompletableFuture.completedStage(bucket.watch(options, opened)),
         opened::started,
-        error -> opened.gap());
+        opened::failed);
     return opened;
   }
 
@@ -67,6 +68,16 @@ public final class LockWatch implements WatchListener {
    */
   public boolean historyLost() {
     return historyLost;
+  }
+
+  /** Returns why the watch ended or could not start, or null. */
+  public @Nullable Throwable failure() {
+    return failure;
+  }
+
+  private void failed(Throwable error) {
+    failure = error;
+    gap();
   }
 
   private void gap() {
@@ -106,6 +117,6 @@ public final class LockWatch implements WatchListener {
 
   @Override
   public void onClosed(HoldfastException why) {
-    session.run(this::gap);
+    session.run(() -> failed(why));
   }
 }

@@ -75,6 +75,7 @@ public interface Elections extends AutoCloseable {
 
   /**
    * Shuts down gracefully: ends all campaigns, waits for leaders to resign, and closes the client.
+   * A task that is still running then is treated as in {@link #close}.
    *
    * @param longest the maximum time to wait for resignations
    * @return a future with whether all leaders resigned in time
@@ -94,7 +95,12 @@ public interface Elections extends AutoCloseable {
     return Waiting.on(drainAsync(longest));
   }
 
-  /** Ends all campaigns, terms and observations, waiting a bounded time. Idempotent. */
+  /**
+   * Ends all campaigns, terms and observations. Waits at most {@link LocksOptions#closeTimeout} for
+   * leaders' tasks and listeners, and as long again for the store, even on an interrupted thread.
+   * If a task is still running then, its lease is no longer renewed, and the successor is elected
+   * when the task returns or the lease expires. Idempotent.
+   */
   @Override
   void close();
 }

@@ -8,7 +8,8 @@ package io.holdfast.election;
 public interface TermListener {
   /**
    * Called when this process is elected. Start the work and return, because {@link #onRevoked}
-   * cannot be called until then.
+   * cannot be called until then. If this method throws, the candidate resigns, {@link #onRevoked}
+   * is called, and the candidate campaigns again after a backoff.
    *
    * @param term the new term
    */

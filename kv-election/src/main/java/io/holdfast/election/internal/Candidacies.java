@@ -45,10 +45,13 @@ final class Candidacies {
     return candidacy;
   }
 
-  /** Closes all candidacies, and completes when each has released its leadership. Idempotent. */
+  /**
+   * Closes all candidacies, and completes when each has released its leadership, except one whose
+   * work the calling thread does. Idempotent.
+   */
   CompletableFuture<Void> closeAsync() {
     closed = true;
     return CompletableFuture.allOf(
-        open.stream().map(CandidacyHandle::closeAsync).toArray(CompletableFuture<?>[]::new));
+        open.stream().map(CandidacyHandle::closeForCaller).toArray(CompletableFuture<?>[]::new));
   }
 }

@@ -5,6 +5,7 @@ import io.holdfast.election.CandidacyState;
 import io.holdfast.election.Leadership;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Closing;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.ReleaseOutcome;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -122,16 +122,16 @@ final class CandidacyHandle implements Candidacy {
     return loop.close();
   }
 
+  /** Starts closing, and returns what the calling thread can wait for: not its own work. */
+  CompletableFuture<Void> closeForCaller() {
+    var closed = closeAsync();
+    return terms.isWorker() ? CompletableFuture.completedFuture(null) : closed;
+  }
+
   @Override
   public void close() {
-    var closed = closeAsync();
-    if (terms.isWorker()) {
-      return;
-    }
     try {
-      closed.get(TimeUnit.NANOSECONDS.convert(closeTimeout), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      Closing.await(this::closeForCaller, closeTimeout);
     } catch (TimeoutException e) {
       log.warn("Closing the candidacy in election '{}' continues in the background", election());
     } catch (ExecutionException e) {

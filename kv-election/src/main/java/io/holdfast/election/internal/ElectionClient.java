@@ -3,6 +3,7 @@ package io.holdfast.election.internal;
 import io.holdfast.election.Election;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.Locks;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -60,14 +60,12 @@ public final class ElectionClient implements Elections {
   @Override
   public void close() {
     try {
-      candidacies
-          .closeAsync()
-          .get(TimeUnit.NANOSECONDS.convert(closeTimeout), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      Closing.await(candidacies::closeAsync, closeTimeout);
     } catch (ExecutionException | TimeoutException e) {
       log.warn(
-          "A term listener did not return within the close timeout; releasing leadership anyway");
+          "A leader did not resign within the close timeout of {}; its successor is elected when"
+              + " its task returns or its lease expires",
+          DurationText.display(closeTimeout));
     }
     locks.close();
     listeners.values().forEach(ElectionListener::closed);

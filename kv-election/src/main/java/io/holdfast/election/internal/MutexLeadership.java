@@ -10,6 +10,7 @@ import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.ReleaseOutcome;
+import io.holdfast.locks.internal.hold.HeldLock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -33,6 +34,11 @@ final class MutexLeadership implements Leadership {
   @Override
   public FencingToken epoch() {
     return held.token();
+  }
+
+  /** Keeps a closing client from handing over before the term's work has stopped. */
+  void keepUntilResigned() {
+    HeldLock.keepOnClose(held);
   }
 
   /** Stops leading locally but keeps the mutex, so that no successor starts yet. */

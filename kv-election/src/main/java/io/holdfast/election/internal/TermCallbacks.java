@@ -7,12 +7,16 @@ import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Calls a candidacy's listener in order in its own mailbox, so that a blocking listener delays only
  * the next term. Thread-safe.
  */
 final class TermCallbacks implements TermHandler {
+  private static final Logger log = LoggerFactory.getLogger(TermCallbacks.class);
+
   private final TermListener listener;
   private final ListenerCall calls;
   private final Mailbox mailbox;
@@ -26,7 +30,22 @@ final class TermCallbacks implements TermHandler {
 
   @Override
   public void elected(TermLoop loop, Leadership term) {
-    mailbox.execute(() -> notifyListener("its election", () -> listener.onElected(term)));
+    mailbox.execute(() -> notifyListener("its election", () -> start(loop, term)));
+  }
+
+  /** Resigns if the work cannot start, so that a healthy candidate can lead. */
+  private void start(TermLoop loop, Leadership term) {
+    try {
+      listener.onElected(term);
+    } catch (Throwable failure) {
+      log.error(
+          "onElected failed in epoch {} of election '{}'; resigning",
+          term.epoch(),
+          term.election(),
+          failure);
+      // This is still the loop's term: the next one waits for onRevoked, which is queued behind.
+      var unused = loop.resign();
+    }
   }
 
   @Override

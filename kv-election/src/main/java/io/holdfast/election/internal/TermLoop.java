@@ -135,6 +135,7 @@ final class TermLoop {
   private void elected(MutexLeadership leadership) {
     if (target == Target.CAMPAIGN) {
       backoff.begin();
+      leadership.keepUntilResigned();
       term = leadership;
       state = new CandidacyState.Leading(leadership.epoch());
       log.info("This process leads '{}' in epoch {}", leadership.election(), leadership.epoch());

@@ -4,11 +4,12 @@ import io.holdfast.election.Candidacy;
 import io.holdfast.election.Election;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.Bucket;
-import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.internal.model.JobState;
 import io.holdfast.schedule.internal.runner.JobControl;
@@ -16,6 +17,7 @@ import io.holdfast.schedule.internal.runner.JobDispatcher;
 import io.holdfast.schedule.internal.runner.JobListener;
 import io.holdfast.schedule.internal.runner.JobMeters;
 import io.holdfast.schedule.internal.runner.JobRunner;
+import io.holdfast.schedule.internal.runner.Successors;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,16 +42,24 @@ final class DefaultJobs implements Jobs {
   /** The longest delay that fits in a long of nanoseconds: 292 years. */
   private static final Duration MAX_DELAY = Duration.ofNanos(Long.MAX_VALUE);
 
+  /** How often a draining leader looks for a successor. */
+  private static final Duration HAND_OVER_INTERVAL = Duration.ofSeconds(1);
+
   private final KeyValueStore store;
   private final LocksOptions options;
   private final Scheduler scheduler;
   private final Runnable whenClosed;
   private final Elections elections;
   private final Election election;
+
+  /** Holds the drain locks, which outlast the leadership. It has no lease until a drain. */
+  private final Locks drainLocks;
+
   private final Mailbox mailbox;
   private final JobDispatcher dispatcher;
   private final JobControl control = new JobControl(this::openBucket);
   private final AtomicBoolean started = new AtomicBoolean();
+  private final AtomicBoolean draining = new AtomicBoolean();
   private volatile @Nullable Candidacy candidacy;
 
   /** Completes when leadership has been released; null until shutdown starts. */
@@ -64,7 +73,8 @@ final class DefaultJobs implements Jobs {
     this.whenClosed = whenClosed;
     store.capabilities().requireOwnedKeysAndTransactions("jobs");
     this.elections = Elections.on(store, options);
-    this.election = elections.election("jobs");
+    this.election = elections.election(Successors.ELECTION);
+    this.drainLocks = Locks.on(store, options);
     this.mailbox = new Mailbox(scheduler);
     this.dispatcher = new JobDispatcher(this::openBucket, options, mailbox);
   }
@@ -92,7 +102,7 @@ final class DefaultJobs implements Jobs {
     for (Job job : jobs) {
       dispatcher.add(job.name(), new JobRunner(job.spec(), options, mailbox, listener(job)));
     }
-    candidacy = election.stand(Bytes.EMPTY, dispatcher);
+    candidacy = election.stand(Successors.RESPECTS_DRAIN_LOCKS, dispatcher);
   }
 
   private JobListener listener(Job job) {
@@ -133,13 +143,34 @@ final class DefaultJobs implements Jobs {
 
   @Override
   public CompletableFuture<Boolean> drainAsync(Duration timeout) {
-    var idle = dispatcher.drain();
+    var idle = dispatcher.drain(drainLocks);
     var leavingAlready = leaving.get();
     if (leavingAlready != null) {
       return leavingAlready.thenApply(left -> idle.isDone());
     }
+    if (draining.compareAndSet(false, true)) {
+      var unused = dispatcher.detached().thenRun(() -> handOver(idle));
+    }
     return within(timeout, idle)
         .thenCompose(finished -> shutDown(idle).thenApply(left -> finished));
+  }
+
+  /** Resigns during a drain as soon as a successor can run the other jobs. */
+  private void handOver(CompletableFuture<Void> idle) {
+    if (idle.isDone() || leaving.get() != null) {
+      return;
+    }
+    var unused =
+        openBucket()
+            .thenCompose(Successors::respectDrainLocks)
+            .whenComplete(
+                (ready, error) -> {
+                  if (error == null && ready) {
+                    var unusedResignation = resign();
+                  } else {
+                    scheduler.schedule(HAND_OVER_INTERVAL, () -> handOver(idle));
+                  }
+                });
   }
 
   /** Completes with true when {@code idle} does, or with false when the timeout expires. */
@@ -170,7 +201,10 @@ final class DefaultJobs implements Jobs {
     var unused =
         within(options.closeTimeout().dividedBy(2), idle)
             .thenCompose(ended -> resign())
-            .thenCompose(resigned -> elections.drainAsync(Duration.ZERO))
+            .thenCompose(
+                resigned ->
+                    CompletableFuture.allOf(
+                        elections.drainAsync(Duration.ZERO), drainLocks.closeAsync()))
             .thenAccept(
                 drained -> {
                   elections.close();
@@ -195,9 +229,7 @@ final class DefaultJobs implements Jobs {
   @Override
   public void close() {
     try {
-      drainAsync(Duration.ZERO).get(options.closeTimeout().toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      Closing.await(() -> drainAsync(Duration.ZERO), options.closeTimeout());
     } catch (TimeoutException e) {
       log.warn(
           "Timed out releasing job leadership; another process can take over once the"

@@ -9,6 +9,7 @@ import io.holdfast.schedule.internal.model.Ticks;
 import io.holdfast.schedule.internal.runner.ThreadWork;
 import java.time.Duration;
 import java.time.ZoneId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A task and its schedule. Immutable; create one with {@link #cron} or {@link #every}.
@@ -30,7 +31,7 @@ public final class Job {
 
   /** Creates a job with default settings, whose work need not occupy a thread. */
   static Job of(String name, Ticks ticks, RunningWork.Starter starter) {
-    return new Job(new JobSpec(name, ticks, starter, false, Duration.ofMinutes(1), 20));
+    return new Job(new JobSpec(name, ticks, starter, false, Duration.ofMinutes(1), 20, null));
   }
 
   /**
@@ -82,7 +83,7 @@ public final class Job {
    * @return a copy with this setting
    */
   public Job rerunning() {
-    return with(true, spec.startingDeadline(), spec.kept());
+    return with(true, spec.startingDeadline(), spec.kept(), spec.timeLimit());
   }
 
   /**
@@ -102,7 +103,24 @@ public final class Job {
               + "': the starting deadline must be 1 s to 365 days, got "
               + DurationText.of(latest));
     }
-    return with(spec.reruns(), latest, spec.kept());
+    return with(spec.reruns(), latest, spec.kept(), spec.timeLimit());
+  }
+
+  /**
+   * Limits how long a run may take. A run that exceeds the limit is interrupted and, once it has
+   * stopped, recorded as failed; it is not repeated. By default there is no limit.
+   *
+   * @param limit the limit, from 1 millisecond to 365 days
+   * @return a copy with this setting
+   * @throws InvalidArgumentException if the limit is out of range
+   */
+  public Job timeLimit(Duration limit) {
+    if (limit.compareTo(Duration.ofMillis(1)) < 0 || limit.compareTo(Duration.ofDays(365)) > 0) {
+      throw new InvalidArgumentException(
+          "job '%s': the time limit must be 1 ms to 365 days, got %s"
+              .formatted(name(), DurationText.of(limit)));
+    }
+    return with(spec.reruns(), spec.startingDeadline(), spec.kept(), limit);
   }
 
   /**
@@ -117,7 +135,7 @@ public final class Job {
       throw new InvalidArgumentException(
           "job '" + name() + "': runs to keep must be 1 to " + MAX_KEPT + ", got " + runs);
     }
-    return with(spec.reruns(), spec.startingDeadline(), runs);
+    return with(spec.reruns(), spec.startingDeadline(), runs, spec.timeLimit());
   }
 
   /** {@return the job's name} */
@@ -129,8 +147,10 @@ public final class Job {
     return spec;
   }
 
-  private Job with(boolean reruns, Duration startingDeadline, int kept) {
+  private Job with(
+      boolean reruns, Duration startingDeadline, int kept, @Nullable Duration timeLimit) {
     return new Job(
-        new JobSpec(spec.name(), spec.ticks(), spec.starter(), reruns, startingDeadline, kept));
+        new JobSpec(
+            spec.name(), spec.ticks(), spec.starter(), reruns, startingDeadline, kept, timeLimit));
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.schedule;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
@@ -45,8 +46,13 @@ public interface Jobs extends AutoCloseable {
    */
   static Jobs on(KeyValueStore store, UnaryOperator<LocksOptions> adjust) {
     var scheduler = ThreadScheduler.create("holdfast-jobs");
-    var options = adjust.apply(LocksOptions.on(scheduler)).bucketUnlessSet(BUCKET);
-    return new DefaultJobs(store, options, scheduler::close);
+    return Closing.onFailure(
+        scheduler::close,
+        () ->
+            new DefaultJobs(
+                store,
+                adjust.apply(LocksOptions.on(scheduler)).bucketUnlessSet(BUCKET),
+                scheduler::close));
   }
 
   /**
@@ -167,8 +173,9 @@ public interface Jobs extends AutoCloseable {
   }
 
   /**
-   * Shuts down gracefully: stops starting runs, waits for active ones, interrupts any that remain,
-   * and releases leadership.
+   * Shuts down gracefully: stops starting runs, waits for active ones and interrupts any that
+   * remain. Another process takes over the other jobs meanwhile, and each active job once its run
+   * has ended.
    *
    * @param timeout how long to wait before interrupting
    * @return a future with true if all runs finished in time
@@ -187,9 +194,10 @@ public interface Jobs extends AutoCloseable {
   }
 
   /**
-   * Interrupts active runs and releases leadership within {@link LocksOptions#closeTimeout}. A run
-   * that is still active after half that time can overlap with the next leader's runs; only {@link
-   * Run#token} then protects its writes. Idempotent.
+   * Interrupts active runs and releases leadership within {@link LocksOptions#closeTimeout}, even
+   * on an interrupted thread. If a run is still active after half that time, the next leader starts
+   * its job only when the run has ended or one lease TTL has passed; after that, only {@link
+   * Run#token} protects its writes. Idempotent.
    */
   @Override
   void close();

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param token the leader's fencing token, greater than that of every earlier leader; send it with
  *     the job's writes
  * @param by the owner label of the process that ran it
- * @param error the failure, or empty unless the outcome is {@link Outcome#FAILED}
+ * @param error the failure if the outcome is {@link Outcome#FAILED}, a description of the delay if
+ *     the run {@linkplain #isOverrunning overruns}, and otherwise empty
  */
 public record Run(
     long number,
@@ -49,7 +50,7 @@ public record Run(
     BEGUN,
     /** The work returned normally. */
     SUCCEEDED,
-    /** The work threw an exception. */
+    /** The work threw an exception or exceeded its time limit. */
     FAILED,
     /** The run never started because its starting deadline had passed. */
     MISSED
@@ -58,5 +59,12 @@ public record Run(
   /** {@return whether this run repeats an earlier one, which may have been partly done} */
   public boolean isRerun() {
     return cause == Cause.RERUN;
+  }
+
+  /**
+   * {@return whether this run has no recorded end and was still active when a later tick was due}
+   */
+  public boolean isOverrunning() {
+    return outcome == Outcome.BEGUN && !error.isEmpty();
   }
 }

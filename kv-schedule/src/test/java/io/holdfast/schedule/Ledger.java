@@ -69,7 +69,11 @@ final class Ledger {
   private void recorded(String job, Run run) {
     var page = page(job);
     world.trace().add("STORE", () -> job + " " + run);
-    if (run.outcome() == Outcome.BEGUN || run.outcome() == Outcome.MISSED) {
+    if (run.isOverrunning()) {
+      if (run.number() != page.newest || page.recorded.get(run.number()).ended() != null) {
+        violate("RECORD", job, run, "is noted as overrunning after it has ended");
+      }
+    } else if (run.outcome() == Outcome.BEGUN || run.outcome() == Outcome.MISSED) {
       checkBegin(job, page, run);
       page.newest = run.number();
     }

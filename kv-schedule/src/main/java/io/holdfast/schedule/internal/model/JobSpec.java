@@ -2,12 +2,14 @@ package io.holdfast.schedule.internal.model;
 
 import io.holdfast.kv.InvalidArgumentException;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The definition of a job, as the scheduler sees it. Immutable.
  *
  * @param reruns whether an unfinished run is repeated
  * @param kept the number of past runs to store
+ * @param timeLimit how long a run may take, or null for no limit
  */
 public record JobSpec(
     String name,
@@ -15,7 +17,8 @@ public record JobSpec(
     RunningWork.Starter starter,
     boolean reruns,
     Duration startingDeadline,
-    int kept) {
+    int kept,
+    @Nullable Duration timeLimit) {
   private static final int MAX_NAME_LENGTH = 100;
 
   /** Validates and returns a job name. */

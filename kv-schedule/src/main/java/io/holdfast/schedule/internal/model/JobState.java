@@ -6,6 +6,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.WatchOptions;
+import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.schedule.JobStatus;
 import io.holdfast.schedule.Run;
 import java.time.DateTimeException;
@@ -69,6 +70,21 @@ public final class JobState {
     return new JobStatus(job, isPaused(), runs);
   }
 
+  /** Returns the name of the mutex that a process holds while it drains a run of the job. */
+  public static String drainLock(String job) {
+    return "draining/" + job;
+  }
+
+  /** Returns the key of {@link #drainLock}, which a leader reads together with {@link #filter}. */
+  public static String drainKey(String job) {
+    return LockKeys.of(drainLock(job)).lock();
+  }
+
+  /** Returns whether an earlier leader is still finishing a run. */
+  public boolean isDraining() {
+    return entry(drainKey(job)).isPresent();
+  }
+
   /** Returns options to watch the trigger and pause keys of all jobs. */
   public static WatchOptions controlWatch() {
     return WatchOptions.matching("job.*.trigger", "job.*.ticks").withoutMarkers().withoutValues();
@@ -108,7 +124,7 @@ public final class JobState {
   }
 
   /** Returns the time from which ticks count, or null if the job is paused or unregistered. */
-  @Nullable Instant since() {
+  public @Nullable Instant since() {
     try {
       return entry(ticksKey()).map(ticks -> Instant.parse(ticks.value().utf8())).orElse(null);
     } catch (DateTimeException foreign) {

@@ -78,16 +78,31 @@ public final class RunRecords {
 
   /** Returns the run with its end time and outcome set. */
   public static Run ended(Run run, Instant now, @Nullable Throwable failure) {
+    return failure == null
+        ? with(run, now, Outcome.SUCCEEDED, "")
+        : with(run, now, Outcome.FAILED, failure.toString());
+  }
+
+  /** Returns the run, noting that it was still active at {@code tick}. */
+  public static Run overrunning(Run run, Instant tick) {
+    return with(
+        run,
+        null,
+        Outcome.BEGUN,
+        "overrunning: still active when the tick of " + tick + " was due");
+  }
+
+  private static Run with(Run run, @Nullable Instant ended, Outcome outcome, String error) {
     return new Run(
         run.number(),
         run.cause(),
         run.scheduled(),
         run.started(),
-        now,
-        failure == null ? Outcome.SUCCEEDED : Outcome.FAILED,
+        ended,
+        outcome,
         run.skipped(),
         run.token(),
         run.by(),
-        failure == null ? "" : failure.toString());
+        error);
   }
 }

@@ -11,12 +11,14 @@ import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.internal.model.JobState;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +74,7 @@ public final class JobDispatcher implements TermListener {
           if (controlWatch != null) {
             controlWatch.close();
           }
-          runners.values().forEach(JobRunner::stop);
+          runners.values().forEach(JobRunner::revoke);
         });
   }
 
@@ -93,7 +95,7 @@ public final class JobDispatcher implements TermListener {
                             retry(Waiting.causeOf(error), () -> begin(term));
                           } else {
                             listen(term, bucket);
-                            var begun = new JobRunner.Term(term, bucket);
+                            var begun = JobRunner.Term.of(term, bucket);
                             runners.values().forEach(runner -> runner.lead(begun));
                           }
                         }));
@@ -136,16 +138,28 @@ public final class JobDispatcher implements TermListener {
     }
   }
 
-  /** Stops starting runs. The future completes when no run is active. */
-  public CompletableFuture<Void> drain() {
-    var drained = new CompletableFuture<Void>();
+  /**
+   * Stops starting runs. The future completes when no run is active.
+   *
+   * @param locks provides the drain locks of active runs
+   */
+  public CompletableFuture<Void> drain(Locks locks) {
+    return all(runner -> runner.drain(locks));
+  }
+
+  /** Returns a future that completes, during a drain, when no run needs the leadership. */
+  public CompletableFuture<Void> detached() {
+    return all(JobRunner::detached);
+  }
+
+  private CompletableFuture<Void> all(Function<JobRunner, CompletableFuture<Void>> step) {
+    var done = new CompletableFuture<Void>();
     mailbox.run(
         () -> {
-          var idle =
-              runners.values().stream().map(JobRunner::drain).toArray(CompletableFuture<?>[]::new);
-          var unused = CompletableFuture.allOf(idle).thenRun(() -> drained.complete(null));
+          var each = runners.values().stream().map(step).toArray(CompletableFuture<?>[]::new);
+          var unused = CompletableFuture.allOf(each).thenRun(() -> done.complete(null));
         });
-    return drained;
+    return done;
   }
 
   /** Interrupts all active runs. */

@@ -23,6 +23,9 @@ public interface JobListener {
   /** Called when a run ends. */
   default void ended(Result how, Duration took) {}
 
+  /** Called once for a run that is still active when a later tick is due. */
+  default void overran() {}
+
   /** Called when ticks are skipped. */
   default void skipped(int ticks) {}
 }

@@ -14,6 +14,7 @@ public final class JobMeters implements JobListener {
   private final Map<Result, Timer> runs = new EnumMap<>(Result.class);
   private final Timer lateness;
   private final Counter skipped;
+  private final Counter overruns;
 
   JobMeters(MeterRegistry registry, String job) {
     for (Result ending : Result.values()) {
@@ -27,6 +28,11 @@ public final class JobMeters implements JobListener {
     lateness =
         Timer.builder("holdfast.job.lateness")
             .description("Delay between a run's scheduled time and its start")
+            .tag("job", job)
+            .register(registry);
+    overruns =
+        Counter.builder("holdfast.job.overruns")
+            .description("Runs that were still active when a later tick was due")
             .tag("job", job)
             .register(registry);
     skipped =
@@ -53,6 +59,11 @@ public final class JobMeters implements JobListener {
     if (timer != null) {
       timer.record(took);
     }
+  }
+
+  @Override
+  public void overran() {
+    overruns.increment();
   }
 
   @Override

@@ -2,22 +2,27 @@ package io.holdfast.schedule.internal.runner;
 
 import io.holdfast.election.Leadership;
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.GuardedBucket;
+import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.locks.MutexHandle;
+import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobSpec;
 import io.holdfast.schedule.internal.model.JobState;
 import io.holdfast.schedule.internal.model.Planner;
 import io.holdfast.schedule.internal.model.RunRecords;
-import io.holdfast.schedule.internal.model.RunningWork;
 import io.holdfast.schedule.internal.runner.JobListener.Result;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +31,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs one job while this process is the leader. It repeatedly reads the job's state and takes the
  * step that {@link Planner} chooses. At most one request and one run are active at a time, even
- * across terms. Confined to the mailbox.
+ * across terms.
+ *
+ * <p>A run that is active during a drain continues under the job's {@linkplain JobState#drainLock
+ * drain lock}, so that the leadership can move on. Confined to the mailbox.
  */
 public final class JobRunner {
   /**
@@ -37,10 +45,24 @@ public final class JobRunner {
   /** The poll interval while leadership is uncertain. */
   private static final Duration LEADERSHIP_POLL_INTERVAL = Duration.ofMillis(500);
 
+  /** Effectively infinite: the request is withdrawn when the run ends. */
+  private static final Duration DRAIN_LOCK_TIMEOUT = Duration.ofDays(365);
+
   private static final Logger log = LoggerFactory.getLogger(JobRunner.class);
 
-  /** The current leadership and the jobs bucket. */
-  record Term(Leadership leadership, Bucket bucket) {}
+  /** The poll interval while an earlier leader drains a run. */
+  private static final Duration DRAIN_POLL_INTERVAL = Duration.ofSeconds(1);
+
+  /** The right to write a job's state: the leadership, or the drain lock. */
+  record Term(FencingToken epoch, BooleanSupplier valid, Bucket bucket, GuardedBucket guarded) {
+    static Term of(Leadership leadership, Bucket bucket) {
+      return new Term(leadership.epoch(), leadership::isLeader, bucket, leadership.guard(bucket));
+    }
+
+    Term under(MutexHandle drainLock) {
+      return new Term(epoch, drainLock::held, bucket, new GuardedBucket(bucket, drainLock));
+    }
+  }
 
   private final JobSpec job;
   private final String owner;
@@ -49,6 +71,7 @@ public final class JobRunner {
   private final JobListener events;
   private final RetryBackoff failures;
   private final CompletableFuture<Void> idle = new CompletableFuture<>();
+  private final CompletableFuture<Void> detached = new CompletableFuture<>();
 
   private @Nullable Term term;
   private boolean requestInFlight;
@@ -56,8 +79,11 @@ public final class JobRunner {
   private boolean draining;
   private Scheduler.Cancellation timer = () -> {};
 
-  private @Nullable RunningWork running;
-  private boolean interrupted;
+  private @Nullable ActiveRun running;
+  private @Nullable MutexHandle drainLock;
+
+  /** The ticks that were reported as skipped during the last run, before they are recorded. */
+  private int skippedEarly;
 
   /** A finished run whose outcome is not yet stored. */
   private @Nullable Run unrecorded;
@@ -73,12 +99,20 @@ public final class JobRunner {
 
   /** Starts scheduling in a new term. */
   void lead(Term newTerm) {
-    term = newTerm;
-    poll();
+    if (drainLock == null) {
+      term = newTerm;
+      poll();
+    }
   }
 
-  /** Stops scheduling and interrupts the active run, after leadership is lost. */
-  void stop() {
+  /** Stops scheduling and interrupts the active run, unless it no longer needs the leadership. */
+  void revoke() {
+    if (drainLock == null) {
+      stop();
+    }
+  }
+
+  private void stop() {
     term = null;
     timer.cancel();
     interrupt();
@@ -91,28 +125,55 @@ public final class JobRunner {
   }
 
   /** Stops starting runs. The future completes once the active run has ended and been recorded. */
-  CompletableFuture<Void> drain() {
+  CompletableFuture<Void> drain(Locks locks) {
+    if (!draining && running != null && term != null) {
+      Term leading = term;
+      var request = locks.mutex(JobState.drainLock(job.name())).acquireAsync(DRAIN_LOCK_TIMEOUT);
+      var unusedGrant = request.thenAccept(held -> mailbox.run(() -> detach(leading, held)));
+      var unused = idle.thenRun(() -> request.cancel(false));
+    }
     draining = true;
     poll();
     return idle;
   }
 
+  /** Returns a future that completes once a draining runner no longer needs the leadership. */
+  CompletableFuture<Void> detached() {
+    return detached;
+  }
+
+  private void detach(Term leading, MutexHandle held) {
+    HeldLock.keepOnClose(held);
+    drainLock = held;
+    term = leading.under(held);
+    held.onLost(reason -> mailbox.run(this::stop));
+    detached.complete(null);
+    poll();
+  }
+
+  private void drained() {
+    if (drainLock != null) {
+      var unused = drainLock.releaseAsync();
+    }
+    idle.complete(null);
+    detached.complete(null);
+  }
+
   /** Interrupts the active run, if any. */
   void interrupt() {
     if (running != null) {
-      interrupted = true;
       running.interrupt();
     }
   }
 
   private void poll() {
     var now = term;
-    if (running != null || requestInFlight) {
+    if (requestInFlight) {
       return;
     }
-    if (now == null || (draining && unrecorded == null)) {
-      if (draining) {
-        idle.complete(null);
+    if (now == null || (draining && running == null && unrecorded == null)) {
+      if (draining && running == null) {
+        drained();
       }
       return;
     }
@@ -120,11 +181,15 @@ public final class JobRunner {
     dirty = false;
     await(
         now,
-        now.bucket.entriesAsync(JobState.filter(job.name())),
+        now.bucket.entriesAsync(JobState.filter(job.name()), JobState.drainKey(job.name())),
         found -> act(now, new JobState(job.name(), found.items())));
   }
 
   private void act(Term now, JobState state) {
+    if (running != null) {
+      supervise(now, running, state);
+      return;
+    }
     if (unrecorded != null && state.awaitsEndOf(unrecorded)) {
       commit(now, state.record(unrecorded, job.kept()), 0);
       return;
@@ -134,15 +199,19 @@ public final class JobRunner {
       poll();
       return;
     }
+    if (state.isDraining()) {
+      schedulePoll(DRAIN_POLL_INTERVAL);
+      return;
+    }
     Instant time = scheduler.clock().wallTime();
-    var step = new Planner(job, now.leadership.epoch(), owner).next(state, time);
+    var step = new Planner(job, now.epoch, owner).next(state, time);
     if (step instanceof Planner.Step.Change change) {
       commit(now, change.change(), change.skipped());
       return;
     }
     // Reset the backoff only here: a readable store may still reject every write.
     failures.reset();
-    if (step instanceof Planner.Step.Start start && now.leadership.isLeader()) {
+    if (step instanceof Planner.Step.Start start && now.valid.getAsBoolean()) {
       start(start.run());
     } else if (step instanceof Planner.Step.Wait wait) {
       warnOnClockSkew(state.newest(), time);
@@ -150,6 +219,32 @@ public final class JobRunner {
     } else {
       schedulePoll(LEADERSHIP_POLL_INTERVAL);
     }
+  }
+
+  /** Reports the ticks that become due during a run, and notes the overrun in its record. */
+  private void supervise(Term now, ActiveRun active, JobState state) {
+    Instant time = scheduler.clock().wallTime();
+    Instant since = state.since();
+    if (since != null) {
+      boolean overranBefore = active.overrunning() != null;
+      int skipped = active.countTicks(since, time);
+      skippedEarly += skipped;
+      report(() -> events.skipped(skipped));
+      if (!overranBefore && active.overrunning() != null) {
+        report(events::overran);
+      }
+    }
+    Run note = active.overrunning();
+    Run stored = state.newest();
+    if (note != null && stored != null && state.awaitsEndOf(note) && !stored.isOverrunning()) {
+      commit(now, state.record(note, job.kept()), 0);
+    } else {
+      pollAtNextTick(time);
+    }
+  }
+
+  private void pollAtNextTick(Instant time) {
+    schedulePoll(until(job.ticks().after(time), time));
   }
 
   private void warnOnClockSkew(@Nullable Run newest, Instant now) {
@@ -172,11 +267,13 @@ public final class JobRunner {
   private void commit(Term now, Transaction change, int skipped) {
     await(
         now,
-        now.leadership.guard(now.bucket).commitAsync(change),
+        now.guarded.commitAsync(change),
         result -> {
           // A refusal means that the change was already applied or the state has moved on.
           if (result instanceof Transaction.Result.Committed && skipped > 0) {
-            report(() -> events.skipped(skipped));
+            int unreported = Math.max(0, skipped - skippedEarly);
+            skippedEarly = 0;
+            report(() -> events.skipped(unreported));
           }
           poll();
         });
@@ -197,7 +294,7 @@ public final class JobRunner {
                       } else {
                         // Losing leadership is not a job failure, and the election reports it.
                         schedulePoll(
-                            requestTerm.leadership.isLeader()
+                            requestTerm.valid.getAsBoolean()
                                 ? failures.recordFailure(Waiting.causeOf(error))
                                 : LEADERSHIP_POLL_INTERVAL);
                       }
@@ -210,11 +307,11 @@ public final class JobRunner {
   }
 
   private void start(Run run) {
-    interrupted = false;
+    skippedEarly = 0;
     report(() -> events.started(Duration.between(run.scheduled(), run.started())));
-    long began = scheduler.clock().nanos();
-    var work = job.starter().start(scheduler, run);
+    var work = new ActiveRun(job, run, scheduler, mailbox);
     running = work;
+    pollAtNextTick(scheduler.clock().wallTime());
     var unused =
         work.ended()
             .whenComplete(
@@ -222,7 +319,7 @@ public final class JobRunner {
                     mailbox.run(
                         () -> {
                           running = null;
-                          ended(run, error, Duration.ofNanos(scheduler.clock().nanos() - began));
+                          ended(work, error);
                           poll();
                         }));
   }
@@ -231,12 +328,14 @@ public final class JobRunner {
    * Handles the end of a run. An interrupted run that throws stays recorded as begun. So does one
    * that returns, if the job reruns, because it may have stopped early.
    */
-  private void ended(Run run, @Nullable Throwable error, Duration took) {
-    if (interrupted && (error != null || job.reruns())) {
+  private void ended(ActiveRun active, @Nullable Throwable error) {
+    Run run = active.run();
+    Duration took = active.elapsed();
+    Throwable failure = active.finish(error);
+    if (active.wasInterrupted() && (failure != null || job.reruns())) {
       report(() -> events.ended(Result.INTERRUPTED, took));
       return;
     }
-    Throwable failure = error == null ? null : Waiting.causeOf(error);
     if (failure != null) {
       log.warn("Job '{}' failed in run {}", job.name(), run.number(), failure);
     }

@@ -1,0 +1,131 @@
+package io.holdfast.schedule.internal.runner;
+
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.schedule.Run;
+import io.holdfast.schedule.internal.model.JobSpec;
+import io.holdfast.schedule.internal.model.RunRecords;
+import io.holdfast.schedule.internal.model.RunningWork;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A run in this process. Enforces its time limit and counts the ticks that it delays. Confined to
+ * the mailbox.
+ */
+final class ActiveRun {
+  private static final Logger log = LoggerFactory.getLogger(ActiveRun.class);
+
+  private final JobSpec job;
+  private final Run run;
+  private final Scheduler scheduler;
+  private final long startNanos;
+  private final RunningWork work;
+  private final Scheduler.Cancellation limitTimer;
+  private boolean interrupted;
+  private @Nullable TimeoutException timeout;
+  private Instant countedUntil;
+  private long dueTicks;
+  private @Nullable Run overrunning;
+
+  /** Starts the work. */
+  ActiveRun(JobSpec job, Run run, Scheduler scheduler, Mailbox mailbox) {
+    this.job = job;
+    this.run = run;
+    this.scheduler = scheduler;
+    this.startNanos = scheduler.clock().nanos();
+    this.countedUntil = run.started();
+    this.work = job.starter().start(scheduler, run);
+    Duration limit = job.timeLimit();
+    this.limitTimer =
+        limit == null
+            ? () -> {}
+            : scheduler.schedule(limit, () -> mailbox.run(() -> timeUp(limit)));
+  }
+
+  Run run() {
+    return run;
+  }
+
+  CompletionStage<Void> ended() {
+    return work.ended();
+  }
+
+  Duration elapsed() {
+    return Duration.ofNanos(scheduler.clock().nanos() - startNanos);
+  }
+
+  /** Interrupts the work because this process is closing or has lost its leadership. */
+  void interrupt() {
+    interrupted = true;
+    work.interrupt();
+  }
+
+  /** Returns whether {@link #interrupt} stopped the work before its time limit did. */
+  boolean wasInterrupted() {
+    return interrupted && timeout == null;
+  }
+
+  private void timeUp(Duration limit) {
+    if (!interrupted) {
+      timeout =
+          new TimeoutException("the run exceeded its time limit of " + DurationText.of(limit));
+      work.interrupt();
+    }
+  }
+
+  /** Cancels the time limit and returns why the run failed, or null. */
+  @Nullable Throwable finish(@Nullable Throwable error) {
+    limitTimer.cancel();
+    Throwable thrown = error == null ? null : Waiting.causeOf(error);
+    if (timeout == null) {
+      return thrown;
+    }
+    // The stack trace of the cause shows where the work was stuck.
+    return thrown == null ? timeout : timeout.initCause(thrown);
+  }
+
+  /**
+   * Counts the ticks that have become due since the last call, and returns how many more are
+   * skipped. The latest one is not: it may still run.
+   *
+   * @param since the time from which the job's ticks count
+   */
+  int countTicks(Instant since, Instant now) {
+    Instant from = since.isAfter(countedUntil) ? since : countedUntil;
+    int due = job.ticks().count(from, now);
+    if (due == 0) {
+      return 0;
+    }
+    countedUntil = now;
+    long before = dueTicks;
+    dueTicks += due;
+    // Log only at powers of two, so that a hung run does not flood the log.
+    if (Long.highestOneBit(dueTicks) > before) {
+      log.warn(
+          "Run {} of job '{}' is still active after {} and has held up {} tick(s);"
+              + " Job.timeLimit can bound it",
+          run.number(),
+          job.name(),
+          DurationText.display(elapsed()),
+          dueTicks);
+    }
+    if (before == 0) {
+      overrunning = RunRecords.overrunning(run, job.ticks().after(from));
+      return due - 1;
+    }
+    return due;
+  }
+
+  /** Returns the record that shows the overrun, or null if no tick has become due. */
+  @Nullable Run overrunning() {
+    return overrunning;
+  }
+}

@@ -1,0 +1,217 @@
+package io.holdfast.schedule;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.election.Elections;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.locks.LocksOptions;
+import io.holdfast.schedule.Run.Outcome;
+import io.holdfast.schedule.internal.model.Ticks;
+import io.holdfast.testkit.LogText;
+import io.holdfast.testkit.simulation.VirtualScheduler;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+/** Runs that outlast their period, their time limit or their leader. */
+class LongRunTest {
+  private static final Duration PERIOD = Duration.ofSeconds(10);
+
+  private final VirtualScheduler time = new VirtualScheduler(37);
+  private final KeyValueStore store = InMemoryStore.open(time);
+  private final SplittableRandom random = new SplittableRandom(37);
+  private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+  private final List<Run> reports = new ArrayList<>();
+  private final List<EndlessWork> work = new ArrayList<>();
+  private final List<Run> polls = new ArrayList<>();
+  private final Job poll =
+      Job.of(
+          "poll",
+          Ticks.every("poll", Duration.ofSeconds(1)),
+          (scheduler, run) -> TimedWork.start(scheduler, Duration.ofMillis(10), run, polls::add));
+
+  @Test
+  void shouldLogCountAndShowAnOverrun() {
+    var jobs = start("a", report(true));
+    try (var log = new LogText()) {
+      pass(64);
+
+      assertEquals(3, log.lines("Run 1 of job 'report' is still active"), log.all());
+    }
+    assertTrue(run(jobs, 1).isOverrunning());
+    assertEquals(1, count("holdfast.job.overruns"));
+    assertEquals(4, count("holdfast.job.skipped"));
+
+    work.get(0).ended().complete(null);
+    pass(1);
+
+    assertEquals(Outcome.SUCCEEDED, run(jobs, 1).outcome());
+    assertEquals("", run(jobs, 1).error());
+    assertEquals(4, run(jobs, 2).skipped());
+    assertEquals(4, count("holdfast.job.skipped"));
+  }
+
+  @Test
+  void shouldNotCountTheTicksOfAPausedJob() {
+    var jobs = start("a", report(true));
+    pass(10);
+    get(jobs.pauseAsync("report"));
+
+    pass(60);
+
+    assertFalse(run(jobs, 1).isOverrunning());
+    assertEquals(0, count("holdfast.job.skipped"));
+  }
+
+  @Test
+  void shouldFailARunAtItsTimeLimitAndNotRepeatIt() {
+    var jobs = start("a", report(true).timeLimit(Duration.ofSeconds(3)).rerunning());
+
+    pass(20);
+
+    assertEquals(Outcome.FAILED, run(jobs, 1).outcome());
+    assertTrue(
+        run(jobs, 1).error().contains("exceeded its time limit of 3s"), run(jobs, 1).error());
+    assertEquals(
+        List.of(Run.Cause.TICK, Run.Cause.TICK), reports.stream().map(Run::cause).toList());
+  }
+
+  @Test
+  void shouldNotOverlapARunThatIgnoresItsTimeLimit() {
+    var jobs = start("a", report(false).timeLimit(Duration.ofSeconds(3)));
+
+    pass(60);
+
+    assertEquals(1, reports.size());
+    assertTrue(run(jobs, 1).isOverrunning());
+  }
+
+  @Test
+  void shouldRejectATimeLimitOfZero() {
+    assertThrows(InvalidArgumentException.class, () -> poll.timeLimit(Duration.ZERO));
+  }
+
+  @Test
+  void shouldHandOverTheOtherJobsWhileARunDrains() {
+    var old = start("a", poll, report(true).rerunning());
+    var next = start("b", poll, report(true).rerunning());
+    pass(10);
+
+    var drained = old.drainAsync(Duration.ofMinutes(5));
+    pass(60);
+
+    assertTrue(polls.stream().filter(run -> run.by().equals("b")).count() >= 59);
+    assertEquals(1, reports.size());
+    assertFalse(work.get(0).ended().isDone());
+
+    work.get(0).ended().complete(null);
+    assertTrue(get(drained));
+    pass(2);
+
+    assertEquals(Outcome.SUCCEEDED, run(next, 1).outcome());
+    assertEquals(Run.Cause.TICK, run(next, 2).cause());
+    assertEquals("b", run(next, 2).by());
+  }
+
+  @Test
+  void shouldHandOverToAProcessThatStartsDuringTheDrain() {
+    var old = start("a", poll, report(true));
+    pass(10);
+    var drained = old.drainAsync(Duration.ofMinutes(5));
+    pass(10);
+
+    start("b", poll, report(true));
+    pass(3);
+
+    assertEquals("b", polls.get(polls.size() - 1).by());
+    assertEquals(1, reports.size());
+    assertFalse(drained.isDone());
+  }
+
+  @Test
+  void shouldNotHandOverADrainingRunToAnEarlierVersion() {
+    var old = start("a", report(true));
+    var earlier =
+        Elections.on(store, options("b").bucket(Jobs.BUCKET))
+            .election("jobs")
+            .campaignAsync(Bytes.EMPTY);
+    pass(10);
+
+    var drained = old.drainAsync(Duration.ofMinutes(5));
+    pass(60);
+    assertFalse(earlier.isDone());
+
+    work.get(0).ended().complete(null);
+    assertTrue(get(drained));
+    assertTrue(get(earlier).isLeader());
+  }
+
+  @Test
+  void shouldHoldBackAJobWhoseRunOutlastsCloseUntilTheLeaseExpires() {
+    var old = start("a", poll, report(false).rerunning());
+    start("b", poll, report(false).rerunning());
+    pass(10);
+
+    assertFalse(get(old.drainAsync(Duration.ZERO)));
+    pass(5);
+    assertEquals("b", polls.get(polls.size() - 1).by());
+    assertEquals(1, reports.size());
+
+    pass(7);
+    assertEquals(Run.Cause.RERUN, reports.get(1).cause());
+  }
+
+  private Job report(boolean stopsWhenInterrupted) {
+    return Job.of(
+        "report",
+        Ticks.every("report", PERIOD),
+        (scheduler, run) -> {
+          var started = new EndlessWork(stopsWhenInterrupted);
+          reports.add(run);
+          work.add(started);
+          return started;
+        });
+  }
+
+  private LocksOptions options(String owner) {
+    return LocksOptions.on(time.client(owner)).owner(owner).random(random).meters(meters);
+  }
+
+  private Jobs start(String owner, Job... defined) {
+    var jobs = Jobs.on(store, options(owner));
+    jobs.start(defined);
+    pass(1);
+    return jobs;
+  }
+
+  private Run run(Jobs jobs, long number) {
+    return get(jobs.statusAsync("report")).runs().stream()
+        .filter(run -> run.number() == number)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private double count(String meter) {
+    return meters.get(meter).tag("job", "report").counter().count();
+  }
+
+  private void pass(int seconds) {
+    time.advance(Duration.ofSeconds(seconds));
+  }
+
+  private <T> T get(CompletionStage<T> stage) {
+    var future = stage.toCompletableFuture();
+    assertTrue(time.runUntil(future::isDone, Duration.ofMinutes(10)), "not done in time");
+    return future.join();
+  }
+}

@@ -65,6 +65,12 @@
       <artifactId>kv-config</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The stop contract covers every recipe. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>kv-schedule</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The official client, unmodified. -->
     <dependency>
       <groupId>io.nats</groupId>

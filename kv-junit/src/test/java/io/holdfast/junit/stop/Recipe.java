@@ -1,0 +1,179 @@
+package io.holdfast.junit.stop;
+
+import io.holdfast.election.Leadership;
+import io.holdfast.election.Revocation;
+import io.holdfast.election.TermListener;
+import io.holdfast.kv.Bytes;
+import io.holdfast.locks.Acquirable;
+import io.holdfast.schedule.Job;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+
+/** Every recipe, used the way its documentation shows. */
+enum Recipe {
+  MUTEX,
+  MULTI_LOCK,
+  READ_LOCK,
+  WRITE_LOCK,
+  SEMAPHORE,
+  MUTEX_SECTION,
+  READ_SECTION,
+  WRITE_SECTION,
+  SEMAPHORE_SECTION,
+  CAMPAIGN,
+  CANDIDACY,
+  LEADER_TASK,
+  JOBS,
+  LATCH,
+  BARRIER;
+
+  private static final String NAME = "a";
+  private static final Duration LONG = Duration.ofMinutes(5);
+
+  /** A call in progress. */
+  interface Call {
+    /** Ends the call's future with {@code how}, and closes whatever the caller was given. */
+    void end(Consumer<CompletableFuture<?>> how);
+  }
+
+  /** Returns a recipe whose holder makes this one wait. */
+  Recipe blocker() {
+    return this == READ_LOCK || this == READ_SECTION ? WRITE_LOCK : this;
+  }
+
+  /** Returns whether a caller waits for others to arrive rather than for a holder to leave. */
+  boolean isRendezvous() {
+    return this == LATCH || this == BARRIER;
+  }
+
+  /** Lets the waiter of a latch or barrier pass. */
+  CompletableFuture<?> arrive(Client client) {
+    return this == LATCH
+        ? client.locks.latch(NAME, 1).countDownAsync("only")
+        : client.locks.cyclicBarrier(NAME, 2).awaitAsync(LONG);
+  }
+
+  /** Starts the asynchronous form. {@code work} runs once it is granted. */
+  Call start(Client client, Runnable work) {
+    var locks = client.locks;
+    var election = client.elections.election(NAME);
+    return switch (this) {
+      case MUTEX -> owning(locks.mutex(NAME).acquireAsync(LONG), work);
+      case MULTI_LOCK -> owning(locks.multiLock(NAME, "b").acquireAsync(LONG), work);
+      case READ_LOCK, WRITE_LOCK, SEMAPHORE -> owning(shared(client).acquireAsync(LONG), work);
+      case MUTEX_SECTION -> section(locks.mutex(NAME).whileHeldAsync(LONG, held -> endless(work)));
+      case READ_SECTION, WRITE_SECTION, SEMAPHORE_SECTION ->
+          section(shared(client).whileHeldAsync(LONG, held -> endless(work)));
+      case CAMPAIGN -> owning(election.campaignAsync(Bytes.EMPTY), work);
+      case CANDIDACY -> closing(election.stand(Bytes.EMPTY, onElected(work))::close);
+      case LEADER_TASK -> closing(election.runWhileLeader(Bytes.EMPTY, term -> block(work))::close);
+      case JOBS -> {
+        var jobs = client.newJobs();
+        jobs.start(Job.every(NAME, Duration.ofSeconds(1), run -> block(work)));
+        yield closing(jobs::close);
+      }
+      case LATCH -> owning(locks.latch(NAME, 1).awaitAsync(LONG), work);
+      case BARRIER -> owning(locks.cyclicBarrier(NAME, 2).awaitAsync(LONG), work);
+    };
+  }
+
+  /** Uses the blocking form until the thread is interrupted, and cleans up with the flag set. */
+  void useUntilInterrupted(Client client, Runnable work) {
+    Runnable cleanup = () -> {};
+    try {
+      Object result = await(client, work);
+      cleanup = () -> close(result);
+      block(result instanceof Call ? () -> {} : work);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+    cleanup.run();
+  }
+
+  private Object await(Client client, Runnable work) throws InterruptedException {
+    var locks = client.locks;
+    return switch (this) {
+      case MUTEX -> locks.mutex(NAME).acquire(LONG);
+      case MULTI_LOCK -> locks.multiLock(NAME, "b").acquire(LONG);
+      case READ_LOCK, WRITE_LOCK, SEMAPHORE -> shared(client).acquire(LONG);
+      case MUTEX_SECTION -> locks.mutex(NAME).whileHeld(LONG, held -> block(work));
+      case CAMPAIGN -> client.elections.election(NAME).campaign(Bytes.EMPTY);
+      case LATCH -> locks.latch(NAME, 1).await(LONG);
+      case BARRIER -> locks.cyclicBarrier(NAME, 2).await(LONG);
+      default -> start(client, work);
+    };
+  }
+
+  private Acquirable shared(Client client) {
+    return switch (this) {
+      case READ_LOCK, READ_SECTION -> client.locks.readWriteLock(NAME).readLock();
+      case WRITE_LOCK, WRITE_SECTION -> client.locks.readWriteLock(NAME).writeLock();
+      default -> client.locks.semaphore(NAME, 1);
+    };
+  }
+
+  private static Call owning(CompletableFuture<?> request, Runnable work) {
+    var unused =
+        request.thenAccept(
+            grant -> {
+              try {
+                if (grant != null) {
+                  work.run();
+                }
+              } catch (RuntimeException failure) {
+                close(grant);
+              }
+            });
+    return how -> {
+      how.accept(request);
+      if (!request.isCompletedExceptionally()) {
+        close(request.join());
+      }
+    };
+  }
+
+  private static Call section(CompletableFuture<?> result) {
+    return how -> how.accept(result);
+  }
+
+  private static Call closing(Runnable close) {
+    return how -> close.run();
+  }
+
+  private static void close(Object grant) {
+    if (grant instanceof Call call) {
+      call.end(future -> future.cancel(true));
+    } else if (grant instanceof AutoCloseable closeable) {
+      try {
+        closeable.close();
+      } catch (Exception e) {
+        throw new AssertionError(e);
+      }
+    }
+  }
+
+  private static CompletableFuture<Void> endless(Runnable work) {
+    work.run();
+    return new CompletableFuture<>();
+  }
+
+  private static boolean block(Runnable work) throws InterruptedException {
+    work.run();
+    new CountDownLatch(1).await();
+    return true;
+  }
+
+  private static TermListener onElected(Runnable work) {
+    return new TermListener() {
+      @Override
+      public void onElected(Leadership term) {
+        work.run();
+      }
+
+      @Override
+      public void onRevoked(Leadership term, Revocation reason) {}
+    };
+  }
+}

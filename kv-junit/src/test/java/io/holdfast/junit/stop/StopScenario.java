@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 
 /** One caller of one recipe, stopped in one way at one stage. */
 record StopScenario(Recipe recipe, Stop stop, Stage stage) {
@@ -21,7 +20,6 @@ record StopScenario(Recipe recipe, Stop stop, Stage stage) {
   private static final Duration LONG_TTL = Duration.ofMinutes(2);
 
   private static final Duration SHORT_TTL = Duration.ofSeconds(3);
-  private static final Consumer<CompletableFuture<?>> CANCEL = future -> future.cancel(true);
 
   enum Stop {
     CANCEL,
@@ -57,7 +55,9 @@ record StopScenario(Recipe recipe, Stop stop, Stage stage) {
       Recipe.Call blocker = recipe.isRendezvous() ? null : serve(recipe.blocker(), other);
       var arrival = new CompletableFuture<?>[] {new CompletableFuture<>()};
       Runnable unblock =
-          blocker == null ? () -> arrival[0] = recipe.arrive(other) : () -> blocker.end(CANCEL);
+          blocker == null
+              ? () -> arrival[0] = recipe.arrive(other)
+              : () -> blocker.end(StopScenario::cancel);
       int before = owned(shared).size();
 
       if (stage == Stage.BEFORE_REQUEST) {
@@ -87,7 +87,7 @@ record StopScenario(Recipe recipe, Stop stop, Stage stage) {
           serveNext(other);
         }
         // Candidates keep campaigning until they are closed.
-        call.end(CANCEL);
+        call.end(StopScenario::cancel);
       }
       arrival[0].cancel(true);
 
@@ -125,7 +125,7 @@ record StopScenario(Recipe recipe, Stop stop, Stage stage) {
 
   private void stop(Client caller, Recipe.Call call, Runnable disconnect) {
     switch (stop) {
-      case CANCEL, INTERRUPT -> call.end(CANCEL);
+      case CANCEL, INTERRUPT -> call.end(StopScenario::cancel);
       case TIMEOUT -> call.end(future -> future.completeExceptionally(new TimeoutException()));
       case COMPLETE -> call.end(future -> future.complete(null));
       case THROWING_CALLBACK -> {}
@@ -140,6 +140,10 @@ record StopScenario(Recipe recipe, Stop stop, Stage stage) {
     }
   }
 
+  private static void cancel(CompletableFuture<?> future) {
+    future.cancel(true);
+  }
+
   private void serveNext(Client other) {
     if (recipe.isRendezvous()) {
       var passed = new CompletableFuture<Void>();
@@ -147,7 +151,7 @@ record StopScenario(Recipe recipe, Stop stop, Stage stage) {
       Eventually.within(BOUND, recipe.arrive(other));
       Eventually.within(BOUND, passed);
     } else {
-      serve(recipe.blocker(), other).end(CANCEL);
+      serve(recipe.blocker(), other).end(StopScenario::cancel);
     }
   }
 

@@ -13,10 +13,9 @@ import org.springframework.core.annotation.AliasFor;
  *
  * <p>The lock is acquired before the method's transaction begins. It is released when the method
  * has returned, a transaction of its caller has ended, and a {@link
- * java.util.concurrent.CompletionStage} or {@code Mono} that it returned has completed. Methods
- * with those return types do not block their caller, and run on another thread. The lock is
- * reentrant on one thread. As with {@code @Transactional}, a call on {@code this} is not
- * intercepted.
+ * java.util.concurrent.CompletionStage} or {@code Mono} that it returned has completed. A method
+ * that returns a {@code Mono} is always {@link #async}. The lock is reentrant on one thread. As
+ * with {@code @Transactional}, a call on {@code this} is not intercepted.
  *
  * <p>A call throws {@link io.holdfast.locks.LockTimeoutException} if the lock is not granted in
  * time, and {@link io.holdfast.locks.LockLostException} if it was lost while the method ran. A
@@ -45,6 +44,13 @@ public @interface DistributedLock {
    * {@link io.holdfast.locks.fencing.FenceTable}}
    */
   boolean fenced() default false;
+
+  /**
+   * {@return whether a method that returns a {@code CompletionStage} or {@code CompletableFuture}
+   * waits for the lock without blocking its caller} It then runs on another thread, without the
+   * caller's thread-locals, and cancelling its result releases the lock.
+   */
+  boolean async() default false;
 
   /** {@return the kind of lock} */
   Mode mode() default Mode.MUTEX;

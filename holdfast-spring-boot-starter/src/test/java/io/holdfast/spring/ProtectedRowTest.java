@@ -80,7 +80,7 @@ class ProtectedRowTest {
       return work;
     }
 
-    @DistributedLock("future")
+    @DistributedLock(name = "future", async = true)
     public CompletableFuture<String> future() {
       return CompletableFuture.completedFuture(CurrentToken.hold().name());
     }

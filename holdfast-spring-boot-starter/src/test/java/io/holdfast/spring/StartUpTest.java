@@ -11,6 +11,7 @@ import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.spring.internal.health.StoreHealth;
+import jakarta.annotation.PostConstruct;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.transaction.annotation.Transactional;
 import reactor.core.publisher.Flux;
 
 @Timeout(60)
@@ -46,6 +48,23 @@ class StartUpTest {
     void run(int id) {}
   }
 
+  static class Untransacted {
+    @DistributedLock(name = "a", fenced = true)
+    void run() {}
+  }
+
+  static class Initializing {
+    @PostConstruct
+    @DistributedLock("a")
+    void run() {}
+  }
+
+  static class AsyncWithoutStage {
+    @DistributedLock(name = "a", async = true)
+    void run() {}
+  }
+
+  @Transactional
   static class Fenced {
     @DistributedLock(name = "a", fenced = true)
     void run() {}
@@ -99,6 +118,9 @@ class StartUpTest {
     fails("order:#{#id}", BareExpression.class, Applications.MEMORY);
     fails("Return a Mono", Reactive.class, Applications.MEMORY);
     fails("the parameters are [id]", Misspelt.class, Applications.MEMORY);
+    fails("Add @Transactional", Untransacted.class, Applications.MEMORY);
+    fails("lifecycle method", Initializing.class, Applications.MEMORY);
+    fails("returns a CompletionStage", AsyncWithoutStage.class, Applications.MEMORY);
     fails("CREATE TABLE holdfast_fence", Fenced.class, Applications.MEMORY);
     fails(
         "holdfast.leader.election", Leading.class, Applications.MEMORY, "spring.application.name=");

@@ -7,7 +7,6 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
-import io.holdfast.locks.internal.protocol.HostLabel;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.spring.internal.config.LiveConfig;
 import io.holdfast.spring.internal.health.HealthConfiguration;
@@ -16,7 +15,6 @@ import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
 import io.holdfast.spring.internal.store.StoreConfiguration;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -53,11 +51,10 @@ public class HoldfastAutoConfiguration {
   @Bean
   Defaults holdfastDefaults(HoldfastProperties properties, ObjectProvider<MeterRegistry> meters) {
     var scheduler = ThreadScheduler.create("holdfast-spring");
-    // In containers, all instances have the same process ID.
-    String owner =
-        Objects.requireNonNullElse(
-            properties.owner(), ProcessHandle.current().pid() + "@" + HostLabel.HERE);
-    var options = LocksOptions.on(scheduler).owner(owner).leaseTtl(properties.leaseTtl());
+    var options =
+        LocksOptions.on(scheduler)
+            .owner(properties.ownerOrDefault())
+            .leaseTtl(properties.leaseTtl());
     MeterRegistry registry = meters.getIfUnique();
     return new Defaults(scheduler, registry == null ? options : options.meters(registry));
   }
@@ -114,13 +111,9 @@ public class HoldfastAutoConfiguration {
       Defaults defaults,
       HoldfastProperties properties,
       ConfigurableApplicationContext context) {
-    String instance =
-        context.getEnvironment().getProperty("spring.application.name", "application")
-            + "-"
-            + defaults.options().owner();
     var options =
-        ConfigOptions.on(defaults.scheduler())
-            .instance(instance.replaceAll("[^\\w-]", "-"), properties.config().labels());
+        LiveConfig.named(
+            ConfigOptions.on(defaults.scheduler()), properties, context.getEnvironment());
     return new LiveConfig(
         store,
         defaults.options().meters().map(options::meters).orElse(options),

@@ -101,4 +101,9 @@ final class MutexLeadership implements Leadership {
   public void close() {
     held.close();
   }
+
+  @Override
+  public String toString() {
+    return "Leadership[election=" + election() + ", epoch=" + epoch() + "]";
+  }
 }

@@ -40,7 +40,11 @@ final class FirstLoad implements ApplicationListener<ApplicationEnvironmentPrepa
           ConfigView.connecting(
               () -> RemoteStore.connect(client),
               imported.bucket,
-              options -> withLocalCopy(options, imported.bucket, properties.config()))) {
+              options ->
+                  withLocalCopy(
+                      LiveConfig.named(options, properties, environment),
+                      imported.bucket,
+                      properties.config()))) {
         await(view, imported, properties.config().timeout());
         imported.apply(BucketImport.valuesOf(view.snapshot()), environment.getPropertySources());
       }

@@ -19,6 +19,7 @@ import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.Environment;
 
 /**
  * Owns one view per bucket and copies changes to the environment. Thread-safe: updates, and so
@@ -52,6 +53,16 @@ public final class LiveConfig
     this.context = context;
     this.imports = BucketImport.in(context.getEnvironment());
     this.updates = new Mailbox(options.scheduler());
+  }
+
+  /** Names this instance, so that its views report their status and see staged changes. */
+  public static ConfigOptions named(
+      ConfigOptions options, HoldfastProperties properties, Environment environment) {
+    String name =
+        environment.getProperty("spring.application.name", "application")
+            + "-"
+            + properties.ownerOrDefault();
+    return options.instance(name.replaceAll("[^\\w-]", "-"), properties.config().labels());
   }
 
   /** Returns the view for injection, with its values loaded unless the store has failed. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -23,6 +24,7 @@ import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.convert.ConversionService;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -45,14 +47,14 @@ final class SettingsCheck {
 
   private final ConfigurableApplicationContext context;
   private final List<Target> targets = new ArrayList<>();
-  private final ApplicationConversionService conversion = new ApplicationConversionService();
+  private final ConversionService conversion;
   private final SingletonSupplier<Validator> validator =
       SingletonSupplier.ofNullable(this::validator);
 
   SettingsCheck(ConfigurableApplicationContext context) {
     this.context = context;
     var beans = context.getBeanFactory();
-    ApplicationConversionService.addBeans(conversion, beans, ConfigurationPropertiesBinding.VALUE);
+    this.conversion = conversionOf(beans);
     for (String name : beans.getBeanDefinitionNames()) {
       var definition = beans.getBeanDefinition(name);
       Class<?> type = definition.isAbstract() ? null : beans.getType(name, false);
@@ -69,6 +71,17 @@ final class SettingsCheck {
                 definition.getFactoryMethodName() != null));
       }
     }
+  }
+
+  /** Converts as Spring Boot does, so that no value is rejected that the real bean accepts. */
+  private static ConversionService conversionOf(ListableBeanFactory beans) {
+    String name = ConfigurableApplicationContext.CONVERSION_SERVICE_BEAN_NAME;
+    if (beans.containsBean(name) && beans.isTypeMatch(name, ConversionService.class)) {
+      return beans.getBean(name, ConversionService.class);
+    }
+    var standard = new ApplicationConversionService();
+    ApplicationConversionService.addBeans(standard, beans, ConfigurationPropertiesBinding.VALUE);
+    return standard;
   }
 
   List<Target> targets() {

@@ -6,7 +6,9 @@ import io.holdfast.spring.LeadershipEvent;
 import io.holdfast.spring.internal.store.SetupException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
@@ -27,8 +29,8 @@ import org.springframework.util.ReflectionUtils;
 final class AnnotatedMethods implements SmartInitializingSingleton {
   private final ConfigurableListableBeanFactory beans;
   private final LockInterceptor locks;
+  private final List<Map.Entry<Class<?>, Method>> fenced = new ArrayList<>();
   private boolean usesLeadership;
-  private boolean usesFence;
 
   AnnotatedMethods(ConfigurableListableBeanFactory beans, LockInterceptor locks) {
     this.beans = beans;
@@ -45,16 +47,18 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
     for (String name : beans.getBeanNamesForType(Object.class)) {
       Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
       if (type != null && !type.getName().startsWith("org.springframework.")) {
-        methodsOf(ClassUtils.getUserClass(type)).forEach(this::inspect);
+        Class<?> bean = ClassUtils.getUserClass(type);
+        methodsOf(bean).forEach(method -> inspect(bean, method));
       }
     }
-    if (usesFence) {
+    if (!fenced.isEmpty()) {
       if (!ClassUtils.isPresent(
           "org.springframework.jdbc.datasource.ConnectionHolder", getClass().getClassLoader())) {
         throw new SetupException(
             "@DistributedLock(fenced = true) needs a JDBC transaction.",
             "Add Spring Boot's JDBC or JPA starter.");
       }
+      fenced.forEach(use -> TransactionFence.requireTransaction(use.getKey(), use.getValue()));
       TransactionFence.requireTable(beans);
     }
   }
@@ -68,7 +72,7 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
     }
   }
 
-  private void inspect(Method method) {
+  private void inspect(Class<?> bean, Method method) {
     if (AnnotatedElementUtils.hasAnnotation(method, DistributedLock.class)) {
       requireInterceptable(method);
       Class<?> result = method.getReturnType();
@@ -80,7 +84,9 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
             "@DistributedLock cannot protect the reactive method " + method + ".",
             "Return a Mono or a CompletableFuture.");
       }
-      usesFence |= locks.prepare(method).annotation().fenced();
+      if (locks.prepare(method).annotation().fenced()) {
+        fenced.add(Map.entry(bean, method));
+      }
     }
     if (AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)) {
       requireInterceptable(method);

@@ -27,8 +27,7 @@ record LockDeclaration(
     LockName name,
     Duration timeout,
     @Nullable Duration atLeast,
-    @Nullable Duration atMost,
-    boolean hasOwnThread) {
+    @Nullable Duration atMost) {
   private static final Duration ONE_ATTEMPT = Duration.ofMillis(1);
 
   static LockDeclaration of(Method method, ConfigurableBeanFactory beans) {
@@ -43,9 +42,7 @@ record LockDeclaration(
               new LockName(method, Objects.requireNonNull(beans.resolveEmbeddedValue(lock.name()))),
               timeout.isZero() ? ONE_ATTEMPT : timeout,
               lock.atLeast().isEmpty() ? null : duration(lock.atLeast(), beans),
-              lock.atMost().isEmpty() ? null : duration(lock.atMost(), beans),
-              AnnotatedElementUtils.hasAnnotation(method, Async.class)
-                  || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class));
+              lock.atMost().isEmpty() ? null : duration(lock.atMost(), beans));
       declared.check(method);
       return declared;
     } catch (IllegalArgumentException | ExpressionException e) {
@@ -71,14 +68,24 @@ record LockDeclaration(
     require(
         !skips() || method.getReturnType() == void.class,
         "a skipped call has no result, so the method must be void");
+    Class<?> result = method.getReturnType();
+    boolean hasOwnThread =
+        AnnotatedElementUtils.hasAnnotation(method, Async.class)
+            || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
+    if (annotation.async()) {
+      require(
+          result == CompletionStage.class
+              || result == CompletableFuture.class
+              || MonoCalls.isMono(result),
+          "async needs a method that returns a CompletionStage or CompletableFuture");
+      require(!hasOwnThread, "async would move an @Async method off its executor");
+    }
     if (annotation.fenced()) {
       require(
           mode() == Mode.MUTEX || mode() == Mode.WRITE,
           "fenced needs mode = MUTEX or WRITE, because concurrent holders would reject each other");
       require(
-          !CompletionStage.class.isAssignableFrom(method.getReturnType())
-              ? !MonoCalls.isMono(method.getReturnType())
-              : hasOwnThread,
+          CompletionStage.class.isAssignableFrom(result) ? hasOwnThread : !MonoCalls.isMono(result),
           "fenced needs a JDBC transaction, which ends before asynchronous work does");
     }
   }
@@ -109,11 +116,9 @@ record LockDeclaration(
 
   <T> CompletableFuture<T> whileHeldAsync(
       Locks locks, String lock, Function<Hold, CompletionStage<T>> task) {
-    return AsyncCall.run(
-        mode() == Mode.MUTEX
-            ? mutex(locks, lock).acquireAsync(timeout)
-            : shared(locks, lock).acquireAsync(timeout),
-        task);
+    return mode() == Mode.MUTEX
+        ? mutex(locks, lock).whileHeldAsync(timeout, task)
+        : shared(locks, lock).whileHeldAsync(timeout, task);
   }
 
   private Mutex mutex(Locks locks, String lock) {

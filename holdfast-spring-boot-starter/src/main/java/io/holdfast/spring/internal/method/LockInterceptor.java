@@ -73,10 +73,8 @@ final class LockInterceptor implements MethodInterceptor {
     }
     var hold = holds.reenter(declared.mode(), name);
     if (hold == null) {
-      // A caller's transaction and an @Async executor are bound to this thread.
-      if ((type == CompletionStage.class || type == CompletableFuture.class)
-          && !declared.hasOwnThread()
-          && !(TRANSACTIONS && TransactionHold.isActive())) {
+      // A caller's transaction is bound to this thread.
+      if (declared.annotation().async() && !(TRANSACTIONS && TransactionHold.isActive())) {
         return invokeAsync(call, declared, name, result -> cast((CompletionStage<?>) result));
       }
       if (TRANSACTIONS) {

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.method;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.fencing.FenceTable;
 import io.holdfast.spring.internal.store.SetupException;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -11,6 +12,8 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Checks tokens in the JDBC connection of a Spring transaction, which JPA also exposes. */
@@ -34,6 +37,20 @@ final class TransactionFence {
       String task = "fencing lock '" + hold.name() + "'";
       RuntimeException translated = new SQLExceptionSubclassTranslator().translate(task, null, e);
       throw translated == null ? new UncategorizedSQLException(task, null, e) : translated;
+    }
+  }
+
+  /** Fails unless the method declares a transaction that can write the fence's row. */
+  static void requireTransaction(Class<?> bean, Method method) {
+    var declared =
+        new AnnotationTransactionAttributeSource(false).getTransactionAttribute(method, bean);
+    if (declared == null
+        || declared.isReadOnly()
+        || declared.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED
+        || declared.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NEVER) {
+      throw new SetupException(
+          "The fenced method " + method + " has no transaction in which to record its token.",
+          "Add @Transactional, without readOnly.");
     }
   }
 

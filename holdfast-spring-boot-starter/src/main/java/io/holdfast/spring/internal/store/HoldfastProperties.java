@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.store;
 
+import io.holdfast.locks.internal.protocol.HostLabel;
 import java.io.File;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,11 @@ public record HoldfastProperties(
     @DefaultValue JobSettings jobs,
     @DefaultValue ConfigSettings config,
     @Nullable Embedded embedded) {
+  /** Returns the owner. The default has the host, because containers share a process ID. */
+  public String ownerOrDefault() {
+    return owner == null ? ProcessHandle.current().pid() + "@" + HostLabel.HERE : owner;
+  }
+
   /**
    * TLS files.
    *

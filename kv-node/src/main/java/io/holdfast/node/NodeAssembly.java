@@ -187,7 +187,14 @@ final class NodeAssembly {
     services.add(new AdminService(node.store(), quota, scheduler, options.maxPayload()));
     var advertiser = new PeerAdvertiser();
     services.add(
-        new ExtensionService(node.store(), scheduler, options.maxPayload(), advertiser::leader));
+        node.cluster().isEmpty()
+            ? new ExtensionService(node.store(), scheduler, options.maxPayload())
+            : new ExtensionService(
+                node.store(),
+                scheduler,
+                options.maxPayload(),
+                advertiser::leader,
+                advertiser::cluster));
     NatsServer server =
         NatsServer.start(
             options, node.store(), node.clusterSize(), node.link().orElse(null), services);

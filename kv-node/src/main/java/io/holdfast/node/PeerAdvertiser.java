@@ -6,6 +6,7 @@ import io.holdfast.kv.cluster.ClusterStatus.Role;
 import io.holdfast.net.server.NatsServer;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Advertises the client addresses of reachable nodes in {@code INFO} {@code connect_urls}, for
@@ -15,6 +16,12 @@ final class PeerAdvertiser {
 
   private List<String> advertised = List.of();
   private volatile String leader = "";
+  private volatile String cluster = "";
+
+  /** Returns the cluster's ID, or an empty string while it is unknown. */
+  String cluster() {
+    return cluster;
+  }
 
   /** Returns the leader's client address, or an empty string if it is this node or unknown. */
   String leader() {
@@ -32,6 +39,11 @@ final class PeerAdvertiser {
             .sorted(Comparator.comparing(node -> node.role() != Role.LEADER))
             .map(NodeStatus::clients)
             .toList();
+    cluster = status.cluster();
+    if (status.leader().isEmpty()) {
+      // This node may be the one that is cut off, and clients forget what is not advertised.
+      now = Stream.concat(advertised.stream(), now.stream()).distinct().toList();
+    }
     String leads =
         status.nodes().stream()
             .filter(node -> node.role() == Role.LEADER && !node.clients().equals(own))

@@ -33,6 +33,7 @@ import io.holdfast.raft.internal.node.MembershipService;
 import io.holdfast.raft.internal.node.NodeIdentity;
 import io.holdfast.raft.internal.node.PeerRequestDispatcher;
 import io.holdfast.raft.internal.node.WritePathAdapter;
+import io.holdfast.raft.internal.read.LeaderContact;
 import io.holdfast.raft.internal.read.ReadBarrier;
 import io.holdfast.raft.internal.read.ReadIndexRetrier;
 import io.holdfast.raft.storage.DataDirectory;
@@ -76,6 +77,7 @@ final class ReplicatedLog implements CommandLog {
   private final LeaseClock clock;
   private final ReadIndexRetrier rounds;
   private final ReadBarrier barrier;
+  private final LeaderContact contact;
   private final WritePath writes;
   private final AppliedReplica replica;
   private final HistoryGuard history;
@@ -98,6 +100,8 @@ final class ReplicatedLog implements CommandLog {
     this.clock = new LeaseClock(context.scheduler().clock(), ClockPolicy.LONGEST_STEP);
     this.rounds = new ReadIndexRetrier(this::confirm, context.scheduler(), settings.leaderWait());
     this.barrier = new ReadBarrier(this::isSoleLeader, rounds);
+    this.contact =
+        new LeaderContact(barrier::await, context.scheduler(), settings.electionTimeout());
     this.writes =
         new WritePath(
             settings.batches(),
@@ -229,6 +233,7 @@ final class ReplicatedLog implements CommandLog {
       log.maintenance.start();
       if (log.cluster != null) {
         log.cluster.start();
+        log.contact.start();
       }
       context.listener().opened(log.view);
       return log;
@@ -328,7 +333,13 @@ final class ReplicatedLog implements CommandLog {
 
   @Override
   public Optional<HoldfastException> writeRefusal() {
-    return Optional.ofNullable(writes.refusal());
+    HoldfastException refusal = writes.refusal();
+    return Optional.ofNullable(refusal == null ? contact.refusal() : refusal);
+  }
+
+  @Override
+  public boolean isIsolated() {
+    return contact.isIsolated();
   }
 
   /** Handles a peer request. Never called before the group opens. */
@@ -426,6 +437,7 @@ final class ReplicatedLog implements CommandLog {
     }
     var reason = new StoreClosedException("the store is closed; open it again");
     maintenance.close();
+    contact.close();
     history.close();
     if (cluster != null) {
       cluster.close();

@@ -27,7 +27,8 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
   @Option(
       names = "--check",
       description =
-          "Exit with 1 if a node is unreachable, joining or leaving, or 3 if there is no leader.")
+          "Exit with 1 if a node is unreachable, not ready, joining or leaving, or 3 if there is"
+              + " no leader.")
   private boolean check;
 
   @Override
@@ -66,12 +67,8 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
     }
     String problems =
         status.nodes().stream()
-            .filter(
-                node ->
-                    !node.answers()
-                        || node.role() == ClusterStatus.Role.JOINING
-                        || node.role() == ClusterStatus.Role.LEAVING)
-            .map(node -> node.name() + " is " + (node.answers() ? role(node) : "unreachable"))
+            .filter(node -> !node.ready() || isChanging(node))
+            .map(node -> node.name() + " is " + problem(node))
             .collect(Collectors.joining(", "));
     if (problems.isEmpty()) {
       return ExitCode.DONE;
@@ -84,9 +81,23 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
     return ExitCode.REFUSED;
   }
 
+  private static boolean isChanging(NodeStatus node) {
+    return node.role() == ClusterStatus.Role.JOINING || node.role() == ClusterStatus.Role.LEAVING;
+  }
+
+  private static String problem(NodeStatus node) {
+    if (!node.answers()) {
+      return "unreachable";
+    }
+    return isChanging(node)
+        ? role(node)
+        : "not ready (it cannot reach the leader, or its disk is full)";
+  }
+
   private static String details(NodeStatus node) {
     String clients = node.clients().isEmpty() ? "" : ", clients at " + node.clients();
-    return "applied %d, release %s%s".formatted(node.applied(), node.release(), clients);
+    return "applied %d, release %s%s%s"
+        .formatted(node.applied(), node.release(), clients, node.ready() ? "" : ", not ready");
   }
 
   private static String role(NodeStatus node) {
@@ -110,6 +121,7 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
     fields.put("address", node.address());
     fields.put("role", role(node));
     fields.put("answers", node.answers());
+    fields.put("ready", node.ready());
     fields.put("applied", node.applied());
     fields.put("release", node.release());
     fields.put("clients", node.clients());

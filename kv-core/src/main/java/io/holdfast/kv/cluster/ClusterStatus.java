@@ -44,6 +44,8 @@ public record ClusterStatus(String cluster, long version, long term, List<NodeSt
    * @param release the software version, or empty if unreachable
    * @param clients the NATS client address as {@code HOST:PORT}, or empty if unreachable or not
    *     serving clients
+   * @param ready whether the node responded and accepts writes, for which it needs disk space and
+   *     contact with a leader
    */
   public record NodeStatus(
       String name,
@@ -54,7 +56,22 @@ public record ClusterStatus(String cluster, long version, long term, List<NodeSt
       boolean answers,
       long applied,
       String release,
-      String clients) {}
+      String clients,
+      boolean ready) {
+    /** Creates the status of a node that is ready if it responded. */
+    public NodeStatus(
+        String name,
+        int number,
+        int incarnation,
+        String address,
+        Role role,
+        boolean answers,
+        long applied,
+        String release,
+        String clients) {
+      this(name, number, incarnation, address, role, answers, applied, release, clients, answers);
+    }
+  }
 
   /** Returns the leader, if any node reports that role. */
   public Optional<NodeStatus> leader() {

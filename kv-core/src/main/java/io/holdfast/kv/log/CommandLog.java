@@ -40,6 +40,14 @@ public interface CommandLog extends AutoCloseable {
   }
 
   /**
+   * Returns whether this node has had no contact with a leader for longer than an election takes,
+   * so that its state may be missing acknowledged writes.
+   */
+  default boolean isIsolated() {
+    return false;
+  }
+
+  /**
    * Completes once all writes acknowledged by any node before this call are visible locally
    * (guarantee G1). Fails with {@link io.holdfast.kv.UnavailableException} if that cannot be
    * confirmed.

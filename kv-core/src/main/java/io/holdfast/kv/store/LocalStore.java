@@ -51,6 +51,14 @@ public interface LocalStore extends KeyValueStore {
   Optional<HoldfastException> writeRefusal();
 
   /**
+   * Returns whether this node has had no contact with a leader for longer than an election takes,
+   * so that its state may be missing acknowledged writes.
+   */
+  default boolean isIsolated() {
+    return false;
+  }
+
+  /**
    * Returns a view of the applied state, which may be stale unless preceded by {@link
    * #readBarrier}.
    */

@@ -170,6 +170,11 @@ public final class LogBackedStore implements LocalStore {
   }
 
   @Override
+  public boolean isIsolated() {
+    return log.isIsolated();
+  }
+
+  @Override
   public CompletableFuture<Void> readiness() {
     return writeRefusal()
         .map(CompletableFuture::<Void>failedFuture)

@@ -23,6 +23,7 @@ public final class Clients {
   private final Set<Client> all = ConcurrentHashMap.newKeySet();
   private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
   private volatile List<String> alternatives = List.of();
+  private volatile boolean lameDuck;
 
   /** Creates an empty registry that builds {@code INFO} frames with {@code greeting}. */
   public Clients(Greeting greeting) {
@@ -53,11 +54,11 @@ public final class Clients {
 
   /** Sends the initial {@code INFO}. Must run on the client's event loop. */
   void sendInitialInfo(Client client) {
-    sendInfo(client, false);
+    sendInfo(client);
     client.connection().flush();
   }
 
-  private void sendInfo(Client client, boolean lameDuck) {
+  private void sendInfo(Client client) {
     client
         .connection()
         .write(
@@ -75,27 +76,31 @@ public final class Clients {
   public void alternatives(List<String> addresses) {
     alternatives = List.copyOf(addresses);
     for (Client client : all) {
-      client.connection().execute(() -> sendInfoUpdate(client, false));
+      client.connection().execute(() -> sendInfoUpdate(client));
     }
   }
 
   /**
-   * Returns a task that sends the advertised servers if they have changed since this call. A client
-   * misses the updates that precede its {@code CONNECT}.
+   * Returns a task that sends an update if there has been one since this call. A client misses the
+   * updates during its handshake.
    */
   Runnable catchUp(Client client) {
     List<String> initial = alternatives;
     return () -> {
-      if (!alternatives.equals(initial)) {
-        sendInfoUpdate(client, false);
+      if (lameDuck || !alternatives.equals(initial)) {
+        sendInfoUpdate(client);
       }
     };
   }
 
-  /** Only clients that declared protocol 1 in {@code CONNECT} accept {@code INFO} updates. */
-  private void sendInfoUpdate(Client client, boolean lameDuck) {
-    if (client.connection().options().protocol() >= 1) {
-      sendInfo(client, lameDuck);
+  /**
+   * Only clients that declared protocol 1 in {@code CONNECT} accept {@code INFO} updates, and
+   * nats.go fails to connect if one precedes the first {@code PONG}.
+   */
+  private void sendInfoUpdate(Client client) {
+    if (client.connection().isHandshakeCompleted()
+        && client.connection().options().protocol() >= 1) {
+      sendInfo(client);
     }
   }
 
@@ -116,8 +121,9 @@ public final class Clients {
 
   /** Announces lame duck mode, which asks clients to reconnect elsewhere. Closes no connection. */
   public void warnAll() {
+    lameDuck = true;
     for (Client client : all) {
-      client.connection().execute(() -> sendInfoUpdate(client, true));
+      client.connection().execute(() -> sendInfoUpdate(client));
     }
   }
 
@@ -142,6 +148,7 @@ public final class Clients {
    * announcements to be sent.
    */
   public void dismissAll(Duration atMost) {
+    lameDuck = true;
     var disconnects = new ArrayList<Future<?>>();
     for (Client client : all) {
       disconnects.add(client.connection().loop().submit(() -> dismiss(client)));
@@ -153,7 +160,7 @@ public final class Clients {
   }
 
   private void dismiss(Client client) {
-    sendInfoUpdate(client, true);
+    sendInfoUpdate(client);
     client.connection().closeAfterFlush();
   }
 }

@@ -46,6 +46,7 @@ final class Connection implements Receiver {
   private String client = "an unauthenticated client";
   private volatile boolean closed;
   private boolean flushScheduled;
+  private boolean handshakeCompleted;
 
   /**
    * {@code whenSlow} runs on the event loop if the client is disconnected for reading too slowly.
@@ -78,6 +79,15 @@ final class Connection implements Receiver {
 
   void options(ConnectOptions agreed) {
     options = agreed;
+  }
+
+  /** Returns whether the client has been sent its first {@code PONG}. Event loop only. */
+  boolean isHandshakeCompleted() {
+    return handshakeCompleted;
+  }
+
+  void completeHandshake() {
+    handshakeCompleted = true;
   }
 
   /** Returns the client's identity, or null before authentication. Event loop only. */

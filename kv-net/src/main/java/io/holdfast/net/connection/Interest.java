@@ -1,5 +1,6 @@
 package io.holdfast.net.connection;
 
+import io.holdfast.kv.Internal;
 import io.holdfast.net.protocol.Message;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -55,6 +56,16 @@ public final class Interest {
   public void deliver(Message message) {
     for (Subscription receiver : receivers) {
       receiver.connection().deliver(receiver, message);
+    }
+  }
+
+  /** Closes the connections of the receivers that are clients of this node. */
+  @Internal
+  public void disconnect() {
+    for (Subscription receiver : receivers) {
+      if (receiver.connection() instanceof Connection client) {
+        client.execute(client::closeAfterFlush);
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.net.connection;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Gate;
 import io.holdfast.net.access.Identity;
+import io.holdfast.net.connection.internal.PauseDetector;
 import io.holdfast.net.protocol.FrameDecoder;
 import io.holdfast.net.protocol.FrameEncoder;
 import io.holdfast.net.protocol.FrameLimits;
@@ -11,10 +12,14 @@ import io.holdfast.net.tls.TlsGate;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +44,7 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
   private final Gate gate;
   private final Supplier<@Nullable ServerTls> tls;
   private final ViolationLog violations = new ViolationLog();
+  private final Map<EventLoop, PauseDetector> pauses = new ConcurrentHashMap<>();
   private final AtomicInteger ids = new AtomicInteger();
 
   /**
@@ -107,7 +113,16 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
             new KeepAlive(connection, limits.pingInterval()),
             violations,
             limits.writeDeadline(),
+            pauses.computeIfAbsent(connection.loop(), NatsPipeline::detectPauses),
             () -> clients.remove(client)));
+  }
+
+  private static PauseDetector detectPauses(EventLoop loop) {
+    var detector = new PauseDetector(System::nanoTime);
+    long interval = PauseDetector.INTERVAL.toMillis();
+    var unused =
+        loop.scheduleWithFixedDelay(detector::tick, interval, interval, TimeUnit.MILLISECONDS);
+    return detector;
   }
 
   private void begin(ChannelPipeline pipeline, Client client) {

@@ -23,7 +23,6 @@ final class Session {
   private final int maxSubscriptions;
   private final Runnable onConnected;
   private final Map<String, Subscription> subscriptions = new HashMap<>();
-  private boolean connected;
 
   /** {@code onConnected} runs after the first {@code PONG}, which ends a client's handshake. */
   Session(Connection connection, Router router, int maxSubscriptions, Runnable onConnected) {
@@ -61,8 +60,8 @@ final class Session {
 
   private void pong() {
     connection.write(new ServerFrame.Pong());
-    if (!connected) {
-      connected = true;
+    if (!connection.isHandshakeCompleted()) {
+      connection.completeHandshake();
       onConnected.run();
     }
   }

@@ -1,5 +1,6 @@
 package io.holdfast.net.connection;
 
+import io.holdfast.net.connection.internal.PauseDetector;
 import io.holdfast.net.protocol.ClientFrame;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -22,6 +23,8 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
   private final ViolationLog violations;
   private final Duration writeDeadline;
   private final Runnable whenClosed;
+  private final PauseDetector pauses;
+  private final long openedNanos;
 
   SessionHandler(
       Connection connection,
@@ -29,7 +32,10 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
       KeepAlive liveness,
       ViolationLog violations,
       Duration writeDeadline,
+      PauseDetector pauses,
       Runnable whenClosed) {
+    this.pauses = pauses;
+    this.openedNanos = pauses.tick();
     this.connection = connection;
     this.session = session;
     this.liveness = liveness;
@@ -47,6 +53,12 @@ final class SessionHandler extends SimpleChannelInboundHandler<ClientFrame> {
   protected void channelRead0(ChannelHandlerContext ctx, ClientFrame frame) {
     if (connection.isClosed()) {
       // Ignore frames that arrived behind a fatal error (guarantee G37).
+      return;
+    }
+    if (pauses.isStale(openedNanos)) {
+      log.debug(
+          "Closed connection {}: its requests waited while the server was paused", connection.id());
+      connection.closeAfterFlush();
       return;
     }
     liveness.markActive();

@@ -30,7 +30,8 @@ public final class ClusterReply {
                             .flag("answers", each.answers())
                             .number("applied", each.applied())
                             .text("release", each.release())
-                            .text("clients", each.clients())));
+                            .text("clients", each.clients())
+                            .optionalFlag("unready", !each.ready())));
   }
 
   /** Decodes a successful status reply. */
@@ -52,7 +53,8 @@ public final class ClusterReply {
         node.flag("answers"),
         node.number("applied"),
         node.text("release"),
-        node.text("clients"));
+        node.text("clients"),
+        node.flag("answers") && !node.flag("unready"));
   }
 
   /** A newer server may send roles that this version does not know. */

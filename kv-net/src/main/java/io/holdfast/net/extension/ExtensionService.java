@@ -35,6 +35,7 @@ public final class ExtensionService implements RequestService {
   private final TransactionHandler writes;
   private final ReadHandler reads;
   private final Supplier<String> leader;
+  private final Supplier<String> cluster;
 
   /**
    * Creates the service for a standalone server.
@@ -44,7 +45,7 @@ public final class ExtensionService implements RequestService {
    * @param maxReplyBytes the server's {@code max_payload}
    */
   public ExtensionService(LocalStore store, Executor readers, int maxReplyBytes) {
-    this(store, readers, maxReplyBytes, () -> "");
+    this(store, readers, maxReplyBytes, () -> "", () -> InfoReply.STANDALONE);
   }
 
   /**
@@ -54,7 +55,22 @@ public final class ExtensionService implements RequestService {
    */
   public ExtensionService(
       LocalStore store, Executor readers, int maxReplyBytes, Supplier<String> leader) {
+    this(store, readers, maxReplyBytes, leader, () -> "");
+  }
+
+  /**
+   * Creates the service for a node that names its cluster.
+   *
+   * @param cluster supplies the cluster's ID; see {@link InfoReply#cluster}
+   */
+  public ExtensionService(
+      LocalStore store,
+      Executor readers,
+      int maxReplyBytes,
+      Supplier<String> leader,
+      Supplier<String> cluster) {
     this.leader = leader;
+    this.cluster = cluster;
     this.store = store;
     this.writes = new TransactionHandler(store);
     this.reads = new ReadHandler(store, readers, maxReplyBytes);
@@ -132,7 +148,12 @@ public final class ExtensionService implements RequestService {
     Capabilities given = store.capabilities();
     boolean ready = store.writeRefusal().isEmpty();
     return new InfoReply(
-            Version.CURRENT, given.durability(), given.description(), ready, leader.get())
+            Version.CURRENT,
+            given.durability(),
+            given.description(),
+            ready,
+            leader.get(),
+            cluster.get())
         .toReply();
   }
 

@@ -15,9 +15,24 @@ import java.util.Locale;
  * @param ready whether this node accepts writes; false if it cannot reach a leader
  * @param leader the leader's client address as {@code HOST:PORT}, or empty if this node is the
  *     leader or knows none
+ * @param cluster the cluster's ID, {@value #STANDALONE} for a single server, or empty if unknown
  */
 public record InfoReply(
-    int version, Durability durability, String description, boolean ready, String leader) {
+    int version,
+    Durability durability,
+    String description,
+    boolean ready,
+    String leader,
+    String cluster) {
+  /** The {@link #cluster} of a server that is not part of one. */
+  public static final String STANDALONE = "standalone";
+
+  /** Creates a reply that names no cluster. */
+  public InfoReply(
+      int version, Durability durability, String description, boolean ready, String leader) {
+    this(version, durability, description, ready, leader, "");
+  }
+
   /** Encodes this reply as JSON. */
   public Bytes toReply() {
     return JsonBody.of(
@@ -26,7 +41,8 @@ public record InfoReply(
                 .text("durability", durability.name().toLowerCase(Locale.ROOT))
                 .text("description", description)
                 .optionalFlag("unready", !ready)
-                .optionalText("leader", leader));
+                .optionalText("leader", leader)
+                .optionalText("cluster", cluster));
   }
 
   /** Decodes a successful reply. An unrecognized durability becomes {@code UNKNOWN}. */
@@ -41,6 +57,7 @@ public record InfoReply(
         durability,
         fields.optionalText("description").orElse(""),
         !fields.flag("unready"),
-        fields.optionalText("leader").orElse(""));
+        fields.optionalText("leader").orElse(""),
+        fields.optionalText("cluster").orElse(""));
   }
 }

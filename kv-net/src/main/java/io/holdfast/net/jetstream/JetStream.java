@@ -124,7 +124,7 @@ public final class JetStream implements AutoCloseable {
                     || (link == null && maxReplicas.getAsInt() == 1));
     ConsumerCheckpointer checkpointer =
         consumerFile == null ? null : new ConsumerCheckpointer(new ConsumerFile(consumerFile));
-    var consumers = new ConsumerRegistry(checkpointer);
+    var consumers = new ConsumerRegistry(checkpointer, store::isIsolated);
     router.addListener(consumers);
     var reads = new StoreReads(store, loops);
     // Full bucket scans run here, one at a time, to keep them off the event loops.

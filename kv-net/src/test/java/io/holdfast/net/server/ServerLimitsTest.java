@@ -237,6 +237,22 @@ class ServerLimitsTest {
   }
 
   @Test
+  void shouldSendNoUpdateBeforeTheFirstPong() throws Exception {
+    try (var served = ServerFixture.start()) {
+      RawClient client = served.raw();
+      client.send("CONNECT {\"protocol\":1,\"verbose\":true}\r\n");
+      assertEquals("+OK", client.line());
+
+      served.server().advertise(List.of("127.0.0.2:4222"));
+      client.send("SUB a 1\r\n");
+      assertEquals("+OK", client.line());
+
+      assertEquals("", client.untilPong());
+      assertTrue(client.untilPong().contains("127.0.0.2:4222"));
+    }
+  }
+
+  @Test
   @Tag("W36")
   void shouldAdvertiseServersThatAppearDuringTheHandshake_36() throws Exception {
     try (var served = ServerFixture.start()) {

@@ -106,7 +106,7 @@ public final class ClusterDesk {
         voters.get(),
         coming.get(),
         log.appliedIndex(),
-        log.hasRoom(),
+        log.isReady(),
         release,
         clients);
   }

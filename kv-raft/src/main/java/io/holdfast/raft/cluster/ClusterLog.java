@@ -26,6 +26,11 @@ public interface ClusterLog {
   /** Returns whether the log has disk space to grow. */
   boolean hasRoom();
 
+  /** Returns whether this node accepts ordinary writes: it has disk space and reaches a leader. */
+  default boolean isReady() {
+    return hasRoom();
+  }
+
   /** See {@link io.holdfast.kv.log.CommandLog#submit}. */
   CompletableFuture<Outcome> submit(Command command);
 

@@ -41,7 +41,7 @@ public sealed interface PeerQuestion {
      * @param voters the voters, or empty if it is not leader
      * @param coming the target voters of a configuration change in progress
      * @param applied the last applied index
-     * @param room whether the log has disk space to grow
+     * @param room whether the node accepts ordinary writes; see {@link ClusterLog#isReady}
      * @param release the software version
      * @param clients the client address, or empty if none
      */

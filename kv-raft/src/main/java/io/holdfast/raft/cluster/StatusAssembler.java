@@ -65,6 +65,7 @@ final class StatusAssembler {
         health != null,
         health == null ? 0 : health.applied(),
         health == null ? "" : health.release(),
-        health == null ? "" : health.clients());
+        health == null ? "" : health.clients(),
+        health != null && health.room());
   }
 }

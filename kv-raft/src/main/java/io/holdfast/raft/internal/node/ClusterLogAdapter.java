@@ -56,6 +56,11 @@ public record ClusterLogAdapter(
   }
 
   @Override
+  public boolean isReady() {
+    return hasRoom() && log.writeRefusal().isEmpty();
+  }
+
+  @Override
   public CompletableFuture<Outcome> submit(Command command) {
     return log.submit(command);
   }

@@ -47,7 +47,7 @@ public class ConsumersRaceTest {
           false,
           ConsumerConfigJson.of(Map.of()));
 
-  private final ConsumerRegistry consumers = new ConsumerRegistry(null);
+  private final ConsumerRegistry consumers = new ConsumerRegistry(null, () -> false);
   private final AbstractConsumer consumer =
       new PushConsumer(STREAM, CONFIG, Instant.EPOCH, null, HOME, ended -> {});
 

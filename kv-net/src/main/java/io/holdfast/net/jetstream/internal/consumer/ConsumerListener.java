@@ -13,6 +13,11 @@ interface ConsumerListener {
     return true;
   }
 
+  /** Returns whether this node is cut off from its cluster. Thread-safe. */
+  default boolean isIsolated() {
+    return false;
+  }
+
   /** Called when the consumer starts, delivers a message or receives an acknowledgement. */
   default void onProgress(AbstractConsumer consumer) {}
 

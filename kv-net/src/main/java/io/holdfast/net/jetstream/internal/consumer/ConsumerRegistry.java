@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +27,23 @@ public final class ConsumerRegistry implements InterestListener, ConsumerListene
   private final Map<String, Set<AbstractConsumer>> byDeliverSubject = new ConcurrentHashMap<>();
 
   private final @Nullable ConsumerCheckpointer checkpointer;
+  private final BooleanSupplier isolated;
   private volatile Consumer<AbstractConsumer> changed = consumer -> {};
 
   /**
    * Creates an empty registry.
    *
    * @param checkpointer persists the consumers, or null to keep them only in memory
+   * @param isolated whether this node is cut off from its cluster
    */
-  public ConsumerRegistry(@Nullable ConsumerCheckpointer checkpointer) {
+  public ConsumerRegistry(@Nullable ConsumerCheckpointer checkpointer, BooleanSupplier isolated) {
     this.checkpointer = checkpointer;
+    this.isolated = isolated;
+  }
+
+  @Override
+  public boolean isIsolated() {
+    return isolated.getAsBoolean();
   }
 
   @Override

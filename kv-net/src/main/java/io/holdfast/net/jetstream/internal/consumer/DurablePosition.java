@@ -41,6 +41,11 @@ final class DurablePosition implements ConsumerListener {
   }
 
   @Override
+  public boolean isIsolated() {
+    return store.isIsolated();
+  }
+
+  @Override
   public void onInactive(AbstractConsumer consumer) {
     // The deletion closes the consumer. If it fails, the timer starts again.
     submit(consumer, Command.SetConsumer.Action.DELETE)

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ final class PushConsumer extends AbstractConsumer {
   private static final long SLICE_BYTES = 256 * 1024;
 
   private final FlowWindow flow;
+  private final BooleanSupplier isolated;
 
   private long lastSentNanos = System.nanoTime();
   private @Nullable Future<?> heartbeat;
@@ -35,6 +37,7 @@ final class PushConsumer extends AbstractConsumer {
       ConsumerListener listener) {
     super(stream, config, created, router, executor, listener);
     this.flow = new FlowWindow(config.flowControl(), stream.stream(), config.name());
+    this.isolated = listener::isIsolated;
   }
 
   @Override
@@ -199,8 +202,12 @@ final class PushConsumer extends AbstractConsumer {
     long interval = config().heartbeat().toNanos();
     long silence = System.nanoTime() - lastSentNanos;
     if (silence >= interval) {
-      // A client with a backlog is still receiving data and needs no heartbeat.
-      if (interest.hasRoom()) {
+      if (isolated.getAsBoolean()) {
+        // A heartbeat would claim that nothing has changed, and NATS clients leave a node only
+        // when it closes their connection.
+        interest.disconnect();
+      } else if (interest.hasRoom()) {
+        // A client with a backlog is still receiving data and needs no heartbeat.
         interest.deliver(heartbeatMessage());
       }
       lastSentNanos = System.nanoTime();

@@ -34,6 +34,8 @@ module io.holdfast.net {
   exports io.holdfast.net.protocol.internal to
       io.holdfast.cli;
   exports io.holdfast.net.remote;
+  exports io.holdfast.net.remote.internal.connection to
+      io.nats.jnats;
   exports io.holdfast.net.server;
   exports io.holdfast.net.tls;
 }

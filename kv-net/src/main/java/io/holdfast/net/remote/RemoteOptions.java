@@ -287,8 +287,8 @@ public final class RemoteOptions {
 
     /**
      * Sets how long to wait for a reply before resending a request that is safe to retry. A value
-     * above the request timeout disables resending. After this timeout the client also pings the
-     * server, and fails over if it receives nothing for another 1.5 seconds.
+     * above the request timeout disables resending. A value above 1.5 seconds also delays the
+     * failover from a silent server, unless a lease requires it sooner.
      *
      * @param limit the timeout; the default is 1.5 seconds
      * @return this builder

@@ -1,6 +1,7 @@
 package io.holdfast.net.remote;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.net.remote.internal.connection.Overdue;
 import io.holdfast.net.remote.internal.connection.Transport;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ public final class FakeTransport implements Transport {
   public final List<Outgoing> sent = new ArrayList<>();
   final List<CompletableFuture<Incoming>> open = new ArrayList<>();
   public boolean connected = true;
-  public int checks;
+  public final List<Overdue> checks = new ArrayList<>();
   public String serverVersion = "2.11.0";
   private @Nullable Incoming always;
 
@@ -68,8 +69,8 @@ public final class FakeTransport implements Transport {
   public void addListener(Listener listener) {}
 
   @Override
-  public void checkServer() {
-    checks++;
+  public void checkServer(Overdue overdue) {
+    checks.add(overdue);
   }
 
   @Override

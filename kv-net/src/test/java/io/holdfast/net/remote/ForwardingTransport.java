@@ -1,5 +1,6 @@
 package io.holdfast.net.remote;
 
+import io.holdfast.net.remote.internal.connection.Overdue;
 import io.holdfast.net.remote.internal.connection.Transport;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -38,8 +39,8 @@ public abstract class ForwardingTransport implements Transport {
   }
 
   @Override
-  public void checkServer() {
-    real.checkServer();
+  public void checkServer(Overdue overdue) {
+    real.checkServer(overdue);
   }
 
   @Override

@@ -40,7 +40,7 @@ class NatsServerPermissionsTest {
     try (var server = NatsServerProcess.startByFileOrSkip(permit(">"))) {
       var options = RemoteFixture.optionsFor(server.url()).user("app", "s3cret").build();
       Transport link = ReconnectingTransport.connect(options.connectionSettings());
-      var refusals = new Refusals(2);
+      var refusals = new Refusals(2, link);
       link.addListener(refusals);
       try (var store = RemoteStore.over(link, options)) {
         Bucket bucket = store.createBucket(BucketConfig.of("B"));
@@ -62,12 +62,18 @@ class NatsServerPermissionsTest {
   private static final class Refusals implements Transport.Listener {
     private final CountDownLatch missing;
 
-    Refusals(int wanted) {
+    private final Transport link;
+
+    Refusals(int wanted, Transport link) {
+      this.link = link;
       missing = new CountDownLatch(wanted);
     }
 
+    /** A new connection subscribes to its replies with its first request. */
     @Override
-    public void reconnected() {}
+    public void reconnected() {
+      var unused = link.request(new Transport.Outgoing("$JS.API.INFO", Bytes.EMPTY));
+    }
 
     @Override
     public void serverError(String text) {

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,17 +29,14 @@ public final class Proxy implements AutoCloseable {
     PASS,
     /** They are swallowed, and the connection stays. */
     LOSE,
-    /** They are swallowed, but for those to pings: the server is there and slow at its work. */
-    ONLY_PONGS,
     /** The connection is reset when the first of them come. */
     CUT
   }
 
-  private static final String PONG = "PONG\r\n";
-
   private final int target;
   private final ServerSocket listener;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final Set<Socket> stalled = ConcurrentHashMap.newKeySet();
   private final AtomicInteger connections = new AtomicInteger();
   private volatile Answers answers = Answers.PASS;
   private volatile String wanted = "";
@@ -87,6 +85,16 @@ public final class Proxy implements AutoCloseable {
   void partition() {
     refusing = true;
     cut();
+  }
+
+  /** Takes no new connections until {@link #mend}. */
+  void refuseConnections() {
+    refusing = true;
+  }
+
+  /** Stops reading from the present clients for good. New connections work. */
+  void stallRequests() {
+    stalled.addAll(sockets);
   }
 
   /** Takes connections again. */
@@ -141,6 +149,10 @@ public final class Proxy implements AutoCloseable {
     try (InputStream in = from.getInputStream();
         OutputStream out = to.getOutputStream()) {
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+        if (!fromServer && stalled.contains(from)) {
+          awaitClose(from);
+          break;
+        }
         Answers now = fromServer ? answers : Answers.PASS;
         if (now == Answers.CUT) {
           answers = Answers.PASS;
@@ -152,9 +164,6 @@ public final class Proxy implements AutoCloseable {
           if (!fromServer || !holdsWanted(buffer, read)) {
             continue;
           }
-        } else if (now == Answers.ONLY_PONGS) {
-          out.write(pongs(buffer, read));
-          out.flush();
         }
         affected.countDown();
       }
@@ -164,16 +173,16 @@ public final class Proxy implements AutoCloseable {
     reset(to);
   }
 
+  private static void awaitClose(Socket socket) {
+    while (!socket.isClosed()) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+    }
+  }
+
   private boolean holdsWanted(byte[] buffer, int length) {
     String text = wanted;
     return !text.isEmpty()
         && new String(buffer, 0, length, StandardCharsets.ISO_8859_1).contains(text);
-  }
-
-  private static byte[] pongs(byte[] buffer, int length) {
-    String text = new String(buffer, 0, length, StandardCharsets.ISO_8859_1);
-    int count = text.split(PONG, -1).length - 1;
-    return PONG.repeat(count).getBytes(StandardCharsets.ISO_8859_1);
   }
 
   private static void reset(Socket socket) {

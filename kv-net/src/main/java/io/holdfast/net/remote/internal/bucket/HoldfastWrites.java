@@ -124,7 +124,7 @@ public final class HoldfastWrites implements Writes {
             Effect.IDEMPOTENT,
             messages);
     return requester
-        .send(call.writing(messages.length()))
+        .send(call.writing(messages.length()).renewing(renewedLease(call, transaction)))
         .handle(
             (reply, failure) -> {
               numbers.settle(number);
@@ -133,6 +133,15 @@ public final class HoldfastWrites implements Writes {
               }
               return result(TxnReply.read(StreamClient.result(reply, bucket)));
             });
+  }
+
+  /** Returns the TTL of the lease that a transaction renews, or null. */
+  private static @Nullable Duration renewedLease(Call call, Transaction transaction) {
+    return call.lane() == Lane.RESERVED
+            && transaction.operations().get(0) instanceof Operation.Put put
+            && put.ttl().isFinite()
+        ? Duration.ofNanos(put.ttl().nanos())
+        : null;
   }
 
   /**

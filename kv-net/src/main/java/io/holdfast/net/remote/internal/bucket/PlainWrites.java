@@ -21,6 +21,7 @@ import io.holdfast.net.remote.internal.request.StreamClient;
 import io.holdfast.net.remote.internal.request.StreamJson;
 import io.holdfast.net.remote.internal.request.WireErrors;
 import io.holdfast.net.remote.internal.request.WireErrors.Target;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -146,7 +147,8 @@ public final class PlainWrites implements Writes {
             left -> message,
             () -> streams.bucketState(bucket, Lane.RESERVED));
     return requester
-        .send(call.writing(value.length()))
+        // The TTL of such a lease is the bucket's, which is not known here.
+        .send(call.writing(value.length()).renewing(renewsALock(operation) ? Duration.ZERO : null))
         .whenComplete((reply, failure) -> numbers.settle(number))
         .thenCompose(
             reply -> {

@@ -2,275 +2,96 @@ package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
-import io.holdfast.kv.time.Backoff;
-import io.holdfast.net.remote.RemoteOptions;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
+import io.holdfast.kv.time.ThreadScheduler;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * A transport that replaces its jnats connection in two cases:
- *
- * <ul>
- *   <li>A server rejects the login, which closes a jnats connection permanently. This class retries
- *       with backoff, so applications survive a temporary misconfiguration.
- *   <li>Leadership moves and the client {@linkplain RemoteOptions#followsLeader follows the
- *       leader}. The old connection stays open until its pending replies have had time to arrive.
- * </ul>
- *
- * <p>Thread-safe. Only the thread that set {@code working} replaces the connection. Each {@link
- * MovableSubscription} then moves to the new one.
+ * A transport that sends on whichever jnats connection its {@link Failover} has chosen. It has its
+ * own scheduler, so that an application which blocks the store's callbacks cannot delay a
+ * reconnect. Thread-safe.
  */
 public final class ReconnectingTransport implements Transport {
-  private static final Logger log = LoggerFactory.getLogger(ReconnectingTransport.class);
-
-  /** Spreads out reconnects, because all clients learn of a new leader at the same time. */
-  private static final Duration LEADER_SWITCH_JITTER = Duration.ofSeconds(1);
-
   private final ConnectionSettings settings;
-  private final ExecutorService threads;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  private final Set<MovableSubscription> subscriptions = ConcurrentHashMap.newKeySet();
-  private final Set<JnatsTransport> retired = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean working = new AtomicBoolean(true);
-  private final AtomicBoolean leaderMayHaveChanged = new AtomicBoolean();
-  private volatile JnatsTransport current;
-  private volatile String refusal = "";
-  private volatile boolean closed;
+  private final JnatsConnector connector;
+  private final ThreadScheduler scheduler;
+  private final Failover<JnatsConnection> failover;
 
-  private ReconnectingTransport(
-      ConnectionSettings settings, JnatsTransport first, ExecutorService threads) {
+  private ReconnectingTransport(ConnectionSettings settings) {
     this.settings = settings;
-    this.threads = threads;
-    this.current = first;
-    first.addListener(new EventForwarder(first));
+    this.connector =
+        new JnatsConnector(settings, text -> listeners.forEach(each -> each.serverError(text)));
+    this.scheduler =
+        ThreadScheduler.on(settings.options().connectionName() + "-failover", connector.threads());
+    this.failover =
+        new Failover<>(
+            settings,
+            connector,
+            scheduler,
+            new Random(),
+            () -> listeners.forEach(Listener::reconnected));
   }
 
   /**
-   * Connects to the servers in random order, allowing the connect timeout for each.
+   * Connects to the configured server that answers first.
    *
    * @throws UnavailableException if no server is reachable
    * @throws UnauthorisedException if a server rejects the credentials and none accepts them
    */
   public static ReconnectingTransport connect(ConnectionSettings settings)
       throws InterruptedException {
-    var order = new ArrayList<>(settings.options().urls());
-    Collections.shuffle(order);
-    ExecutorService threads = JnatsExecutor.cached(settings.options().connectionName() + "-nats");
-    ReconnectingTransport transport = null;
+    var transport = new ReconnectingTransport(settings);
     try {
-      transport =
-          new ReconnectingTransport(
-              settings, JnatsTransport.connect(settings, order, threads), threads);
-      transport.begin();
+      transport.failover.start().get();
       return transport;
-    } catch (InterruptedException | RuntimeException e) {
-      if (transport != null) {
-        transport.close();
-      }
+    } catch (InterruptedException e) {
+      transport.close();
       throw e;
-    } finally {
-      if (transport == null) {
-        threads.shutdownNow();
+    } catch (ExecutionException e) {
+      transport.close();
+      if (e.getCause() instanceof LinkageError incompatible) {
+        throw incompatible;
       }
-    }
-  }
-
-  private void begin() throws InterruptedException {
-    try {
-      followLeader();
-    } finally {
-      working.set(false);
-    }
-    // Handle events that arrived during startup.
-    workIfNeeded();
-  }
-
-  private void workIfNeeded() {
-    if (hasWork() && working.compareAndSet(false, true)) {
-      try {
-        threads.execute(this::work);
-      } catch (RejectedExecutionException none) {
-        working.set(false);
-        log.debug(
-            "Cannot reconnect to {}: the client is closed or no thread is available", url(), none);
+      if (e.getCause() instanceof RuntimeException known) {
+        throw known;
       }
+      throw new ConnectDiagnostics(
+              settings.servers(),
+              settings.options().connectTimeout(),
+              settings.tls().orElse(null),
+              settings.tlsFirst())
+          .explain();
     }
   }
 
-  private boolean hasWork() {
-    return !closed && (current.isClosed() || leaderMayHaveChanged.get());
-  }
-
-  private void work() {
-    var backoff =
-        new Backoff(
-            settings.options().firstBackoff(),
-            settings.options().longestBackoff(),
-            ThreadLocalRandom.current());
-    try {
-      while (hasWork()) {
-        if (current.isClosed()) {
-          Thread.sleep(backoff.next().toMillis());
-          reconnect();
-        } else {
-          Thread.sleep(ThreadLocalRandom.current().nextLong(LEADER_SWITCH_JITTER.toMillis()));
-          followLeader();
-        }
-      }
-    } catch (InterruptedException closing) {
-      Thread.currentThread().interrupt();
-    } finally {
-      working.set(false);
-    }
-    workIfNeeded();
-  }
-
-  private void reconnect() throws InterruptedException {
-    try {
-      List<ServerUrl> order = servers();
-      Collections.shuffle(order);
-      switchTo(connect(order));
-      refusal = "";
-      leaderMayHaveChanged.set(settings.options().followsLeader());
-    } catch (RuntimeException e) {
-      // Any failure may be temporary, and only this loop retries.
-      logFailure(e);
-    }
-  }
-
-  /** Returns the configured servers and those advertised by the current one. */
-  private List<ServerUrl> servers() {
-    var all = new ArrayList<>(settings.servers());
-    for (String address : current.advertisedServers()) {
-      ServerUrl advertised = all.get(0).sibling(address);
-      if (all.stream().noneMatch(advertised::isSameServer)) {
-        all.add(advertised);
-      }
-    }
-    return all;
-  }
-
-  private JnatsTransport connect(List<ServerUrl> order) throws InterruptedException {
-    return JnatsTransport.connect(settings, order.stream().map(ServerUrl::text).toList(), threads);
-  }
-
-  private void logFailure(RuntimeException failure) {
-    String words = String.valueOf(failure.getMessage());
-    if (!words.equals(refusal)) {
-      log.warn("Cannot reconnect, will keep retrying: {}", words);
-      refusal = words;
-    }
-  }
-
-  /** Tries once to move to the leader. The next leader change triggers another attempt. */
-  private void followLeader() throws InterruptedException {
-    leaderMayHaveChanged.set(false);
-    String address = settings.options().followsLeader() ? current.leader() : "";
-    if (address.isEmpty()) {
-      return;
-    }
-    try {
-      ServerUrl leader = settings.servers().get(0).sibling(address);
-      if (!settings.options().prefersLeader()
-          && settings.servers().stream().noneMatch(leader::isSameServer)) {
-        // An address that the user did not list may be unreachable from here, or belong to another
-        // server.
-        return;
-      }
-      if (current.isConnectedTo(leader)) {
-        // The leader's advertised address points to this follower, so the leader is unreachable.
-        return;
-      }
-      List<ServerUrl> order = servers();
-      order.removeIf(leader::isSameServer);
-      order.add(0, leader);
-      JnatsTransport candidate = connect(order);
-      if (candidate.isConnectedTo(leader)) {
-        log.info("Switching to the leader at {}", address);
-        JnatsTransport old = current;
-        switchTo(candidate);
-        retire(old);
-        // Leadership may have moved again before the listener was registered.
-        leaderMayHaveChanged.set(true);
-      } else {
-        candidate.closeQuietly();
-      }
-    } catch (RuntimeException e) {
-      log.debug("Cannot connect to the leader at {}", address, e);
-    }
-  }
-
-  private void switchTo(JnatsTransport next) {
-    next.addListener(new EventForwarder(next));
-    current = next;
-    if (closed) {
-      next.close();
-    }
-    subscriptions.forEach(MovableSubscription::resubscribe);
-    listeners.forEach(Listener::reconnected);
-  }
-
-  /** Closes the old connection after the request timeout, so that pending replies still arrive. */
-  private void retire(JnatsTransport old) {
-    retired.add(old);
-    try {
-      threads.execute(() -> closeLater(old));
-    } catch (RejectedExecutionException none) {
-      old.closeQuietly();
-    }
-  }
-
-  private void closeLater(JnatsTransport old) {
-    try {
-      Thread.sleep(settings.options().requestTimeout().toMillis());
-    } catch (InterruptedException closing) {
-      Thread.currentThread().interrupt();
-    } finally {
-      old.closeQuietly();
-      retired.remove(old);
-    }
+  private JnatsConnection current() {
+    return Objects.requireNonNull(failover.current());
   }
 
   @Override
   public CompletionStage<Incoming> request(Outgoing message) {
-    return current.request(message);
+    return current().request(message);
   }
 
   @Override
   public void publish(String subject) {
-    current.publish(subject);
+    current().publish(subject);
   }
 
   @Override
   public Subscription subscribe(String subject, Consumer<Incoming> receiver) {
-    if (closed) {
-      throw new UnavailableException("the connection to " + url() + " is closed");
-    }
-    var subscription = new MovableSubscription(() -> current, subject, receiver);
-    subscriptions.add(subscription);
-    subscription.resubscribe();
-    return () -> {
-      subscriptions.remove(subscription);
-      subscription.close();
-    };
+    return current().subscribe(subject, receiver);
   }
 
   @Override
   public String inbox() {
-    return current.inbox();
+    return current().inbox();
   }
 
   @Override
@@ -279,86 +100,56 @@ public final class ReconnectingTransport implements Transport {
   }
 
   @Override
-  public void checkServer() {
-    current.checkServer();
+  public void checkServer(Overdue overdue) {
+    failover.check(overdue);
   }
 
   @Override
   public boolean connected() {
-    boolean connected = current.connected();
-    if (!connected) {
-      // An earlier reconnect may have failed to get a thread.
-      workIfNeeded();
-    }
-    return connected;
+    return failover.isConnected();
   }
 
   @Override
   public String disconnectReason() {
-    String detail = refusal;
-    return detail.isEmpty() ? current.disconnectReason() : detail;
+    String refusal = failover.refusal();
+    return refusal.isEmpty()
+        ? "not connected, check that the server is running and reachable"
+        : refusal;
   }
 
   @Override
   public long maxPayload() {
-    return current.maxPayload();
+    return current().serverInfo().getMaxPayload();
   }
 
   @Override
   public String serverVersion() {
-    return current.serverVersion();
+    return current().serverInfo().getVersion();
   }
 
   @Override
   public ServerKind serverKind() {
-    return current.serverKind();
+    var greeting = current().serverInfo();
+    if (HealthProbe.isHoldfast(greeting)) {
+      return ServerKind.HOLDFAST;
+    }
+    String cluster = greeting.getCluster();
+    return cluster == null || cluster.isEmpty() ? ServerKind.NATS : ServerKind.NATS_CLUSTER;
   }
 
   @Override
   public String url() {
-    return current.url();
+    return settings.redactedUrls();
   }
 
   @Override
   public void close() {
-    closed = true;
-    current.close();
-    retired.forEach(JnatsTransport::close);
-    threads.shutdownNow();
-  }
-
-  /** Forwards the events of one connection. Reconnects count only while it is the current one. */
-  private final class EventForwarder implements Listener {
-    private final JnatsTransport of;
-
-    EventForwarder(JnatsTransport of) {
-      this.of = of;
+    failover.close().join();
+    JnatsConnection last = failover.current();
+    if (last != null) {
+      last.close();
     }
-
-    @Override
-    public void reconnected() {
-      if (of == current) {
-        listeners.forEach(Listener::reconnected);
-        serversDiscovered();
-      }
-    }
-
-    @Override
-    public void serverError(String text) {
-      listeners.forEach(listener -> listener.serverError(text));
-    }
-
-    @Override
-    public void serversDiscovered() {
-      if (settings.options().followsLeader() && of == current) {
-        leaderMayHaveChanged.set(true);
-        workIfNeeded();
-      }
-    }
-
-    @Override
-    public void ended() {
-      workIfNeeded();
-    }
+    scheduler.close();
+    connector.close();
   }
 }

@@ -20,7 +20,7 @@ public interface Transport extends AutoCloseable {
   /** Publishes an empty message, or drops it if disconnected. */
   void publish(String subject);
 
-  /** Subscribes to {@code subject}. The subscription survives reconnects. */
+  /** Subscribes to {@code subject} on the current connection. Subscribe again after a reconnect. */
   Subscription subscribe(String subject, Consumer<Incoming> receiver);
 
   /** Returns a new unique inbox subject. */
@@ -29,8 +29,8 @@ public interface Transport extends AutoCloseable {
   /** Registers a listener for future connection events. */
   void addListener(Listener listener);
 
-  /** Starts a health check after a missed reply, and fails over if the server is unresponsive. */
-  void checkServer();
+  /** Checks the server, and fails over if it cannot serve. Call again while calls stay overdue. */
+  void checkServer(Overdue overdue);
 
   boolean connected();
 
@@ -66,12 +66,6 @@ public interface Transport extends AutoCloseable {
 
     /** Called when the server sends {@code -ERR}. */
     void serverError(String text);
-
-    /** Called when the server advertises the cluster's nodes, which may indicate a new leader. */
-    default void serversDiscovered() {}
-
-    /** Called when the connection closes permanently, after {@link #close} or a rejected login. */
-    default void ended() {}
   }
 
   /** An active subscription. */

@@ -4,6 +4,7 @@ import io.holdfast.kv.Condition;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.command.VitalCommands;
 import io.holdfast.net.remote.internal.connection.Transport;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param existence checks whether the target still exists after the first "no responders" reply; if
  *     null, only JetStream API requests are retried after such a reply
  * @param writeBytes the size of a write to a bucket, or -1 for any other request
+ * @param lease the TTL of the lease that the call renews, zero if that is unknown, or null if it
+ *     renews none
  */
 public record Call(
     Supplier<String> description,
@@ -26,14 +29,15 @@ public record Call(
     Effect effect,
     Attempt message,
     @Nullable ExistenceCheck existence,
-    int writeBytes) {
+    int writeBytes,
+    @Nullable Duration lease) {
   public Call(
       Supplier<String> description,
       Lane lane,
       Effect effect,
       Attempt message,
       @Nullable ExistenceCheck existence) {
-    this(description, lane, effect, message, existence, -1);
+    this(description, lane, effect, message, existence, -1, null);
   }
 
   public Call(Supplier<String> description, Lane lane, Effect effect, Attempt message) {
@@ -46,7 +50,12 @@ public record Call(
 
   /** Returns this call marked as a write of {@code bytes}. */
   public Call writing(int bytes) {
-    return new Call(description, lane, effect, message, existence, bytes);
+    return new Call(description, lane, effect, message, existence, bytes, lease);
+  }
+
+  /** Returns this call marked as the renewal of a lease, unless {@code ttl} is null. */
+  public Call renewing(@Nullable Duration ttl) {
+    return new Call(description, lane, effect, message, existence, writeBytes, ttl);
   }
 
   /** Describes the operation and its target for error messages. */

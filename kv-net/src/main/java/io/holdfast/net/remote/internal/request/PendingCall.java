@@ -12,10 +12,13 @@ import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.net.extension.WireError;
 import io.holdfast.net.json.MalformedJsonException;
+import io.holdfast.net.remote.internal.connection.Overdue;
 import io.holdfast.net.remote.internal.connection.Transport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * on, state is confined to the mailbox, except for the future, the subject and the wake-up time.
  * All attempts are equivalent, so a reply to any of them can complete the call.
  */
-final class PendingCall {
+final class PendingCall implements Overdue.Renewal {
   private final Call call;
   private final Transport transport;
   private final Clock clock;
@@ -91,6 +94,48 @@ final class PendingCall {
     return call.describe();
   }
 
+  long startedNanos() {
+    return startedNanos;
+  }
+
+  boolean isRenewal() {
+    return call.lease() != null;
+  }
+
+  @Override
+  public boolean isDone() {
+    return outcome.isDone();
+  }
+
+  @Override
+  public CompletionStage<Boolean> sendOver(
+      Function<Transport.Outgoing, CompletionStage<Transport.Incoming>> connection) {
+    return CompletableFuture.completedFuture(connection)
+        .thenComposeAsync(
+            other -> {
+              if (outcome.isDone() || left() <= 0) {
+                return CompletableFuture.completedFuture(false);
+              }
+              attempts++;
+              undecided++;
+              return other.apply(nextMessage()).thenApply(PendingCall::isDecision);
+            },
+            mailbox);
+  }
+
+  private static boolean isDecision(Transport.Incoming answer) {
+    Reply reply = Reply.of(answer, 1);
+    return !reply.isNoResponders()
+        && reply
+            .error()
+            .filter(error -> WireErrors.isRetryable(error) || WireErrors.isIndeterminate(error))
+            .isEmpty();
+  }
+
+  private Transport.Outgoing nextMessage() {
+    return call.message().message(Math.max(1, left() / 1_000_000));
+  }
+
   boolean uses(String publishSubject) {
     return subject.equals(publishSubject);
   }
@@ -150,7 +195,7 @@ final class PendingCall {
       return;
     }
     backingOff = false;
-    var message = call.message().message(Math.max(1, left / 1_000_000));
+    var message = nextMessage();
     subject = message.subject();
     attempts++;
     undecided++;
@@ -242,9 +287,6 @@ final class PendingCall {
 
   /** Handles the end of a backoff or an attempt timeout. */
   private void due() {
-    if (!backingOff) {
-      transport.checkServer();
-    }
     if (backingOff || canRetry() || left() <= 0) {
       attempt();
     } else {

@@ -15,6 +15,8 @@ import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.protocol.DomainSubject;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.ConnectionSettings;
+import io.holdfast.net.remote.internal.connection.FailoverTiming;
+import io.holdfast.net.remote.internal.connection.Overdue;
 import io.holdfast.net.remote.internal.connection.Transport;
 import java.time.Duration;
 import java.util.Set;
@@ -73,6 +75,7 @@ public final class Requester implements CallSender, Transport.Listener {
   private final Share direct = new Share(Runnable::run);
 
   private final DeadlineTimer deadlineTimer;
+  private final FailoverLimit failoverLimit;
   private volatile boolean closed;
 
   public Requester(
@@ -88,6 +91,7 @@ public final class Requester implements CallSender, Transport.Listener {
     this.backoff = ConnectionSettings.backoff(options);
     this.breaker = breaker(options, scheduler);
     this.deadlineTimer = new DeadlineTimer(scheduler, this::wakeOverdue);
+    this.failoverLimit = new FailoverLimit(scheduler.clock(), attemptTimeout);
   }
 
   private static CircuitBreaker breaker(RemoteOptions options, Scheduler scheduler) {
@@ -137,6 +141,10 @@ public final class Requester implements CallSender, Transport.Listener {
     }
     long started = scheduler.clock().nanos();
     long deadline = started + timeout.toNanos();
+    Duration lease = call.lease();
+    if (lease != null && !lease.isZero()) {
+      failoverLimit.renewing(lease);
+    }
     var pending =
         new PendingCall(
             call,
@@ -196,6 +204,7 @@ public final class Requester implements CallSender, Transport.Listener {
       pendingCalls.remove(pending);
     } else {
       deadlineTimer.fireBy(pending.dueNanos());
+      deadlineTimer.fireBy(pending.startedNanos() + failoverLimit.probeAfterNanos());
     }
     if (closed) {
       pending.abort("the store was closed");
@@ -223,11 +232,21 @@ public final class Requester implements CallSender, Transport.Listener {
     return null;
   }
 
-  /** Wakes the overdue calls and sets the timer for the next deadline. */
+  /** Wakes the overdue calls, has a slow server checked, and sets the timer again. */
   private void wakeOverdue() {
     long now = scheduler.clock().nanos();
     long next = Long.MAX_VALUE;
+    Duration limit = failoverLimit.get();
+    long oldest = -1;
+    PendingCall lateRenewal = null;
     for (PendingCall pending : pendingCalls) {
+      long age = now - pending.startedNanos();
+      oldest = Math.max(oldest, age);
+      if (pending.isRenewal()
+          && age >= limit.toNanos()
+          && (lateRenewal == null || age < now - lateRenewal.startedNanos())) {
+        lateRenewal = pending;
+      }
       long left = pending.dueNanos() - now;
       if (left <= 0) {
         pending.wake();
@@ -235,9 +254,23 @@ public final class Requester implements CallSender, Transport.Listener {
         next = Math.min(next, left);
       }
     }
+    long untilProbe = FailoverTiming.probeAfter(limit).toNanos() - oldest;
+    if (untilProbe <= 0) {
+      transport.checkServer(new Overdue(Duration.ofNanos(oldest), limit, lateRenewal));
+      next = Math.min(next, FailoverTiming.interval(limit).toNanos());
+    } else if (oldest >= 0) {
+      next = Math.min(next, untilProbe);
+    }
     if (next < Long.MAX_VALUE) {
       deadlineTimer.fireBy(now + next);
     }
+  }
+
+  /** Has the server checked, because a watch has received nothing for {@code silence}. */
+  public void checkServer(Duration silence) {
+    Duration limit = failoverLimit.get();
+    // No call has failed yet, so a silent connection is replaced rather than reset.
+    transport.checkServer(new Overdue(silence.compareTo(limit) < 0 ? silence : limit, limit, null));
   }
 
   private void record(long nanos, @Nullable Throwable failure) {

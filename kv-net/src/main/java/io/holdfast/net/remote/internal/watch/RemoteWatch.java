@@ -368,7 +368,7 @@ final class RemoteWatch implements Watch {
         "Restarting the watch of bucket '{}': no message or heartbeat for {}",
         bucket,
         DurationText.display(longest));
-    manager.transport().checkServer();
+    manager.requester().checkServer(longest);
     restart();
   }
 

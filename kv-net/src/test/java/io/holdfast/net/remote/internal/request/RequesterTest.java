@@ -156,24 +156,27 @@ class RequesterTest {
   }
 
   @Test
-  void shouldHaveTheServerCheckedOnceAnAnswerIsMissing() {
+  void shouldCheckTheServerWhileACallIsOverdue() {
     make(Effect.ONCE);
 
-    scheduler.advance(Duration.ofMillis(900));
-    assertEquals(0, link.checks);
-    scheduler.advance(Duration.ofMillis(200));
+    scheduler.advance(Duration.ofMillis(490));
+    assertEquals(0, link.checks.size());
+    scheduler.advance(Duration.ofMillis(300));
+    assertEquals(2, link.checks.size());
+    link.answer(0, "{}");
+    scheduler.advance(Duration.ofSeconds(5));
 
-    assertEquals(1, link.checks);
+    assertEquals(2, link.checks.size());
   }
 
   @Test
-  void shouldNotHaveAServerCheckedThatRefuses() {
+  void shouldCheckAServerThatKeepsRejectingACall() {
     link.answerAll(PASSING);
     make(Effect.IDEMPOTENT);
 
-    scheduler.advance(Duration.ofSeconds(6));
+    scheduler.advance(Duration.ofMillis(600));
 
-    assertEquals(0, link.checks);
+    assertEquals(Duration.ofMillis(500), link.checks.get(0).waited());
   }
 
   @Test

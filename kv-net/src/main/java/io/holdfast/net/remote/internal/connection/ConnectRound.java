@@ -1,0 +1,240 @@
+package io.holdfast.net.remote.internal.connection;
+
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
+import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tries every address of some servers once. Attempts overlap, so a dead address delays the next by
+ * only a fraction of a second. Confined to the mailbox of its {@link Failover}.
+ */
+final class ConnectRound<C extends ServerConnection> {
+  /** Receives the results of a round, unless it has been cancelled. */
+  interface Owner<C extends ServerConnection> {
+    /** Returns the listener for a connection that is about to be opened. */
+    ServerConnection.Events events(C connection);
+
+    /** Reports a connection, which the owner must then {@link #take} or {@link #reject}. */
+    void connected(ConnectRound<C> round, C connection, Health health);
+
+    void failed(Throwable failure);
+
+    /** Called before each attempt, so that the owner can cancel a round that it no longer needs. */
+    void cancelIfObsolete();
+
+    /** Called once every attempt has started, and again when all have ended. */
+    void exhausted(ConnectRound<C> round);
+  }
+
+  /**
+   * What the rounds of one client share.
+   *
+   * @param timeout the limit for one attempt, and for resolving a name
+   */
+  record Context<C extends ServerConnection>(
+      ServerConnection.Factory<C> factory,
+      KnownServers servers,
+      Scheduler scheduler,
+      Executor mailbox,
+      RandomGenerator random,
+      Duration timeout) {
+    /** Runs {@code task} in the mailbox after a delay. It may still run after being cancelled. */
+    Scheduler.Cancellation after(Duration delay, Runnable task) {
+      return scheduler.schedule(delay, () -> mailbox.execute(task));
+    }
+  }
+
+  /** A server that has sent its greeting gets this many intervals, because a login is costly. */
+  private static final int INTERVALS_AFTER_GREETING = 3;
+
+  /** An address that may be unreachable delays a configured one by this part of an interval. */
+  private static final int UNPROVEN_DIVISOR = 5;
+
+  private final Context<C> context;
+  private final Owner<C> owner;
+  private final Duration interval;
+  private final Set<ServerUrl> resolving = new HashSet<>();
+  private final List<Endpoint> waiting = new ArrayList<>();
+  private final Set<String> seen = new HashSet<>();
+  private final Set<C> attempts = new LinkedHashSet<>();
+
+  /** The attempt that the next one waits for. */
+  private @Nullable C newest;
+
+  private boolean started;
+  private boolean afterUnproven;
+  private boolean cancelled;
+
+  /** Creates a round whose attempts start {@code interval} apart. */
+  ConnectRound(Context<C> context, Owner<C> owner, Duration interval) {
+    this.context = context;
+    this.owner = owner;
+    this.interval = interval;
+  }
+
+  /** Starts once all names have resolved, or after one interval. */
+  void start(List<ServerUrl> urls) {
+    resolving.addAll(urls);
+    for (ServerUrl url : urls) {
+      var timeout = context.after(context.timeout(), () -> resolved(url, null));
+      context
+          .factory()
+          .resolve(url)
+          .whenComplete(
+              (addresses, failure) -> {
+                timeout.cancel();
+                context.mailbox().execute(() -> resolved(url, addresses));
+              });
+    }
+    context.after(interval, this::begin);
+  }
+
+  private void resolved(ServerUrl url, @Nullable List<String> addresses) {
+    if (cancelled || !resolving.remove(url)) {
+      return;
+    }
+    boolean configured = context.servers().isConfigured(url);
+    for (String address : addresses == null ? List.<String>of() : addresses) {
+      // Among servers of equal rank, the order is random.
+      waiting.add(
+          context.random().nextInt(waiting.size() + 1), new Endpoint(url, address, configured));
+    }
+    if (started) {
+      advance();
+    } else if (resolving.isEmpty()) {
+      begin();
+    }
+  }
+
+  private void begin() {
+    if (!started) {
+      started = true;
+      advance();
+    }
+  }
+
+  private void advance() {
+    owner.cancelIfObsolete();
+    if (cancelled || newest != null) {
+      return;
+    }
+    Endpoint next = takeNext();
+    if (next == null) {
+      owner.exhausted(this);
+      return;
+    }
+    C connection = context.factory().create(next);
+    newest = connection;
+    attempts.add(connection);
+    afterUnproven = context.servers().isUnproven(next);
+    boolean brief = afterUnproven && waiting.stream().anyMatch(Endpoint::configured);
+    awaitTurn(connection, brief ? interval.dividedBy(UNPROVEN_DIVISOR) : interval, 1);
+    var timeout =
+        context.after(context.timeout(), () -> failed(connection, new TimeoutException()));
+    connection
+        .open(owner.events(connection))
+        .whenComplete(
+            (health, failure) -> {
+              timeout.cancel();
+              context.mailbox().execute(() -> opened(connection, health, failure));
+            });
+  }
+
+  /** Alternates unproven and configured addresses, so that unreachable ones do not add up. */
+  private @Nullable Endpoint takeNext() {
+    waiting.removeIf(endpoint -> seen.contains(endpoint.key()));
+    Endpoint next =
+        waiting.stream()
+            .min(
+                Comparator.comparing((Endpoint each) -> afterUnproven && !each.configured())
+                    .thenComparingLong(context.servers()::rank))
+            .orElse(null);
+    if (next != null) {
+      waiting.remove(next);
+      seen.add(next.key());
+    }
+    return next;
+  }
+
+  private void awaitTurn(C connection, Duration delay, int intervals) {
+    context.after(
+        delay,
+        () -> {
+          if (newest != connection) {
+            return;
+          }
+          if (connection.progress() > 0 && intervals < INTERVALS_AFTER_GREETING) {
+            awaitTurn(connection, interval, intervals + 1);
+          } else {
+            if (connection.progress() == 0) {
+              context.servers().failed(connection.endpoint());
+            }
+            newest = null;
+            advance();
+          }
+        });
+  }
+
+  private void opened(C connection, @Nullable Health health, @Nullable Throwable failure) {
+    if (failure != null) {
+      failed(connection, failure);
+    } else if (health != null && attempts.contains(connection)) {
+      owner.connected(this, connection, health);
+    }
+  }
+
+  private void failed(C connection, Throwable failure) {
+    if (attempts.contains(connection)) {
+      owner.failed(failure);
+      reject(connection);
+    }
+  }
+
+  /** Returns whether the connection is still part of this round. */
+  boolean contains(C connection) {
+    return attempts.contains(connection);
+  }
+
+  /** Removes a connection that the owner will use. The round continues unless it is cancelled. */
+  void take(C connection) {
+    attempts.remove(connection);
+    if (newest == connection) {
+      newest = null;
+    }
+    // Later, so that the owner can cancel first.
+    context.mailbox().execute(this::advance);
+  }
+
+  /** Aborts a connection that is of no use, and continues. */
+  void reject(C connection) {
+    if (attempts.contains(connection)) {
+      context.servers().failed(connection.endpoint());
+      connection.abort();
+      take(connection);
+    }
+  }
+
+  /** Returns whether a result is still to come. */
+  boolean isPending() {
+    return !cancelled && !(attempts.isEmpty() && waiting.isEmpty() && resolving.isEmpty());
+  }
+
+  /** Aborts the attempts in progress and starts no more. */
+  void cancel() {
+    cancelled = true;
+    newest = null;
+    attempts.forEach(ServerConnection::abort);
+    attempts.clear();
+  }
+}

@@ -1,0 +1,374 @@
+package io.holdfast.net.remote.internal.connection;
+
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.time.Mailbox;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
+import io.holdfast.net.remote.internal.connection.ServerSearch.Reason;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which server a client uses. It probes the current one while calls are overdue, and starts
+ * a {@link ServerSearch} when that is closed, silent or unready, delays a lease renewal, or is not
+ * the leader. The current connection stays in use until a better one is open.
+ *
+ * <p>Thread-safe: all state changes in the mailbox, and all time comes from the scheduler.
+ */
+final class Failover<C extends ServerConnection> implements ServerSearch.Client<C> {
+  private static final Logger log = LoggerFactory.getLogger(Failover.class);
+
+  /** Spreads out reconnects, because all clients learn of a new leader at the same time. */
+  private static final Duration LEADER_SWITCH_JITTER = Duration.ofSeconds(1);
+
+  /** With the limits on calls and probes, this keeps a request within the duplicate window. */
+  private static final Duration MAX_RETIREMENT = Duration.ofSeconds(10);
+
+  private static final int MAX_RETIRED = 4;
+  private static final Duration MIN_DENIED_PAUSE = Duration.ofSeconds(2);
+  private static final Duration MAX_DENIED_PAUSE = Duration.ofSeconds(30);
+
+  private final RemoteOptions options;
+  private final ConnectRound.Context<C> context;
+  private final Mailbox mailbox;
+  private final KnownServers servers;
+  private final ServerSearch<C> search;
+  private final Runnable onSwitch;
+  private final CompletableFuture<Void> first = new CompletableFuture<>();
+
+  /** Replaced connections, which stay open for the replies that are on their way. */
+  private final Deque<C> retired = new ArrayDeque<>();
+
+  private volatile @Nullable C current;
+  private volatile boolean connected;
+  private volatile String refusal = "";
+  private @Nullable Probe probe;
+  private @Nullable Throwable firstFailure;
+  private final Backoff deniedBackoff;
+  private long nextProbeNanos;
+  private boolean leaderCheckDue;
+  private boolean closed;
+
+  /** {@code onSwitch} runs in the mailbox whenever another connection has become current. */
+  Failover(
+      ConnectionSettings settings,
+      ServerConnection.Factory<C> factory,
+      Scheduler scheduler,
+      RandomGenerator random,
+      Runnable onSwitch) {
+    this.options = settings.options();
+    this.onSwitch = onSwitch;
+    this.mailbox = new Mailbox(scheduler);
+    this.servers = new KnownServers(settings.servers());
+    Duration attempt = options.connectTimeout().plus(options.requestTimeout());
+    this.context =
+        new ConnectRound.Context<>(factory, servers, scheduler, mailbox, random, attempt);
+    this.search = new ServerSearch<>(context, options, this);
+    this.deniedBackoff = new Backoff(MIN_DENIED_PAUSE, MAX_DENIED_PAUSE, random);
+    this.nextProbeNanos = now();
+  }
+
+  /** Tries each configured server once. The future fails if none accepts the connection. */
+  CompletableFuture<Void> start() {
+    mailbox.execute(() -> search.start(Reason.FIRST));
+    return first;
+  }
+
+  /** Returns the connection in use, which may have closed, or null before the first. */
+  @Nullable C current() {
+    return current;
+  }
+
+  boolean isConnected() {
+    return connected;
+  }
+
+  /** Returns why a server rejected the login since the last connection, or an empty string. */
+  String refusal() {
+    return refusal;
+  }
+
+  /** Checks the server, because a call is overdue. */
+  void check(Overdue overdue) {
+    long since = now() - overdue.waited().toNanos();
+    mailbox.execute(
+        () -> {
+          search.setLimit(overdue.limit());
+          C connection = current;
+          if (connected && connection != null && probe == null && now() - nextProbeNanos >= 0) {
+            // Under load, overdue calls are reported much more often than once per interval.
+            nextProbeNanos = now() + FailoverTiming.interval(overdue.limit()).toNanos() / 2;
+            probe = new Probe(connection, overdue, since);
+            probe.send();
+          }
+        });
+  }
+
+  /** Aborts everything except the current connection, which the caller closes. */
+  CompletableFuture<Void> close() {
+    var done = new CompletableFuture<Void>();
+    mailbox.run(
+        () -> {
+          closed = true;
+          connected = false;
+          probe = null;
+          search.stop();
+          retired.forEach(ServerConnection::abort);
+          done.complete(null);
+        });
+    return done;
+  }
+
+  private long now() {
+    return context.scheduler().clock().nanos();
+  }
+
+  @Override
+  public void use(C next, Health health, Reason reason) {
+    C old = current;
+    if (old != null && connected) {
+      retire(old);
+    }
+    current = next;
+    connected = true;
+    refusal = "";
+    probe = null;
+    servers.learn(health, next.advertised());
+    if (reason == Reason.FIRST) {
+      log.info("Connected to {}", next.endpoint().url());
+    } else {
+      String why = old == null ? "" : reason.describe(old.endpoint().url());
+      log.atLevel(reason.level()).log("Connected to {}: {}", next.endpoint().url(), why);
+      onSwitch.run();
+    }
+    // After a late renewal, the leader may be the very server that was just left.
+    if (reason == Reason.LEADER) {
+      checkLeaderSoon();
+    } else if (reason != Reason.LATE && health.ready() && followLeader(next, health)) {
+      context.after(FailoverTiming.probeAfter(FailoverTiming.DEFAULT), () -> first.complete(null));
+      return;
+    }
+    first.complete(null);
+  }
+
+  private void retire(C old) {
+    retired.add(old);
+    if (retired.size() > MAX_RETIRED) {
+      retired.remove().abort();
+    }
+    context.after(
+        FailoverTiming.min(options.requestTimeout(), MAX_RETIREMENT),
+        () -> {
+          retired.remove(old);
+          old.abort();
+        });
+  }
+
+  @Override
+  public void attemptFailed(Throwable failure) {
+    Throwable cause = Waiting.causeOf(failure);
+    log.debug("A connection attempt failed: {}", cause.toString());
+    if (cause instanceof UnauthorisedException) {
+      String text = String.valueOf(cause.getMessage());
+      if (current != null && !text.equals(refusal)) {
+        log.warn("Cannot reconnect, will keep retrying: {}", text);
+      }
+      refusal = text;
+    }
+    if (firstFailure == null || cause instanceof RuntimeException || cause instanceof Error) {
+      firstFailure = cause;
+    }
+  }
+
+  @Override
+  public void searchFailed() {
+    if (current != null) {
+      first.complete(null);
+    } else {
+      first.completeExceptionally(firstFailure == null ? new UnknownHostException() : firstFailure);
+    }
+  }
+
+  /** Starts moving to the leader if the options ask for that, and returns whether it did. */
+  private boolean followLeader(C connection, Health health) {
+    ServerUrl leader =
+        options.followsLeader() && !health.leader().isEmpty()
+            ? servers.urlOf(health.leader()).orElse(null)
+            : null;
+    return leader != null
+        && (options.prefersLeader() || servers.isConfigured(leader))
+        // The leader's address can point to this follower, for example behind a load balancer.
+        && !leader.isSameServer(connection.endpoint().url())
+        && search.startForLeader(leader);
+  }
+
+  private void checkLeaderSoon() {
+    if (!leaderCheckDue && (options.followsLeader() || !servers.knowsCluster())) {
+      leaderCheckDue = true;
+      long jitter = context.random().nextLong(LEADER_SWITCH_JITTER.toNanos());
+      context.after(Duration.ofNanos(jitter), this::checkLeader);
+    }
+  }
+
+  private void checkLeader() {
+    leaderCheckDue = false;
+    C connection = current;
+    if (connection != null && connected) {
+      connection
+          .probe()
+          .thenAccept(
+              health ->
+                  whileCurrent(
+                      connection,
+                      () -> {
+                        servers.learn(health, connection.advertised());
+                        followLeader(connection, health);
+                      }));
+    }
+  }
+
+  private void whileCurrent(C connection, Runnable task) {
+    mailbox.execute(
+        () -> {
+          if (connection == current && connected) {
+            task.run();
+          }
+        });
+  }
+
+  private void lost(C connection, String cause) {
+    log.info("Disconnected from {}: {}", connection.endpoint().url(), cause);
+    connected = false;
+    probe = null;
+    connection.abort();
+    leave(connection, Reason.CLOSED);
+  }
+
+  private void leave(C connection, Reason reason) {
+    if (!closed) {
+      servers.failed(connection.endpoint());
+      search.start(reason);
+    }
+  }
+
+  @Override
+  public ServerConnection.Events events(C connection) {
+    return new ServerConnection.Events() {
+      @Override
+      public void closed() {
+        mailbox.execute(() -> search.closed(connection));
+        whileCurrent(connection, () -> lost(connection, "the connection was closed"));
+      }
+
+      @Override
+      public void advertised() {
+        whileCurrent(
+            connection,
+            () -> {
+              servers.learn(connection.advertised());
+              checkLeaderSoon();
+            });
+      }
+
+      @Override
+      public void draining() {
+        whileCurrent(connection, () -> leave(connection, Reason.UNREADY));
+      }
+
+      @Override
+      public void repliesDenied() {
+        mailbox.execute(() -> replaceLater(connection));
+      }
+    };
+  }
+
+  /** A server checks permissions only when subscribing, so a correction needs a new connection. */
+  private void replaceLater(C connection) {
+
+    context.after(
+        deniedBackoff.next(),
+        () -> whileCurrent(connection, () -> lost(connection, "it may not receive replies")));
+  }
+
+  /** One request for the health of the current server. */
+  private final class Probe {
+    private final C connection;
+    private final Overdue overdue;
+
+    /** When the overdue call began. */
+    private final long since;
+
+    Probe(C connection, Overdue overdue, long since) {
+      this.connection = connection;
+      this.overdue = overdue;
+      this.since = since;
+    }
+
+    void send() {
+      awaitProgress();
+      connection.probe().whenComplete((health, failure) -> mailbox.execute(() -> answered(health)));
+    }
+
+    /** Other replies count too, because the answer may be queued behind a large transfer. */
+    private void awaitProgress() {
+      long before = connection.progress();
+      context.after(
+          FailoverTiming.probeTimeout(overdue.limit()),
+          () -> {
+            if (probe != this) {
+              return;
+            }
+            if (connection.progress() != before) {
+              search.resolve(Reason.SILENT);
+            } else if (waited().compareTo(options.requestTimeout()) >= 0) {
+              // The call has failed, so its request must not arrive later.
+              lost(connection, "no response for " + DurationText.display(waited()));
+              return;
+            } else {
+              leave(connection, Reason.SILENT);
+            }
+            awaitProgress();
+          });
+    }
+
+    private Duration waited() {
+      return Duration.ofNanos(now() - since);
+    }
+
+    private void answered(@Nullable Health health) {
+      if (probe != this) {
+        return;
+      }
+      probe = null;
+      if (health == null) {
+        lost(connection, "it did not answer a health check");
+        return;
+      }
+      search.resolve(Reason.SILENT);
+      Overdue.Renewal renewal = overdue.renewal();
+      if (!health.ready()) {
+        // Every node is unready during an election, which usually ends within the limit.
+        if (waited().compareTo(overdue.limit()) >= 0) {
+          leave(connection, Reason.UNREADY);
+        }
+        return;
+      }
+      search.resolve(Reason.UNREADY);
+      if (renewal != null) {
+        servers.failed(connection.endpoint());
+        search.startForRenewal(renewal);
+      }
+    }
+  }
+}

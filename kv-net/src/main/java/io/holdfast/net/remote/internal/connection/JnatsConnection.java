@@ -1,0 +1,345 @@
+package io.holdfast.net.remote.internal.connection;
+
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.net.protocol.DomainSubject;
+import io.holdfast.net.remote.internal.connection.Transport.Incoming;
+import io.holdfast.net.remote.internal.connection.Transport.NotSentException;
+import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
+import io.holdfast.net.remote.internal.connection.Transport.Subscription;
+import io.nats.client.AuthenticationException;
+import io.nats.client.Connection;
+import io.nats.client.ConnectionListener;
+import io.nats.client.Dispatcher;
+import io.nats.client.ErrorListener;
+import io.nats.client.Nats;
+import io.nats.client.api.ServerInfo;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * A connection backed by jnats, whose own reconnects are disabled: it would send its queue on the
+ * next socket, however much later. Exposes no jnats exceptions. Thread-safe.
+ */
+final class JnatsConnection implements ServerConnection {
+  private static final Logger log = LoggerFactory.getLogger(JnatsConnection.class);
+
+  private static final List<String> LOGIN_REFUSALS =
+      List.of(
+          "authorization violation",
+          "user authentication expired",
+          "account authentication expired");
+
+  /** The wildcard distinguishes the inbox for replies from that of a watch. */
+  private static final Pattern REPLIES_DENIED =
+      Pattern.compile("Permissions Violation for Subscription to \"_INBOX\\.[^\"]*\\.\\*\"");
+
+  /** This much input counts as progress. Heartbeats alone do not show that requests get through. */
+  private static final int BULK_BYTES = 16 * 1024;
+
+  private record Open(Connection nats, Dispatcher dispatcher) {}
+
+  private final JnatsConnector connector;
+  private final Endpoint endpoint;
+  private final HealthProbe health;
+  private final CompletableFuture<Health> opened = new CompletableFuture<>();
+  private final AtomicBoolean ended = new AtomicBoolean();
+  private volatile @Nullable Future<?> connecting;
+  private volatile @Nullable AbortableDataPort port;
+  private volatile @Nullable Open open;
+
+  JnatsConnection(JnatsConnector connector, Endpoint endpoint) {
+    this.connector = connector;
+    this.endpoint = endpoint;
+    this.health = new HealthProbe(connector.threads());
+  }
+
+  @Override
+  public Endpoint endpoint() {
+    return endpoint;
+  }
+
+  @Override
+  public CompletionStage<Health> open(Events events) {
+    try {
+      connecting = connector.threads().submit(() -> connect(new Callbacks(events)));
+    } catch (RejectedExecutionException noThread) {
+      opened.completeExceptionally(new IOException(noThread));
+    }
+    return opened;
+  }
+
+  private void connect(Callbacks callbacks) {
+    Connection nats = null;
+    try {
+      nats =
+          Nats.connect(
+              connector.options(endpoint, callbacks, callbacks, callbacks.events::advertised));
+      open = new Open(nats, nats.createDispatcher());
+      probe()
+          .whenComplete(
+              (found, failure) -> {
+                if (failure == null) {
+                  opened.complete(found);
+                } else {
+                  opened.completeExceptionally(new IOException(failure));
+                }
+              });
+    } catch (AuthenticationException e) {
+      refused(String.valueOf(e.getMessage()));
+    } catch (InvalidArgumentException | LinkageError e) {
+      opened.completeExceptionally(e);
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      // The message of jnats may contain credentials.
+      opened.completeExceptionally(new IOException("cannot connect to " + endpoint.url()));
+    }
+    if (nats != null && (ended.get() || open == null)) {
+      close(nats);
+    }
+  }
+
+  private void refused(String error) {
+    opened.completeExceptionally(
+        new UnauthorisedException(
+            "the server at %s refused the credentials: %s; check user and password, token or key"
+                .formatted(connector.settings().redactedUrls(), error)));
+  }
+
+  private Open established() {
+    return Objects.requireNonNull(open, "the connection has not been opened");
+  }
+
+  /** Returns the server's latest greeting. */
+  ServerInfo serverInfo() {
+    return established().nats().getServerInfo();
+  }
+
+  @Override
+  public CompletionStage<Health> probe() {
+    return health.send(established().nats());
+  }
+
+  @Override
+  public long progress() {
+    AbortableDataPort socket = port;
+    Open now = open;
+    long bulk = socket == null ? 0 : (socket.received() + BULK_BYTES - 1) / BULK_BYTES;
+    return now == null ? bulk : bulk + now.nats().getStatistics().getRepliesReceived();
+  }
+
+  @Override
+  public List<String> advertised() {
+    return List.copyOf(serverInfo().getConnectURLs());
+  }
+
+  @Override
+  public CompletionStage<Incoming> request(Outgoing message) {
+    try {
+      if (ended.get()) {
+        throw new IllegalStateException("the connection is closed");
+      }
+      return uninterrupted(
+              () ->
+                  established()
+                      .nats()
+                      .requestWithTimeout(
+                          inDomain(message.subject()),
+                          JnatsMessages.headers(message.headers()),
+                          message.payload().toArray(),
+                          connector.settings().options().requestTimeout().multipliedBy(2)))
+          .handle(JnatsMessages::reply);
+    } catch (IllegalStateException | RejectedExecutionException e) {
+      return CompletableFuture.failedFuture(
+          new NotSentException(String.valueOf(e.getMessage()), e));
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.failedFuture(
+          new InvalidArgumentException(
+              "a message to " + endpoint.url() + " cannot be sent: " + e.getMessage(), e));
+    }
+  }
+
+  /** See {@link Transport#publish}. */
+  void publish(String subject) {
+    ifOpen(() -> established().nats().publish(inDomain(subject), new byte[0]));
+  }
+
+  /** See {@link Transport#subscribe}. A closed connection delivers nothing. */
+  Subscription subscribe(String subject, Consumer<Incoming> receiver) {
+    Dispatcher dispatcher = established().dispatcher();
+    try {
+      var subscription =
+          uninterrupted(
+              () ->
+                  dispatcher.subscribe(
+                      subject, message -> receiver.accept(JnatsMessages.incoming(message))));
+      return () -> ifOpen(() -> dispatcher.unsubscribe(subscription));
+    } catch (IllegalStateException closed) {
+      return () -> {};
+    }
+  }
+
+  String inbox() {
+    return established().nats().createInbox();
+  }
+
+  private void ifOpen(Runnable sending) {
+    try {
+      if (!ended.get()) {
+        var unused =
+            uninterrupted(
+                () -> {
+                  sending.run();
+                  return true;
+                });
+      }
+    } catch (IllegalStateException closed) {
+      log.debug("Dropped a message to {}: {}", endpoint.url(), closed.getMessage());
+    }
+  }
+
+  /** Clears the interrupt flag meanwhile, because jnats drops messages of interrupted threads. */
+  private static <T> T uninterrupted(Supplier<T> sending) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      return sending.get();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private String inDomain(String subject) {
+    String domain = connector.settings().options().jetStreamDomain().orElse("");
+    return domain.isEmpty() || HealthProbe.isHoldfast(serverInfo())
+        ? subject
+        : DomainSubject.withDomain(domain, subject);
+  }
+
+  @Override
+  public void abort() {
+    if (!ended.compareAndSet(false, true)) {
+      return;
+    }
+    AbortableDataPort socket = port;
+    if (socket != null) {
+      socket.abort();
+    }
+    Open now = open;
+    Future<?> attempt = connecting;
+    if (now != null) {
+      try {
+        connector.threads().execute(() -> close(now.nats()));
+      } catch (RejectedExecutionException noThread) {
+        close(now.nats());
+      }
+    } else if (attempt != null) {
+      // After a rejected login, jnats would wait for the whole connect timeout.
+      attempt.cancel(true);
+    }
+  }
+
+  /** Closes the connection in order, and blocks until then. */
+  void close() {
+    if (ended.compareAndSet(false, true)) {
+      close(established().nats());
+    }
+  }
+
+  private static void close(Connection nats) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      nats.close();
+    } catch (InterruptedException e) {
+      interrupted = true;
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Translates the callbacks of jnats. */
+  private final class Callbacks
+      implements ErrorListener, ConnectionListener, AbortableDataPort.Owner {
+    private final ServerConnection.Events events;
+
+    Callbacks(ServerConnection.Events events) {
+      this.events = events;
+    }
+
+    @Override
+    public void attach(AbortableDataPort created) {
+      port = created;
+      if (ended.get()) {
+        created.abort();
+      }
+    }
+
+    @Override
+    public String hostName() {
+      return endpoint.url().host();
+    }
+
+    /** Reports the end behind the server's last error, which may explain it. */
+    @Override
+    public void endOfInput() {
+      try {
+        connector.events().execute(this::closed);
+      } catch (RejectedExecutionException noThread) {
+        closed();
+      }
+    }
+
+    private void closed() {
+      opened.completeExceptionally(new IOException(endpoint.url() + " closed the connection"));
+      events.closed();
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // abstract in jnats, whose other overload calls it
+    public void connectionEvent(Connection source, ConnectionListener.Events event) {
+      if (event == ConnectionListener.Events.LAME_DUCK) {
+        events.draining();
+      } else if (event == ConnectionListener.Events.DISCONNECTED && open != null) {
+        closed();
+      }
+    }
+
+    @Override
+    public void errorOccurred(Connection source, String error) {
+      String text = error.toLowerCase(Locale.ROOT);
+      boolean login = LOGIN_REFUSALS.stream().anyMatch(text::contains);
+      log.atLevel(open == null ? Level.DEBUG : Level.WARN)
+          .log("The server at {} reported an error: {}", endpoint.url(), error);
+      if (login) {
+        refused(error);
+      } else if (REPLIES_DENIED.matcher(error).find()) {
+        health.denied();
+        events.repliesDenied();
+      } else if (HealthProbe.isDenial(error)) {
+        health.denied();
+      }
+      connector.serverError(error);
+    }
+
+    @Override
+    public void exceptionOccurred(Connection source, Exception failure) {
+      log.debug("Connection to {}: {}", endpoint.url(), failure.toString());
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.holdfast.net.remote.internal.connection;
+
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
+import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The configured servers, every member that they have advertised, and the order in which to try
+ * them. A member that is no longer advertised is kept, because the server may be the one that is
+ * cut off. Not thread-safe.
+ */
+final class KnownServers {
+  /** Far above any cluster's size. Bounds the memory when members keep changing their addresses. */
+  private static final int MAX_REMEMBERED = 64;
+
+  private static final long NEVER_REACHED = Long.MAX_VALUE / 2;
+
+  /** What became of the connections to an address. {@code failure} is 0 after a success. */
+  private record History(boolean reached, long failure) {}
+
+  private static final History UNTRIED = new History(false, 0);
+
+  private final List<ServerUrl> configured;
+  private final Map<String, ServerUrl> advertised = new LinkedHashMap<>();
+  private final Map<String, History> histories = new LinkedHashMap<>();
+  private String cluster = "";
+  private long failures;
+
+  KnownServers(List<ServerUrl> configured) {
+    this.configured = configured;
+  }
+
+  List<ServerUrl> all() {
+    var all = new ArrayList<>(configured);
+    all.addAll(advertised.values());
+    return all;
+  }
+
+  boolean isConfigured(ServerUrl url) {
+    return configured.stream().anyMatch(url::isSameServer);
+  }
+
+  /** Returns the URL of an advertised {@code HOST:PORT}, or empty if that is malformed. */
+  Optional<ServerUrl> urlOf(String address) {
+    try {
+      ServerUrl url = configured.get(0).sibling(address);
+      return Optional.of(configured.stream().filter(url::isSameServer).findFirst().orElse(url));
+    } catch (InvalidArgumentException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  /** Records what the server in use reports. A new cluster replaces the members of the old one. */
+  void learn(Health health, List<String> members) {
+    if (!health.cluster().isEmpty()) {
+      if (!isSameCluster(health)) {
+        advertised.clear();
+      }
+      cluster = health.cluster();
+    }
+    learn(members);
+  }
+
+  void learn(List<String> members) {
+    for (String member : members) {
+      urlOf(member)
+          .filter(url -> !isConfigured(url))
+          .ifPresent(url -> remember(advertised, member, url));
+    }
+  }
+
+  boolean knowsCluster() {
+    return !cluster.isEmpty();
+  }
+
+  /**
+   * Returns whether a server may be used. An advertised address can lead to an unrelated server,
+   * for example from the other end of a tunnel.
+   */
+  boolean isTrusted(Endpoint endpoint, Health health) {
+    return endpoint.configured() || isSameCluster(health);
+  }
+
+  private boolean isSameCluster(Health health) {
+    return cluster.isEmpty() || health.cluster().isEmpty() || cluster.equals(health.cluster());
+  }
+
+  void succeeded(Endpoint endpoint) {
+    remember(histories, endpoint.key(), new History(true, 0));
+  }
+
+  void failed(Endpoint endpoint) {
+    remember(histories, endpoint.key(), new History(history(endpoint).reached(), ++failures));
+  }
+
+  /** Returns whether the client may have no route to the address. */
+  boolean isUnproven(Endpoint endpoint) {
+    return !endpoint.configured() && !history(endpoint).reached();
+  }
+
+  /**
+   * Returns the position in the order of attempts: configured servers, advertised ones, those that
+   * failed with the latest last, and finally advertised ones that have only ever failed.
+   */
+  long rank(Endpoint endpoint) {
+    long failure = history(endpoint).failure();
+    if (failure == 0) {
+      return endpoint.configured() ? -1 : 0;
+    }
+    return isUnproven(endpoint) ? NEVER_REACHED + failure : failure;
+  }
+
+  private History history(Endpoint endpoint) {
+    return histories.getOrDefault(endpoint.key(), UNTRIED);
+  }
+
+  private static <V> void remember(Map<String, V> map, String key, V value) {
+    map.remove(key);
+    map.put(key, value);
+    if (map.size() > MAX_REMEMBERED) {
+      map.remove(map.keySet().iterator().next());
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.holdfast.net.remote.internal.connection;
+
+import io.holdfast.net.remote.internal.connection.Transport.Incoming;
+import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One connection to one server, as {@link Failover} sees it. It never reconnects, and its unsent
+ * messages end with it. Thread-safe.
+ */
+interface ServerConnection {
+  Endpoint endpoint();
+
+  /**
+   * Connects, logs in and probes the server. Fails with {@link
+   * io.holdfast.kv.UnauthorisedException} if the login is rejected. Call once.
+   */
+  CompletionStage<Health> open(Events events);
+
+  /** Requests the server's health, behind all queued messages. Fails if that takes too long. */
+  CompletionStage<Health> probe();
+
+  /** See {@link Transport#request}. */
+  CompletionStage<Incoming> request(Outgoing message);
+
+  /**
+   * Returns a number that grows while the server answers requests or sends data in bulk. It is 0
+   * until the server's greeting arrives.
+   */
+  long progress();
+
+  /** Returns the nodes that the server advertises, as {@code HOST:PORT}. */
+  List<String> advertised();
+
+  /** Resets the connection and discards everything unsent, without blocking. Idempotent. */
+  void abort();
+
+  /**
+   * One address of a server.
+   *
+   * @param address an IP address of the URL's host
+   * @param configured whether the user listed the URL, rather than a server advertising it
+   */
+  record Endpoint(ServerUrl url, String address, boolean configured) {
+    /** Identifies the server, whichever name led to it. */
+    String key() {
+      return address + ":" + url.port();
+    }
+  }
+
+  /**
+   * What a server says about itself.
+   *
+   * @param ready whether it accepts writes; assumed of a server that cannot tell
+   * @param leader the leader's address, or empty if it is this server or unknown
+   * @param cluster identifies the store that it serves, or empty if unknown
+   */
+  record Health(boolean ready, String leader, String cluster) {}
+
+  /** Receives the events of a connection, on any thread. */
+  interface Events {
+    /** The connection has closed. */
+    void closed();
+
+    /** The server has advertised the cluster's nodes, which may indicate a new leader. */
+    void advertised();
+
+    /** The server is about to shut down. */
+    void draining();
+
+    /** The server has denied the subscription for replies, so no request can be answered. */
+    void repliesDenied();
+  }
+
+  /** Creates connections. Neither method blocks. */
+  interface Factory<C extends ServerConnection> {
+    /** Resolves the host of {@code url} to its IP addresses. */
+    CompletionStage<List<String>> resolve(ServerUrl url);
+
+    /** Returns a connection that has not been opened. */
+    C create(Endpoint endpoint);
+  }
+}

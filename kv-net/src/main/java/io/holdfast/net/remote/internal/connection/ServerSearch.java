@@ -1,0 +1,316 @@
+package io.holdfast.net.remote.internal.connection;
+
+import io.holdfast.kv.time.Backoff;
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Looks for a better connection than the current one, in {@linkplain ConnectRound rounds}. Confined
+ * to the mailbox of its {@link Failover}.
+ */
+final class ServerSearch<C extends ServerConnection> implements ConnectRound.Owner<C> {
+  /** Why a client wants another connection. A later reason replaces an earlier one. */
+  enum Reason {
+    LEADER("%s is not the leader"),
+    LATE("%s did not confirm a lease renewal in time"),
+    UNREADY("%s cannot reach a leader, has a full disk or is shutting down"),
+    SILENT("%s stopped responding"),
+    CLOSED("the connection to %s was lost"),
+    FIRST("%s");
+
+    private final String text;
+
+    Reason(String text) {
+      this.text = text;
+    }
+
+    String describe(ServerUrl previous) {
+      return text.replace("%s", previous.toString());
+    }
+
+    Level level() {
+      return this == LEADER || this == CLOSED ? Level.INFO : Level.WARN;
+    }
+
+    /** Returns whether even an unready server is an improvement. */
+    boolean isOutage() {
+      return compareTo(SILENT) >= 0;
+    }
+  }
+
+  /** Receives the results. */
+  interface Client<C extends ServerConnection> {
+    ServerConnection.Events events(C connection);
+
+    /** Makes {@code next} the current connection. */
+    void use(C next, Health health, Reason reason);
+
+    void attemptFailed(Throwable failure);
+
+    /** Reports that a search has ended without a result. One for an outage never does. */
+    void searchFailed();
+  }
+
+  private static final Logger log = LoggerFactory.getLogger(ServerSearch.class);
+
+  /** Limits the connections that clients make while the whole cluster is unready or slow. */
+  private static final Duration MAX_OPTIONAL_PAUSE = Duration.ofSeconds(8);
+
+  private final ConnectRound.Context<C> context;
+  private final RemoteOptions options;
+  private final Client<C> client;
+  private final List<ConnectRound<C>> rounds = new ArrayList<>();
+
+  private @Nullable Reason reason;
+  private Overdue.@Nullable Renewal renewal;
+
+  /** The round after which the next one has yet to be scheduled. */
+  private @Nullable ConnectRound<C> newest;
+
+  private Duration limit = FailoverTiming.DEFAULT;
+  private long limitNanos;
+  private Backoff retries;
+  private Backoff optionalRetries;
+  private long optionalNotBeforeNanos;
+  private long lastUseNanos;
+  private int generation;
+
+  ServerSearch(ConnectRound.Context<C> context, RemoteOptions options, Client<C> client) {
+    this.context = context;
+    this.options = options;
+    this.client = client;
+    this.retries = newRetries();
+    this.optionalRetries = newOptionalRetries();
+    this.optionalNotBeforeNanos = now();
+    this.lastUseNanos = now();
+    this.limitNanos = now() - MAX_OPTIONAL_PAUSE.toNanos();
+  }
+
+  private Backoff newRetries() {
+    Duration first = FailoverTiming.max(options.firstBackoff(), Duration.ofMillis(10));
+    return new Backoff(
+        first, FailoverTiming.max(first, options.longestBackoff()), context.random());
+  }
+
+  private Backoff newOptionalRetries() {
+    return new Backoff(FailoverTiming.probeAfter(limit), MAX_OPTIONAL_PAUSE, context.random());
+  }
+
+  private long now() {
+    return context.scheduler().clock().nanos();
+  }
+
+  /** Sets the time in which a server must respond; see {@link FailoverTiming}. */
+  void setLimit(Duration limit) {
+    this.limit = limit;
+    if (now() - limitNanos >= limit.toNanos()) {
+      // No call was overdue for a while, so this is a new incident.
+      optionalRetries = newOptionalRetries();
+      optionalNotBeforeNanos = now();
+    }
+    limitNanos = now();
+  }
+
+  /** Starts a search among all known servers, unless one as urgent is running. */
+  void start(Reason why) {
+    boolean wasSilent = reason == Reason.SILENT;
+    if (why == Reason.CLOSED && wasSilent) {
+      reason = why;
+    } else if (begin(why)) {
+      // A server that closes each connection at once must not cause a tight loop.
+      if (why == Reason.CLOSED && now() - lastUseNanos < FailoverTiming.DEFAULT.toNanos()) {
+        scheduleRound(retries.next());
+      } else {
+        retries = newRetries();
+        startRound(context.servers().all());
+      }
+    }
+  }
+
+  /** Sends a late renewal over other connections, and moves to one that confirms it first. */
+  void startForRenewal(Overdue.Renewal late) {
+    if (!late.isDone() && begin(Reason.LATE)) {
+      renewal = late;
+      startRound(context.servers().all());
+    }
+  }
+
+  /** Tries the leader once. Returns false if a more urgent search is running. */
+  boolean startForLeader(ServerUrl leader) {
+    resolve(Reason.LEADER);
+    boolean begun = begin(Reason.LEADER);
+    if (begun) {
+      startRound(List.of(leader));
+    }
+    return begun;
+  }
+
+  @Override
+  public void cancelIfObsolete() {
+    Overdue.Renewal late = renewal;
+    if (late != null && late.isDone()) {
+      stop();
+    }
+  }
+
+  private boolean begin(Reason why) {
+    cancelIfObsolete();
+    if (reason != null && reason.compareTo(why) > 0) {
+      return false;
+    }
+    if (why == Reason.LATE || why == Reason.UNREADY) {
+      // A round that only waits for a dead address must not hold up the next one.
+      if (now() - optionalNotBeforeNanos < 0 || (reason == why && newest != null)) {
+        return false;
+      }
+      optionalNotBeforeNanos = now() + optionalRetries.next().toNanos();
+    } else if (reason == why) {
+      return false;
+    }
+    if (reason != why) {
+      stop();
+    }
+    reason = why;
+    return true;
+  }
+
+  /** Ends the search if it is for {@code why}, which no longer applies. */
+  void resolve(Reason why) {
+    if (reason == why) {
+      stop();
+    }
+  }
+
+  void stop() {
+    reason = null;
+    renewal = null;
+    newest = null;
+    generation++;
+    rounds.forEach(ConnectRound::cancel);
+    rounds.clear();
+  }
+
+  /** Drops a connection that has closed before it was used. */
+  void closed(C connection) {
+    List.copyOf(rounds).forEach(round -> round.reject(connection));
+  }
+
+  private void startRound(List<ServerUrl> urls) {
+    var round = new ConnectRound<>(context, this, FailoverTiming.interval(limit));
+    rounds.add(round);
+    newest = round;
+    round.start(urls);
+  }
+
+  private void scheduleRound(Duration pause) {
+    int expected = generation;
+    context.after(
+        pause,
+        () -> {
+          if (generation == expected) {
+            startRound(context.servers().all());
+          }
+        });
+  }
+
+  @Override
+  public ServerConnection.Events events(C connection) {
+    return client.events(connection);
+  }
+
+  @Override
+  public void connected(ConnectRound<C> round, C connection, Health health) {
+    Reason why = reason;
+    Overdue.Renewal late = renewal;
+    if (!context.servers().isTrusted(connection.endpoint(), health)) {
+      log.debug("Ignoring {}, which belongs to another cluster", connection.endpoint().url());
+      round.reject(connection);
+    } else if (why == null || !(health.ready() || why.isOutage())) {
+      round.reject(connection);
+    } else if (late != null) {
+      tryRenewal(round, connection, health, late);
+    } else {
+      use(round, connection, health, why);
+    }
+  }
+
+  private void tryRenewal(ConnectRound<C> round, C other, Health health, Overdue.Renewal late) {
+    if (late.isDone()) {
+      stop();
+      return;
+    }
+    late.sendOver(other::request)
+        .whenComplete(
+            (answered, failure) ->
+                // If the cluster is merely slow, the current server answers about as soon.
+                context.after(
+                    FailoverTiming.interval(limit),
+                    () -> {
+                      if (!round.contains(other)) {
+                        return;
+                      }
+                      if (late.isDone()) {
+                        stop();
+                      } else if (failure == null && answered) {
+                        use(round, other, health, Reason.LATE);
+                      } else {
+                        round.reject(other);
+                      }
+                    }));
+  }
+
+  private void use(ConnectRound<C> round, C connection, Health health, Reason why) {
+    round.take(connection);
+    lastUseNanos = now();
+    if (health.ready() || why == Reason.FIRST) {
+      context.servers().succeeded(connection.endpoint());
+      stop();
+    } else {
+      // It holds writes until there is a leader, but the rest of the round may find one now.
+      context.servers().failed(connection.endpoint());
+      reason = Reason.UNREADY;
+      generation++;
+    }
+    client.use(connection, health, why);
+  }
+
+  @Override
+  public void failed(Throwable failure) {
+    client.attemptFailed(failure);
+  }
+
+  @Override
+  public void exhausted(ConnectRound<C> round) {
+    rounds.removeIf(each -> !each.isPending());
+    boolean repeat = reason == Reason.SILENT || reason == Reason.CLOSED;
+    if (round == newest) {
+      newest = null;
+      if (repeat) {
+        scheduleRound(pause());
+      }
+    }
+    if (!repeat && rounds.isEmpty()) {
+      stop();
+      client.searchFailed();
+    }
+  }
+
+  /**
+   * Repeats even while attempts hang, since a load balancer may choose another node next time. The
+   * pause stays within the limit while calls are waiting.
+   */
+  private Duration pause() {
+    Duration pause = retries.next();
+    if (now() - limitNanos < limit.toNanos()) {
+      pause = FailoverTiming.min(pause, limit);
+    }
+    return rounds.isEmpty() ? pause : FailoverTiming.max(pause, FailoverTiming.probeAfter(limit));
+  }
+}

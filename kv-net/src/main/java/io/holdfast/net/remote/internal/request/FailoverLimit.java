@@ -1,0 +1,56 @@
+package io.holdfast.net.remote.internal.request;
+
+import io.holdfast.kv.time.Clock;
+import io.holdfast.net.remote.internal.connection.FailoverTiming;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Derives the {@linkplain FailoverTiming failover limit} from the shortest lease that is being
+ * renewed. A lease is no longer in use one TTL after its last renewal. Lock-free.
+ */
+final class FailoverLimit {
+  private record Shortest(Duration limit, long probeAfterNanos, long untilNanos) {
+    Shortest(Duration limit, long untilNanos) {
+      this(limit, FailoverTiming.probeAfter(limit).toNanos(), untilNanos);
+    }
+  }
+
+  private final Clock clock;
+  private final Duration attemptTimeout;
+  private final Shortest none;
+  private final AtomicReference<Shortest> shortest;
+
+  FailoverLimit(Clock clock, Duration attemptTimeout) {
+    this.clock = clock;
+    this.attemptTimeout = attemptTimeout;
+    this.none = new Shortest(FailoverTiming.limit(attemptTimeout, null), clock.nanos());
+    this.shortest = new AtomicReference<>(none);
+  }
+
+  /** Records the renewal of a lease with the given TTL. */
+  void renewing(Duration ttl) {
+    long now = clock.nanos();
+    Duration limit = FailoverTiming.limit(attemptTimeout, ttl);
+    if (limit.compareTo(none.limit()) < 0) {
+      var renewed = new Shortest(limit, now + ttl.toNanos());
+      shortest.updateAndGet(
+          old -> now - old.untilNanos() > 0 || limit.compareTo(old.limit()) <= 0 ? renewed : old);
+    }
+  }
+
+  Duration get() {
+    return current().limit();
+  }
+
+  /** Returns how long a call waits before the server is probed. */
+  long probeAfterNanos() {
+    return current().probeAfterNanos();
+  }
+
+  private Shortest current() {
+    Shortest last = Objects.requireNonNull(shortest.get());
+    return last.equals(none) || clock.nanos() - last.untilNanos() > 0 ? none : last;
+  }
+}

@@ -1,0 +1,333 @@
+package io.holdfast.net.remote.internal.connection;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.net.remote.FakeTransport;
+import io.holdfast.net.remote.ForwardingTransport;
+import io.holdfast.net.remote.RemoteOptions;
+import io.holdfast.net.remote.internal.connection.SimulatedServers.Link;
+import io.holdfast.net.remote.internal.connection.SimulatedServers.State;
+import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
+import io.holdfast.net.remote.internal.request.Call;
+import io.holdfast.net.remote.internal.request.RemoteListener;
+import io.holdfast.net.remote.internal.request.Requester;
+import io.holdfast.testkit.simulation.VirtualScheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The real failover and retry logic against simulated servers, with default options. */
+@Tag("G33")
+class FailoverSimulationTest {
+  private static final int SEEDS = Integer.getInteger("holdfast.seeds", 20);
+  private static final Duration LEASE = Duration.ofSeconds(10);
+  private static final Duration RESUMPTION = Duration.ofSeconds(3);
+  private static final Duration NEVER = Duration.ofDays(1);
+
+  /** A client and its servers. */
+  private static final class World {
+    final long seed;
+    final VirtualScheduler scheduler;
+    final SimulatedServers servers;
+    final Failover<Link> failover;
+    final Requester requester;
+
+    World(long seed, String urls, Consumer<SimulatedServers> setUp) {
+      this.seed = seed;
+      this.scheduler = new VirtualScheduler(seed);
+      var random = new Random(seed * 0x9E3779B97F4A7C15L);
+      this.servers = new SimulatedServers(scheduler, random);
+      setUp.accept(servers);
+      RemoteOptions options = RemoteOptions.to(urls.split(" ", -1)).build();
+      var settings =
+          new ConnectionSettings(
+              options,
+              options.urls().stream().map(ServerUrl::of).toList(),
+              urls,
+              Optional.empty(),
+              Optional.empty(),
+              false);
+      this.failover = new Failover<>(settings, servers, scheduler, random, this::reconnected);
+      this.requester = new Requester(transport(), scheduler, options, RemoteListener.NONE);
+      var started = failover.start();
+      assertTrue(scheduler.runUntil(started::isDone, Duration.ofSeconds(1)), "not connected");
+      scheduler.advance(Duration.ofMillis(random.nextInt(4000)));
+    }
+
+    private void reconnected() {
+      requester.reconnected();
+    }
+
+    private Transport transport() {
+      return new ForwardingTransport(new FakeTransport()) {
+        @Override
+        public CompletionStage<Incoming> request(Outgoing message) {
+          return current().request(message);
+        }
+
+        @Override
+        public boolean connected() {
+          return failover.isConnected();
+        }
+
+        @Override
+        public void checkServer(Overdue overdue) {
+          failover.check(overdue);
+        }
+      };
+    }
+
+    Link current() {
+      return Objects.requireNonNull(failover.current());
+    }
+
+    /** Returns a host other than the current one. */
+    String other() {
+      return current().host.equals("n2") ? "n3" : "n2";
+    }
+
+    /** Returns how long a write takes, or {@link #NEVER} if it fails. */
+    Duration write() {
+      return time(call(Call.Lane.NORMAL));
+    }
+
+    Duration renew(Duration lease) {
+      return time(call(Call.Lane.RESERVED).renewing(lease));
+    }
+
+    private static Call call(Call.Lane lane) {
+      return new Call(
+          "write", lane, Call.Effect.IDEMPOTENT, left -> new Outgoing("k", Bytes.EMPTY));
+    }
+
+    private Duration time(Call call) {
+      Duration start = scheduler.elapsed();
+      var outcome = requester.send(call).toCompletableFuture();
+      assertTrue(scheduler.runUntil(outcome::isDone, Duration.ofSeconds(6)), "no outcome");
+      return outcome.isCompletedExceptionally() ? NEVER : scheduler.elapsed().minus(start);
+    }
+
+    void assertWithin(Duration limit, Duration took) {
+      assertTrue(took.compareTo(limit) <= 0, () -> "seed " + seed + " took " + took);
+    }
+  }
+
+  private static void simulate(String urls, Consumer<World> scenario) {
+    simulate(urls, servers -> {}, scenario);
+  }
+
+  /** Also checks that only one connection remains in the end. */
+  private static void simulate(
+      String urls, Consumer<SimulatedServers> setUp, Consumer<World> scenario) {
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      var world = new World(seed, urls, setUp);
+      scenario.accept(world);
+      world.scheduler.advance(Duration.ofSeconds(30));
+      assertEquals(List.of(world.current()), world.servers.openLinks().toList(), "seed " + seed);
+    }
+  }
+
+  /** A renewal is sent after at most 11/30 of the TTL, and the last tenth is the safety margin. */
+  private static Duration timeForRenewal(Duration lease) {
+    return lease.multipliedBy(16).dividedBy(30);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "n1, HUNG", "n1, DOWN", "n1, ISOLATED",
+    "n1 n2 n3, HUNG", "n1 n2 n3, DOWN", "n1 n2 n3, ISOLATED"
+  })
+  void shouldResumeWritesPastADeadAddress(String urls, State fault) {
+    simulate(
+        urls,
+        world -> {
+          world.servers.set(world.other(), State.HUNG);
+          world.servers.set(world.current().host, fault);
+
+          world.assertWithin(RESUMPTION, world.write());
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"balancer, HUNG", "balancer, ISOLATED", "all, HUNG", "all, ISOLATED"})
+  void shouldResumeWritesWhenAdvertisedAddressesAreUnreachable(String url, State fault) {
+    simulate(
+        url,
+        servers -> servers.advertised = List.of("x1:4222", "x2:4222", "x3:4222"),
+        world -> {
+          world.servers.set(world.current().host, fault);
+
+          world.assertWithin(Duration.ofMillis(1900), world.write());
+        });
+  }
+
+  @Test
+  void shouldRetryALoadBalancerThatChoosesAHungNode() {
+    simulate(
+        "balancer",
+        servers -> servers.advertised = List.of(),
+        world -> {
+          world.servers.set("n1", State.HUNG);
+          world.servers.set("n2", State.HUNG);
+
+          world.assertWithin(RESUMPTION, world.write());
+        });
+  }
+
+  @Test
+  void shouldReplaceAForgottenConnectionToASingleServer() {
+    simulate(
+        "n1",
+        servers -> servers.advertised = List.of(),
+        world -> {
+          world.servers.forgetConnections();
+
+          world.assertWithin(Duration.ofMillis(1600), world.write());
+        });
+  }
+
+  @Test
+  void shouldRememberMembersThatAreNoLongerAdvertised() {
+    simulate(
+        "n1",
+        world -> {
+          world.servers.advertised = List.of();
+          world.servers.forgetConnections();
+          world.assertWithin(RESUMPTION, world.write());
+          world.servers.set("n1", State.HUNG);
+          world.servers.set(world.current().host, State.HUNG);
+
+          world.assertWithin(RESUMPTION, world.write());
+        });
+  }
+
+  @Test
+  void shouldTryTheFailedServerLast() {
+    simulate(
+        "n1 n2 n3",
+        world -> {
+          String failed = world.current().host;
+          world.servers.forgetConnections();
+
+          world.assertWithin(RESUMPTION, world.write());
+          assertFalse(world.current().host.equals(failed));
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, HUNG", "2, ISOLATED", "2, STUCK", "10, HUNG", "10, ISOLATED", "10, STUCK"})
+  void shouldRenewWithinTheLeasePastADeadAddress(int seconds, State fault) {
+    Duration lease = Duration.ofSeconds(seconds);
+    simulate(
+        "n1",
+        world -> {
+          world.servers.set("n2", State.HUNG);
+          world.servers.set("n1", fault);
+
+          world.assertWithin(timeForRenewal(lease), world.renew(lease));
+          assertEquals("n3", world.current().host);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {700, 1400})
+  void shouldNotReconnectBecauseOfAPause(int millis) {
+    simulate(
+        "n1",
+        world -> {
+          world.servers.set("n1", State.HUNG);
+          world.scheduler.schedule(
+              Duration.ofMillis(millis), () -> world.servers.set("n1", State.HEALTHY));
+
+          world.assertWithin(RESUMPTION, world.renew(LEASE));
+          assertEquals(1, world.servers.links.size());
+        });
+  }
+
+  @Test
+  void shouldStayWithAServerWhenAllAreSlow() {
+    simulate(
+        "n1",
+        servers -> servers.writeTime = Duration.ofSeconds(2),
+        world -> {
+          Link first = world.current();
+          world.assertWithin(RESUMPTION, world.write());
+          assertEquals(1, world.servers.links.size());
+
+          for (int i = 0; i < 10; i++) {
+            world.assertWithin(RESUMPTION, world.renew(LEASE));
+          }
+
+          assertEquals(first, world.current());
+          assertTrue(world.servers.links.size() <= 11, "more than one connection per renewal");
+        });
+  }
+
+  @Test
+  void shouldBackOffWhileNoServerIsReady() {
+    simulate(
+        "n1",
+        world -> {
+          List.of("n1", "n2", "n3").forEach(host -> world.servers.set(host, State.ISOLATED));
+
+          for (int i = 0; i < 12; i++) {
+            assertEquals(NEVER, world.renew(LEASE));
+          }
+
+          int made = world.servers.links.size();
+          assertTrue(made <= 60, () -> made + " connections in a minute");
+          world.servers.set("n3", State.HEALTHY);
+          Duration before = world.scheduler.elapsed();
+          for (int i = 0; i < 3 && world.renew(LEASE).equals(NEVER); i++) {
+            world.assertWithin(Duration.ofSeconds(12), world.scheduler.elapsed().minus(before));
+          }
+          assertEquals("n3", world.current().host);
+        });
+  }
+
+  @Test
+  void shouldResetASilentConnectionWhenItsCallFails() {
+    simulate(
+        "n1",
+        servers -> servers.advertised = List.of(),
+        world -> {
+          Link silent = world.current();
+          world.servers.set("n1", State.HUNG);
+
+          assertEquals(NEVER, world.write());
+          world.scheduler.advance(Duration.ofSeconds(1));
+
+          assertTrue(silent.isClosed());
+          world.servers.set("n1", State.HEALTHY);
+          world.assertWithin(RESUMPTION, world.write());
+        });
+  }
+
+  @Test
+  void shouldNotUseAnAdvertisedServerOfAnotherCluster() {
+    simulate(
+        "n1",
+        servers -> servers.clusters.put("n2", "another"),
+        world -> {
+          world.servers.set("n3", State.DOWN);
+          world.servers.set("n1", State.DOWN);
+
+          assertEquals(NEVER, world.write());
+          world.servers.set("n3", State.HEALTHY);
+          world.assertWithin(RESUMPTION, world.write());
+          assertEquals("n3", world.current().host);
+        });
+  }
+}

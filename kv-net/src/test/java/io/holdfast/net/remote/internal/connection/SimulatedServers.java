@@ -1,0 +1,173 @@
+package io.holdfast.net.remote.internal.connection;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
+import io.holdfast.net.remote.internal.connection.Transport.Incoming;
+import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
+import io.holdfast.testkit.simulation.VirtualScheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The servers {@code n1} to {@code n3} in virtual time. The host {@code balancer} connects to each
+ * in turn, the name {@code all} resolves to all three, and any other host drops its packets.
+ */
+final class SimulatedServers implements ServerConnection.Factory<SimulatedServers.Link> {
+  /** How a server behaves. */
+  enum State {
+    HEALTHY,
+    /** Answers nothing until it is healthy again. */
+    HUNG,
+    /** Refuses connections. */
+    DOWN,
+    /** Reports that it is unready, and holds writes. */
+    ISOLATED,
+    /** Reports that it is ready, but holds writes, as an isolated NATS server does. */
+    STUCK
+  }
+
+  private static final List<String> HOSTS = List.of("n1", "n2", "n3");
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  final List<Link> links = new ArrayList<>();
+  final Map<String, String> clusters = new HashMap<>();
+  List<String> advertised = List.of("n1:4222", "n2:4222", "n3:4222");
+  Duration writeTime = Duration.ZERO;
+
+  private final VirtualScheduler scheduler;
+  private final Random random;
+  private final Map<String, State> states = new HashMap<>();
+  private int balanced;
+
+  SimulatedServers(VirtualScheduler scheduler, Random random) {
+    this.scheduler = scheduler;
+    this.random = random;
+    HOSTS.forEach(host -> states.put(host, State.HEALTHY));
+  }
+
+  void set(String host, State state) {
+    states.put(host, state);
+    if (state == State.DOWN) {
+      openLinks().filter(link -> link.host.equals(host)).toList().forEach(Link::abort);
+    }
+  }
+
+  /** Drops the packets of all present connections. */
+  void forgetConnections() {
+    links.forEach(link -> link.forgotten = true);
+  }
+
+  Stream<Link> openLinks() {
+    return links.stream().filter(link -> !link.closed);
+  }
+
+  @Override
+  public CompletionStage<List<String>> resolve(ServerUrl url) {
+    return CompletableFuture.completedFuture(
+        url.host().equals("all") ? HOSTS : List.of(url.host()));
+  }
+
+  @Override
+  public Link create(Endpoint endpoint) {
+    String address = endpoint.address();
+    var link = new Link(endpoint, address.equals("balancer") ? HOSTS.get(balanced++ % 3) : address);
+    links.add(link);
+    return link;
+  }
+
+  /** One connection. */
+  final class Link implements ServerConnection {
+    final String host;
+    private final Endpoint endpoint;
+    private Runnable onClosed = () -> {};
+    private boolean forgotten;
+    private boolean closed;
+    private long replies;
+
+    Link(Endpoint endpoint, String host) {
+      this.endpoint = endpoint;
+      this.host = host;
+    }
+
+    boolean isClosed() {
+      return closed;
+    }
+
+    private State state() {
+      return forgotten ? State.HUNG : states.getOrDefault(host, State.HUNG);
+    }
+
+    /** Answers after the network's latency and {@code work}, once {@code able} holds. */
+    private <T> CompletionStage<T> answer(Duration work, BooleanSupplier able, Supplier<T> value) {
+      var reply = new CompletableFuture<T>();
+      scheduler.schedule(
+          work.plusMillis(1 + random.nextInt(20)),
+          new Runnable() {
+            @Override
+            public void run() {
+              if (closed || state() == State.DOWN) {
+                reply.completeExceptionally(new IOException("closed"));
+              } else if (able.getAsBoolean()) {
+                replies++;
+                reply.complete(value.get());
+              } else {
+                scheduler.schedule(POLL, this);
+              }
+            }
+          });
+      return reply;
+    }
+
+    @Override
+    public Endpoint endpoint() {
+      return endpoint;
+    }
+
+    @Override
+    public CompletionStage<Health> open(Events events) {
+      onClosed = events::closed;
+      return probe();
+    }
+
+    @Override
+    public CompletionStage<Health> probe() {
+      return answer(
+          Duration.ZERO,
+          () -> state() != State.HUNG,
+          () -> new Health(state() != State.ISOLATED, "", clusters.getOrDefault(host, "ours")));
+    }
+
+    @Override
+    public CompletionStage<Incoming> request(Outgoing message) {
+      return answer(writeTime, () -> state() == State.HEALTHY, () -> Incoming.of(Bytes.utf8("{}")));
+    }
+
+    @Override
+    public long progress() {
+      return replies;
+    }
+
+    @Override
+    public List<String> advertised() {
+      return advertised;
+    }
+
+    @Override
+    public void abort() {
+      if (!closed) {
+        closed = true;
+        onClosed.run();
+      }
+    }
+  }
+}

@@ -105,7 +105,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** The command line that runs {@code holdfast arguments…} on this JVM. */
-  static List<String> command(String... arguments) {
+  public static List<String> command(String... arguments) {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:+UseSerialGC", "-Xmx256m", "-XX:TieredStopAtLevel=1"));

@@ -2,6 +2,7 @@ package io.holdfast.cli.faults;
 
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
@@ -26,6 +27,14 @@ enum Fault {
   ISOLATE_LEADER,
   /** The same of any node. */
   ISOLATE,
+  /** The same of a follower. */
+  ISOLATE_FOLLOWER,
+  /** A follower cannot connect to the leader, whose own connections to it still work. */
+  NO_FORWARDING,
+  /** The present connections of clients fall silent, while new ones work. */
+  DROP_CLIENTS,
+  /** The same, while nothing at all reaches one follower. */
+  DEAD_ADDRESS,
   /** One node is heard, and hears no answers. */
   ONE_WAY,
   /** Two nodes do not reach each other; the third reaches both. */
@@ -56,11 +65,22 @@ enum Fault {
   MOVE_NODE;
 
   private static final Set<Fault> OF_LINKS =
-      EnumSet.of(ISOLATE_LEADER, ISOLATE, ONE_WAY, BRIDGE, DELAY, CUTS, TRANSFER);
+      EnumSet.of(ISOLATE_LEADER, ISOLATE, ONE_WAY, BRIDGE, DELAY, CUTS, TRANSFER, DROP_CLIENTS);
+
+  private static final Set<Fault> WITHOUT_MAJORITY =
+      EnumSet.of(KILL_ALL, CUTS, REMOVE_NODE, MOVE_NODE);
 
   /** Whether it leaves all processes as they are, so that one of them can be hit as well. */
   boolean leavesProcessesAlone() {
     return OF_LINKS.contains(this);
+  }
+
+  /**
+   * Returns whether clients can reach a working majority while all of {@code faults} are present.
+   */
+  static boolean leaveAMajority(List<Fault> faults) {
+    return faults.stream().noneMatch(WITHOUT_MAJORITY::contains)
+        && faults.stream().filter(fault -> fault != DROP_CLIENTS && fault != DELAY).count() <= 1;
   }
 
   /** It did not become what it was to be. */
@@ -98,6 +118,14 @@ enum Fault {
       case ISOLATE_LEADER ->
           LinkFaults.isolate(cluster.net(), leader(cluster), random.nextBoolean());
       case ISOLATE -> LinkFaults.isolate(cluster.net(), any, random.nextBoolean());
+      case ISOLATE_FOLLOWER ->
+          LinkFaults.isolate(cluster.net(), follower(leader(cluster)), random.nextBoolean());
+      case NO_FORWARDING -> {
+        int leader = leader(cluster);
+        yield LinkFaults.noForwarding(cluster.net(), follower(leader), leader);
+      }
+      case DROP_CLIENTS -> LinkFaults.dropClients(cluster.net());
+      case DEAD_ADDRESS -> LinkFaults.deadAddress(cluster.net(), follower(leader(cluster)));
       case ONE_WAY -> LinkFaults.oneWay(cluster.net(), any, random.nextBoolean());
       case BRIDGE -> LinkFaults.bridge(cluster.net(), any, 1 + any % FaultCluster.NODES);
       case DELAY -> LinkFaults.delay(cluster.net(), 100);
@@ -111,6 +139,10 @@ enum Fault {
       case REMOVE_NODE -> MembershipFaults.remove(cluster, any);
       case MOVE_NODE -> MembershipFaults.move(cluster, any);
     };
+  }
+
+  private static int follower(int leader) {
+    return 1 + leader % FaultCluster.NODES;
   }
 
   private static int leader(FaultCluster cluster) throws InterruptedException, VoidException {

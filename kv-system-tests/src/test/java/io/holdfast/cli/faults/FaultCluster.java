@@ -100,6 +100,7 @@ final class FaultCluster implements AutoCloseable {
     program.add("JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=" + net.hosts(node));
     program.addAll(environment);
     var options = new ArrayList<>(List.of("--host", net.host(node), "--node", "n" + node));
+    options.addAll(List.of("--client-advertise", net.advertised(node)));
     String token = tokens.get(node);
     if (token != null) {
       options.addAll(List.of("--join", token));
@@ -288,6 +289,17 @@ final class FaultCluster implements AutoCloseable {
       wrong.add("n" + node + " did not start again: " + refused.getMessage());
       replace(node);
     }
+  }
+
+  /** Returns the exit code of {@code cluster status --check} at a node. */
+  int check(int at) throws IOException, InterruptedException {
+    var command = new ProcessBuilder(ServerProcess.command("cluster", "status", "--check"));
+    command.environment().put("HOLDFAST_URL", url(at));
+    return command
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+        .start()
+        .waitFor();
   }
 
   /** Something to ask a cluster. */

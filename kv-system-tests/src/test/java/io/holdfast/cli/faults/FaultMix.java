@@ -101,7 +101,14 @@ final class FaultMix {
     var injected = new ArrayList<List<Fault>>();
     do {
       var faults = new InjectedFaults(cluster, random);
-      play(faults, random);
+      try (var bystanders = Bystanders.start(cluster, 1, Duration.ZERO)) {
+        play(faults, random);
+        if (Fault.leaveAMajority(faults.kinds())) {
+          bystanders.losses().forEach(loss -> found.add(faults.kinds() + ": " + loss));
+        }
+      } catch (IOException stuck) {
+        found.add(String.valueOf(stuck.getMessage()));
+      }
       injected.add(faults.kinds());
       note(faults);
       found.addAll(faults.violations());
@@ -130,6 +137,9 @@ final class FaultMix {
       faults.add(random.nextBoolean() ? Fault.KILL : Fault.PAUSE);
     }
     TimeUnit.MILLISECONDS.sleep(1_500 + random.nextInt(4_000)); // the faults are there
+    if (Fault.leaveAMajority(faults.kinds()) && time.toMinutes() >= 2 && random.nextBoolean()) {
+      TimeUnit.SECONDS.sleep(8); // until a lease that is not renewed has ended
+    }
     faults.heal();
   }
 

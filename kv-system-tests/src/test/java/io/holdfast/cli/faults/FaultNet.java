@@ -28,6 +28,7 @@ final class FaultNet implements AutoCloseable {
   private final int[] movedPorts = new int[NODES + 1];
   private final int[] clientPorts = new int[NODES + 1];
   private final Map<String, LinkProxy> links = new HashMap<>();
+  private final Map<Integer, LinkProxy> clientLinks = new HashMap<>();
 
   private FaultNet(Path directory) {
     this.directory = directory;
@@ -71,6 +72,8 @@ final class FaultNet implements AutoCloseable {
 
   private void openLinks() throws IOException {
     for (int from = 1; from <= NODES; from++) {
+      int clients = clientPorts[from];
+      clientLinks.put(from, new LinkProxy(at(proxy(0, from), clients), at(host(from), clients)));
       for (int to = 1; to <= NODES; to++) {
         if (from != to) {
           int port = peerPorts[to];
@@ -112,6 +115,15 @@ final class FaultNet implements AutoCloseable {
     return net + node;
   }
 
+  /** Returns the client address that a node advertises, which leads through {@link #clientLink}. */
+  String advertised(int node) {
+    return proxy(0, node) + ":" + clientPorts[node];
+  }
+
+  LinkProxy clientLink(int node) {
+    return Objects.requireNonNull(clientLinks.get(node));
+  }
+
   int clientPort(int node) {
     return clientPorts[node];
   }
@@ -141,11 +153,15 @@ final class FaultNet implements AutoCloseable {
   /** Everything passes again; {@code reset}: over new connections. */
   void heal(boolean reset) {
     links().forEach(link -> link.heal(reset));
+    clientLinks.values().forEach(link -> link.heal(false));
   }
 
   @Override
   public void close() throws IOException {
     for (LinkProxy link : links.values()) {
+      link.close();
+    }
+    for (LinkProxy link : clientLinks.values()) {
       link.close();
     }
   }

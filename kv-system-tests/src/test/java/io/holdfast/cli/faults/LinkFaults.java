@@ -34,6 +34,24 @@ final class LinkFaults {
     return () -> net.heal(true);
   }
 
+  static Injected noForwarding(FaultNet net, int follower, int leader) {
+    net.link(follower, leader).hold();
+    return () -> net.heal(true);
+  }
+
+  static Injected dropClients(FaultNet net) {
+    for (int node = 1; node <= FaultCluster.NODES; node++) {
+      net.clientLink(node).forget();
+    }
+    return () -> net.heal(false);
+  }
+
+  static Injected deadAddress(FaultNet net, int node) {
+    net.clientLink(node).hold();
+    var unused = dropClients(net);
+    return isolate(net, node, true);
+  }
+
   static Injected delay(FaultNet net, int millis) {
     net.links().forEach(link -> link.delay(millis));
     return () -> net.heal(false);

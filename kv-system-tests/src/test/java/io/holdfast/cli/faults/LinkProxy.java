@@ -20,6 +20,7 @@ final class LinkProxy implements AutoCloseable {
   private final ServerSocket listening;
   private final InetSocketAddress target;
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+  private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
   private volatile boolean requestsHeld;
   private volatile boolean answersHeld;
   private volatile int delayMillis;
@@ -35,6 +36,11 @@ final class LinkProxy implements AutoCloseable {
   void hold() {
     requestsHeld = true;
     answersHeld = true;
+  }
+
+  /** Nothing passes on the present connections, as after a firewall restart. New ones work. */
+  void forget() {
+    forgotten.addAll(open);
   }
 
   /** Requests arrive, answers do not. */
@@ -53,6 +59,8 @@ final class LinkProxy implements AutoCloseable {
     if (reset) {
       cut();
     }
+    forgotten.forEach(LinkProxy::closeQuietly);
+    forgotten.clear();
     requestsHeld = false;
     answersHeld = false;
   }
@@ -96,7 +104,7 @@ final class LinkProxy implements AutoCloseable {
         if (delayMillis > 0) {
           TimeUnit.MILLISECONDS.sleep(delayMillis); // the fault itself
         }
-        while (requests ? requestsHeld : answersHeld) {
+        while ((requests ? requestsHeld : answersHeld) || forgotten.contains(from)) {
           TimeUnit.MILLISECONDS.sleep(5); // the fault itself
         }
         out.write(buffer, 0, read);

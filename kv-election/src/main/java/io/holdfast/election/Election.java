@@ -20,8 +20,8 @@ public interface Election {
 
   /**
    * Campaigns until elected, retrying while the store is unreachable. Candidates are elected in
-   * FIFO order. Cancelling the future withdraws the candidate, and resigns if it was elected
-   * concurrently.
+   * FIFO order. Ending the future in any way, such as with {@code cancel} or {@code orTimeout},
+   * withdraws the candidate, and resigns if it was elected concurrently.
    *
    * <p>The future fails with {@link io.holdfast.kv.UnavailableException} if the client is closed,
    * with {@link io.holdfast.kv.InvalidArgumentException} if the bucket is unsuitable, or with

@@ -43,7 +43,8 @@ public interface CyclicBarrier {
   int await(Duration timeout) throws InterruptedException;
 
   /**
-   * Waits asynchronously until all parties have arrived. Cancelling the future breaks the round.
+   * Waits asynchronously until all parties have arrived. Ending the future early, such as with
+   * {@code cancel} or {@code orTimeout}, breaks the round.
    *
    * @param timeout the maximum time to wait, positive
    * @return a future with the result or exception of {@link #await}

@@ -18,7 +18,7 @@ import org.openjdk.jcstress.infra.results.LL_Result;
 @Outcome(id = "cancelled, holds", expect = Expect.ACCEPTABLE, desc = "granted first")
 @Outcome(expect = Expect.FORBIDDEN, desc = "the lock is leaked, or the task runs without it")
 @State
-public class MutexSectionAgainstTimeoutTest {
+public class SectionAgainstTimeoutTest {
   private static final TimeoutException TIMED_OUT = new TimeoutException();
 
   private final TwoClients clients = new TwoClients();

@@ -67,9 +67,12 @@ public final class CachedBucket implements AutoCloseable {
    * @return a stage with the latest known entry, or empty if the key has no value
    */
   public CompletionStage<Optional<Entry>> getAsync(String key) {
-    return invalidation.isActive()
-        ? known.get(key, (missing, executor) -> read(missing)).copy()
-        : read(key);
+    return invalidation.isActive() ? lookUp(key).copy() : read(key);
+  }
+
+  /** Counts one hit or one miss. The result is shared, so callers must not cancel it. */
+  private CompletableFuture<Optional<Entry>> lookUp(String key) {
+    return known.get(key, (missing, executor) -> read(missing));
   }
 
   private CompletableFuture<Optional<Entry>> read(String key) {
@@ -84,13 +87,13 @@ public final class CachedBucket implements AutoCloseable {
    * @throws InterruptedException if interrupted while waiting
    */
   public Optional<Entry> get(String key) throws InterruptedException {
-    if (invalidation.isActive()) {
-      var hit = known.getIfPresent(key);
-      if (hit != null && hit.isDone() && !hit.isCompletedExceptionally()) {
-        return hit.join();
-      }
+    if (!invalidation.isActive()) {
+      return Waiting.on(read(key));
     }
-    return Waiting.on(getAsync(key));
+    var found = lookUp(key);
+    return found.isDone() && !found.isCompletedExceptionally()
+        ? found.join()
+        : Waiting.on(found.copy());
   }
 
   /**
@@ -102,7 +105,7 @@ public final class CachedBucket implements AutoCloseable {
    * @return a stage with the entry, or empty if the key has no value
    */
   public CompletionStage<Optional<Entry>> getAsync(String key, long revision) {
-    var hit = known.getIfPresent(key);
+    var hit = known.asMap().get(key); // not counted
     if (hit != null && !isAt(hit, revision)) {
       known.asMap().remove(key, hit);
     }

@@ -12,6 +12,8 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.kv.time.ThreadScheduler;
+import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -76,6 +78,30 @@ class CachedBucketTest {
     assertEquals(Optional.empty(), read());
     assertEquals(Optional.empty(), read(), "that it is not there is remembered, too");
     assertEquals(2, hits());
+  }
+
+  @Test
+  void shouldCountEachReadOnce() throws Exception {
+    try (var live = InMemoryStore.open();
+        var scheduler = ThreadScheduler.create("cache");
+        var cache =
+            CachedBucket.of(
+                live.createBucket(BucketConfig.of("live")),
+                CacheOptions.on(scheduler).meters(meters))) {
+      var hits = meters.get("cache.gets").tags("cache", "live", "result", "hit").functionCounter();
+      var misses =
+          meters.get("cache.gets").tags("cache", "live", "result", "miss").functionCounter();
+      // Reads bypass the cache until its watch has started.
+      Eventually.until(
+          Duration.ofSeconds(20), "a hit", () -> cache.get("warm").isEmpty() && hits.count() > 0);
+      double before = hits.count() + misses.count();
+
+      cache.get("a");
+      cache.get("a");
+      cache.get("b", 1);
+
+      assertEquals(3, hits.count() + misses.count() - before);
+    }
   }
 
   /** Its answer is on the way while the key changes. */

@@ -10,6 +10,9 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.Operation;
+import io.holdfast.kv.Transaction;
+import io.holdfast.kv.Ttl;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.command.Command;
 import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
@@ -19,6 +22,7 @@ import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.testkit.NatsServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -79,6 +83,24 @@ class BucketCopyTest {
       assertThrows(
           AlreadyExistsException.class,
           () -> new BucketCopy(from, to).run(source, "B", done -> {}));
+    }
+  }
+
+  @Test
+  void shouldKeepTtlsThatAreNotWholeSeconds() throws Exception {
+    try (var fixture = new RemoteFixture();
+        var store = fixture.connect()) {
+      Ttl ttl = Ttl.of(Duration.ofMillis(600_900));
+      Bucket source = store.createBucket(BucketConfig.of("B"));
+      source.commit(
+          Transaction.always().then(Operation.Put.of("k", Bytes.EMPTY).withTtl(ttl)).build());
+
+      new BucketCopy(store, store).run(source, "C", done -> {});
+      new BucketCopy(store, store).run(store.bucket("C"), "D", done -> {});
+
+      Entry copied = fixture.local().bucket("D").get("k").orElseThrow();
+      assertEquals(ttl, copied.ttl());
+      assertEquals("10m1s", copied.headers().first("Nats-TTL").orElseThrow());
     }
   }
 

@@ -22,20 +22,34 @@ public final class EntryMessage {
   public static final String ROLLUP = "Nats-Rollup";
   static final String LEASE = "Holdfast-Lease";
   static final String HOLDFAST_REASON = "Holdfast-Marker-Reason";
+  private static final String EXACT_TTL = "Holdfast-TTL";
+  private static final long MILLI_NANOS = 1_000_000;
+  private static final long SECOND_NANOS = 1_000_000_000;
 
   private EntryMessage() {}
 
   /** Returns the headers that clients receive with {@code entry}. */
   public static Headers headers(Entry entry) {
     Headers result = kindAndOwner(entry);
-    if (entry.ttl().equals(Ttl.NONE) || result.first(TTL).isPresent()) {
+    Ttl ttl = entry.ttl();
+    if (ttl.equals(Ttl.NONE)) {
       return result;
     }
-    return result.plus(
-        TTL,
-        entry.ttl().isFinite()
-            ? GoDuration.format(Duration.ofNanos(entry.ttl().nanos()))
-            : "never");
+    if (result.first(TTL).isEmpty()) {
+      result =
+          result.plus(
+              TTL,
+              ttl.isFinite()
+                  ? GoDuration.format(Duration.ofSeconds(roundUp(ttl, SECOND_NANOS)))
+                  : "never");
+    }
+    return ttl.isFinite() && ttl.nanos() % SECOND_NANOS != 0
+        ? result.plus(EXACT_TTL, Long.toString(roundUp(ttl, MILLI_NANOS)))
+        : result;
+  }
+
+  private static long roundUp(Ttl ttl, long unitNanos) {
+    return (ttl.nanos() - 1) / unitNanos + 1;
   }
 
   private static Headers kindAndOwner(Entry entry) {

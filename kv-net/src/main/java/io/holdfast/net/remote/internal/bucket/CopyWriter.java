@@ -33,6 +33,7 @@ public final class CopyWriter {
   private static final int WINDOW_ENTRIES = 256;
   private static final int WINDOW_BYTES = 2 << 20;
   private static final int MAX_ATTEMPTS = 5;
+  private static final String EXACT_TTL = "Holdfast-TTL";
 
   /** The headers that controlled the original write. */
   private static final Pattern CONTROL =
@@ -59,7 +60,7 @@ public final class CopyWriter {
     var headers = new ArrayList<String>();
     for (String name : new LinkedHashSet<>(entry.headers().names())) {
       if (!CONTROL.matcher(name).matches()) {
-        // Holdfast reports a TTL of less than a second as 0s, which no server accepts.
+        // Earlier releases report a TTL of less than a second as 0s, which no server accepts.
         entry
             .headers()
             .all(name)
@@ -69,6 +70,9 @@ public final class CopyWriter {
                         List.of(
                             name, name.equals("Nats-TTL") && value.equals("0s") ? "1s" : value)));
       }
+    }
+    if (keepsRevisions && entry.ttl().isFinite() && entry.headers().first(EXACT_TTL).isPresent()) {
+      headers.addAll(List.of(EXACT_TTL, Long.toString(entry.ttl().nanos() / 1_000_000)));
     }
     headers.addAll(
         keepsRevisions

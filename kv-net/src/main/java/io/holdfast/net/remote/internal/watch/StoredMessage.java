@@ -14,10 +14,12 @@ import io.holdfast.net.remote.internal.connection.Transport.Incoming;
 import io.holdfast.net.remote.internal.request.StreamJson;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts stream messages to entries, using the headers defined in NATS ADR-8. */
 public final class StoredMessage {
+  private static final Pattern MILLIS = Pattern.compile("[1-9][0-9]{0,11}");
 
   private StoredMessage() {}
 
@@ -81,13 +83,17 @@ public final class StoredMessage {
   }
 
   /**
-   * Parses {@code Nats-TTL}: seconds, a Go duration or {@code never}. A malformed value means no
-   * TTL.
+   * Parses {@code Holdfast-TTL} or else {@code Nats-TTL}: seconds, a Go duration or {@code never}.
+   * A malformed value means no TTL.
    */
   private static Ttl ttl(Headers headers) {
     String text = headers.first("Nats-TTL").orElse("").toLowerCase(Locale.ROOT);
     if (text.isEmpty()) {
       return Ttl.NONE;
+    }
+    String millis = headers.first("Holdfast-TTL").orElse("");
+    if (!millis.isEmpty() && MILLIS.matcher(millis).matches()) {
+      return Ttl.of(Duration.ofMillis(Long.parseLong(millis)));
     }
     if (text.equals("never")) {
       return Ttl.NEVER;

@@ -1,5 +1,6 @@
 package io.holdfast.net.access;
 
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import java.time.Duration;
 import java.util.Collection;
@@ -20,6 +21,8 @@ public final class AccessRules {
 
   /** Rules that accept every client without authentication. */
   public static final AccessRules OPEN = new AccessRules(Map.of(), null, false, TIMEOUT);
+
+  private static final List<String> ANY_INBOX = List.of("_INBOX.*", "_INBOX.*.*");
 
   private final Map<String, User> users;
   private final @Nullable User tokenUser;
@@ -109,6 +112,20 @@ public final class AccessRules {
   /** {@return how long a client may take to authenticate} */
   public Duration timeout() {
     return timeout;
+  }
+
+  /** {@return the sorted names of restricted users who can subscribe to other users' inboxes} */
+  @Internal
+  public List<String> inboxReaders() {
+    if (users.size() < 2) {
+      return List.of();
+    }
+    return users.values().stream()
+        .filter(user -> !user.permissions().isAll())
+        .filter(user -> ANY_INBOX.stream().anyMatch(user.permissions()::maySubscribe))
+        .map(User::name)
+        .sorted()
+        .toList();
   }
 
   boolean mapCertificates() {

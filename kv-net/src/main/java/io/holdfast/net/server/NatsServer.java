@@ -177,6 +177,7 @@ public final class NatsServer implements AutoCloseable {
     events.opened(
         new ServerListener.Counts(clients::count, router::subscriptions, jetStream::consumers));
     serverInfo.boundTo(address);
+    warnOfInboxReaders(options.access());
     return new NatsServer(options, loops, bound.channel(), clients, gate, tls, jetStream, events);
   }
 
@@ -217,6 +218,17 @@ public final class NatsServer implements AutoCloseable {
     tls.reload(encryption);
     gate.rules(access);
     clients.recheck(gate);
+    warnOfInboxReaders(access);
+  }
+
+  private static void warnOfInboxReaders(AccessRules access) {
+    List<String> readers = access.inboxReaders();
+    if (!readers.isEmpty()) {
+      log.warn(
+          "The restricted users {} can subscribe to _INBOX.> and so see what other users read:"
+              + " give them 'buckets', and no 'subscribe' rule that covers all inboxes",
+          readers);
+    }
   }
 
   /**

@@ -49,7 +49,17 @@ final class MonitoringEndpoints {
     return Map.of(
         "/readyz", this::readiness,
         "/metrics", () -> now(new Answer(200, METRICS, Bytes.utf8(metrics.get()))),
-        "/status", () -> now(Answer.json(JsonBody.of(this::status))));
+        "/status", () -> now(status(null, false)));
+  }
+
+  /**
+   * Returns the status page.
+   *
+   * @param name the node's name in its cluster, or null to show its stored ID
+   * @param listBuckets whether the reader may see bucket names
+   */
+  Answer status(@Nullable String name, boolean listBuckets) {
+    return Answer.json(JsonBody.of(body -> status(body, name, listBuckets)));
   }
 
   /** Marks the node as not ready because it is shutting down. */
@@ -82,7 +92,7 @@ final class MonitoringEndpoints {
     return CompletableFuture.completedFuture(answer);
   }
 
-  private void status(JsonBody body) {
+  private void status(JsonBody body, @Nullable String name, boolean listBuckets) {
     var capabilities = store.capabilities();
     body.text("version", HoldfastNode.version())
         .text("store", capabilities.description())
@@ -91,7 +101,7 @@ final class MonitoringEndpoints {
       body.number("connections", server.connections());
     }
     if (storage != null) {
-      body.object("identity", identity -> identity(identity, storage))
+      body.object("identity", identity -> identity(identity, name, storage))
           .object("log", log -> log(log, storage))
           .number("diskFreeBytes", storage.usableBytes())
           .flag("diskFull", storage.isFull());
@@ -101,7 +111,7 @@ final class MonitoringEndpoints {
     if (usage.quota() != StateUsage.NO_QUOTA) {
       body.number("quotaBytes", usage.quota());
     }
-    List<BucketStatus> buckets = buckets();
+    List<BucketStatus> buckets = listBuckets ? buckets() : List.of();
     body.number("buckets", store.view().bucketNames().size())
         .objects(
             "bucketList",
@@ -115,9 +125,9 @@ final class MonitoringEndpoints {
                     .number("bytes", bucket.bytes()));
   }
 
-  private static void identity(JsonBody body, StorageView storage) {
+  private static void identity(JsonBody body, @Nullable String name, StorageView storage) {
     body.text("cluster", storage.cluster())
-        .text("node", storage.node())
+        .text("node", name == null ? storage.node() : name)
         .number("incarnation", storage.incarnation())
         .text("directory", storage.directory().toString());
   }

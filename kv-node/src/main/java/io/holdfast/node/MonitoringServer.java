@@ -3,7 +3,6 @@ package io.holdfast.node;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.HttpEndpoint;
-import io.holdfast.net.http.Page;
 import io.holdfast.net.http.internal.RequestPage;
 import io.holdfast.node.internal.BackgroundPage;
 import io.holdfast.node.internal.HttpAccess;
@@ -58,9 +57,8 @@ final class MonitoringServer {
       List<AutoCloseable> owned) {
     var byPath = new HashMap<>(pages.byPath());
     byPath.put("/healthz", liveness);
-    if (!insecure) {
-      byPath.computeIfPresent("/status", (path, page) -> localOnly(page));
-    }
+    var status = new StatusPage(pages, node, insecure);
+    byPath.put("/status", insecure ? status : localOnly(status));
     var resources = new ArrayList<AutoCloseable>(List.of(node.access()));
     var metrics =
         new BackgroundPage("holdfast-metrics", Objects.requireNonNull(byPath.get("/metrics")));
@@ -75,11 +73,11 @@ final class MonitoringServer {
     return new MonitoringServer(endpoint, pages, node.access(), resources);
   }
 
-  /** Restricts a page that shows bucket names and paths without authentication. */
-  static RequestPage localOnly(Page page) {
+  /** Restricts a page that shows paths and sizes without authentication. */
+  static RequestPage localOnly(RequestPage page) {
     return request ->
         request.from().isLoopbackAddress()
-            ? page.answer()
+            ? page.answer(request)
             : CompletableFuture.completedStage(
                 Answer.text(
                     403, "only /healthz, /readyz and /metrics are served to other machines"));

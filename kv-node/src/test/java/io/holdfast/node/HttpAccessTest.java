@@ -53,7 +53,7 @@ class HttpAccessTest {
   void shouldKeepTheStatusPageLocal(String from, int status) throws Exception {
     var page =
         MonitoringServer.localOnly(
-            () -> CompletableFuture.completedStage(Answer.text(200, "status")));
+            any -> CompletableFuture.completedStage(Answer.text(200, "status")));
     assertEquals(status, Waiting.on(page.answer(request(from, "localhost"))).status());
   }
 

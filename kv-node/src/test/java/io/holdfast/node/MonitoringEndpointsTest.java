@@ -1,5 +1,6 @@
 package io.holdfast.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,20 +12,28 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.StateUsage;
+import io.holdfast.net.access.AccessRules;
+import io.holdfast.net.access.BucketRight;
+import io.holdfast.net.access.Permissions;
+import io.holdfast.net.access.User;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.json.JsonFields;
+import io.holdfast.testkit.OwnAddress;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -97,6 +106,68 @@ class MonitoringEndpointsTest {
       assertTrue(page.body().contains("\"name\":\"b\""), page.body());
       assertTrue(page.body().contains("\"lastRevision\":1"), page.body());
       assertTrue(page.body().contains("\"lastEntry\":"), page.body());
+    }
+  }
+
+  @Test
+  @Tag("G44")
+  void shouldListBucketsOnlyForAUserWhoMayMonitor() throws Exception {
+    var writer = Permissions.ofBuckets(Map.of("b", BucketRight.WRITE));
+    var users =
+        List.of(
+            User.withPassword("app", "p", writer),
+            User.withPassword("ops", "p", writer.andMonitoring()));
+    try (var node =
+        HoldfastNode.builder().memory().access(AccessRules.ofUsers(users)).http(0).start()) {
+      node.store().createBucket(BucketConfig.of("payroll"));
+
+      String anonymous = status(node, "localhost", "");
+      assertTrue(anonymous.contains("\"buckets\":1"), anonymous);
+      assertFalse(anonymous.contains("payroll"), anonymous);
+      assertFalse(status(node, "localhost", "app:p").contains("payroll"));
+      assertTrue(status(node, "localhost", "ops:wrong").startsWith("HTTP/1.1 401"));
+      assertTrue(status(node, "localhost", "ops:p").contains("payroll"));
+    }
+  }
+
+  @Test
+  @Tag("G44")
+  void shouldRefuseTheStatusUnderAForeignHostName() throws Exception {
+    try (var node = HoldfastNode.builder().memory().http(0).start()) {
+      assertTrue(status(node, "other.test", "").startsWith("HTTP/1.1 403"));
+    }
+  }
+
+  @Test
+  void shouldNameAClusterNodeInTheStatus() throws Exception {
+    var peers = Map.of("n1", OwnAddress.choose().free(1).get(0));
+    try (var node =
+        HoldfastNode.builder()
+            .data(directory)
+            .node("n1")
+            .cluster(peers)
+            .newCluster()
+            .http(0)
+            .start()) {
+      assertTrue(get(node, "/status").body().contains("\"node\":\"n1\""));
+    }
+  }
+
+  /** Uses a socket, because the JDK's client cannot set the Host header. */
+  private static String status(HoldfastNode node, String host, String login) throws IOException {
+    URI url = URI.create(node.httpUrl().orElseThrow());
+    String authorization =
+        login.isEmpty()
+            ? ""
+            : "Authorization: Basic "
+                + Base64.getEncoder().encodeToString(login.getBytes(UTF_8))
+                + "\r\n";
+    try (var socket = new Socket(url.getHost(), url.getPort())) {
+      String head =
+          "GET /status HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n%s\r\n"
+              .formatted(host, authorization);
+      socket.getOutputStream().write(head.getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }
   }
 

@@ -1,11 +1,13 @@
 package io.holdfast.node.internal;
 
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Gate;
 import io.holdfast.net.access.Identity;
 import io.holdfast.net.access.Login;
 import io.holdfast.net.access.Verdict;
 import io.holdfast.net.access.internal.AuditLog;
+import io.holdfast.net.access.internal.ExtensionAuthorizer;
 import io.holdfast.net.http.internal.PageRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -24,6 +26,7 @@ import java.util.regex.Pattern;
 public final class HttpAccess implements AutoCloseable {
   private static final Pattern ADDRESS = Pattern.compile("[0-9]+(\\.[0-9]+){3}|\\[[0-9a-f:.]+]");
   private static final String BASIC = "Basic ";
+  private static final String CLUSTER_STATUS = "$HOLDFAST.API.CLUSTER.STATUS";
 
   private final Gate gate;
   private final Exposure exposure;
@@ -62,6 +65,11 @@ public final class HttpAccess implements AutoCloseable {
       return Optional.of(
           "this server requires client certificates, which its HTTP port does not support: use the command line");
     }
+    return hostRejection(request);
+  }
+
+  /** Returns why the request's {@code Host} header is not accepted. */
+  public Optional<String> hostRejection(PageRequest request) {
     // A foreign name means that another site points its DNS record at this machine.
     String host = request.host().toLowerCase(Locale.ROOT).replaceFirst(":[0-9]+$", "");
     return host.equals("localhost")
@@ -103,6 +111,16 @@ public final class HttpAccess implements AutoCloseable {
           }
         });
     return result;
+  }
+
+  /** Returns whether an authenticated user could read the cluster status on the NATS port. */
+  public boolean mayMonitor(Identity user) {
+    try {
+      new ExtensionAuthorizer(user.permissions(), CLUSTER_STATUS, "").checkClusterStatus();
+      return user.permissions().mayPublish(CLUSTER_STATUS) && !exposure.clientCertificates();
+    } catch (UnauthorisedException denied) {
+      return false;
+    }
   }
 
   private static String decode(String authorization) {

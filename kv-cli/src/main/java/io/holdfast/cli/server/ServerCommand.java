@@ -183,6 +183,7 @@ public final class ServerCommand implements Callable<Integer> {
     var closed = new CountDownLatch(1);
     Runtime.getRuntime()
         .addShutdownHook(new Thread(() -> close(node, closed), "holdfast-shutdown"));
+    HeapMonitor.start();
     spec.commandLine().getOut().println("listening on " + node.url().orElseThrow());
     node.httpUrl().ifPresent(url -> spec.commandLine().getOut().println("pages on " + url));
     node.httpUrl()

@@ -12,8 +12,8 @@ public final class PauseDetector {
   /** How often {@link #tick} must be called. */
   public static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** Twice the default request timeout of clients, and far beyond a garbage collection. */
-  private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+  /** The default request timeout of clients, and far beyond a garbage collection. */
+  private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
   /** The loop reads all waiting input within this time after it resumes. */
   private static final long BACKLOG_NANOS = Duration.ofSeconds(2).toNanos();

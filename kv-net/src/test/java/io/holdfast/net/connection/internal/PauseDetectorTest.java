@@ -13,7 +13,7 @@ class PauseDetectorTest {
 
   @Test
   void shouldAcceptInputAfterAShortPause() {
-    now += TimeUnit.SECONDS.toNanos(9);
+    now += TimeUnit.SECONDS.toNanos(4);
 
     assertFalse(detector.isStale(opened));
   }

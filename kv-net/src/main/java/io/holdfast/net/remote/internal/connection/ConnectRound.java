@@ -138,7 +138,9 @@ final class ConnectRound<C extends ServerConnection> {
     newest = connection;
     attempts.add(connection);
     afterUnproven = context.servers().isUnproven(next);
-    boolean brief = afterUnproven && waiting.stream().anyMatch(Endpoint::configured);
+    boolean brief =
+        context.servers().isUnreachable(next)
+            || (afterUnproven && waiting.stream().anyMatch(Endpoint::configured));
     awaitTurn(connection, brief ? interval.dividedBy(UNPROVEN_DIVISOR) : interval, 1);
     var timeout =
         context.after(context.timeout(), () -> failed(connection, new TimeoutException()));

@@ -106,7 +106,9 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
         () -> {
           search.setLimit(overdue.limit());
           C connection = current;
-          if (connected && connection != null && probe == null && now() - nextProbeNanos >= 0) {
+          if (probe != null) {
+            renewElsewhere(probe.connection, overdue);
+          } else if (connected && connection != null && now() - nextProbeNanos >= 0) {
             // Under load, overdue calls are reported much more often than once per interval.
             nextProbeNanos = now() + FailoverTiming.interval(overdue.limit()).toNanos() / 2;
             probe = new Probe(connection, overdue, since);
@@ -115,14 +117,26 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
         });
   }
 
-  /** Aborts everything except the current connection, which the caller closes. */
+  private void renewElsewhere(C connection, Overdue overdue) {
+    Overdue.Renewal renewal = overdue.renewal();
+    if (renewal != null) {
+      servers.failed(connection.endpoint());
+      search.startForRenewal(renewal);
+    }
+  }
+
+  /** Aborts all connections except a responsive current one, which the caller closes. */
   CompletableFuture<Void> close() {
     var done = new CompletableFuture<Void>();
     mailbox.run(
         () -> {
           closed = true;
           connected = false;
-          probe = null;
+          if (probe != null) {
+            // After an orderly close, the operating system would keep sending the failed requests.
+            probe.connection.abort();
+            probe = null;
+          }
           search.stop();
           retired.forEach(ServerConnection::abort);
           done.complete(null);
@@ -309,6 +323,8 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
     /** When the overdue call began. */
     private final long since;
 
+    private final long sent = now();
+
     Probe(C connection, Overdue overdue, long since) {
       this.connection = connection;
       this.overdue = overdue;
@@ -316,30 +332,43 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
     }
 
     void send() {
-      awaitProgress();
+      awaitProgress(FailoverTiming.probeTimeout(overdue.limit()));
       connection.probe().whenComplete((health, failure) -> mailbox.execute(() -> answered(health)));
     }
 
-    /** Other replies count too, because the answer may be queued behind a large transfer. */
-    private void awaitProgress() {
+    private void awaitProgress(Duration time) {
       long before = connection.progress();
-      context.after(
-          FailoverTiming.probeTimeout(overdue.limit()),
-          () -> {
-            if (probe != this) {
-              return;
-            }
-            if (connection.progress() != before) {
-              search.resolve(Reason.SILENT);
-            } else if (waited().compareTo(options.requestTimeout()) >= 0) {
-              // The call has failed, so its request must not arrive later.
-              lost(connection, "no response for " + DurationText.display(waited()));
-              return;
-            } else {
-              leave(connection, Reason.SILENT);
-            }
-            awaitProgress();
-          });
+      context.after(time, () -> checkProgress(connection.progress() != before));
+    }
+
+    /** Other input counts for a while, because the answer may be queued behind a large transfer. */
+    private void checkProgress(boolean progressed) {
+      if (probe != this) {
+        return;
+      }
+      Duration next = FailoverTiming.probeTimeout(overdue.limit());
+      Duration untilFailure = options.requestTimeout().minus(waited());
+      if (progressed) {
+        if (now() - sent < options.requestTimeout().toNanos()) {
+          search.resolve(Reason.SILENT);
+        } else {
+          leave(connection, Reason.SILENT);
+        }
+      } else if (untilFailure.isNegative() || untilFailure.isZero()) {
+        // The call has failed, so its request must not arrive later.
+        lost(connection, "no response for " + DurationText.display(waited()));
+        return;
+      } else {
+        Duration untilSilent =
+            FailoverTiming.silenceLimit(overdue.limit(), overdue.writeBytes()).minus(waited());
+        if (untilSilent.toMillis() <= 0) {
+          leave(connection, Reason.SILENT);
+        } else {
+          next = FailoverTiming.min(next, untilSilent);
+        }
+        next = FailoverTiming.min(next, untilFailure);
+      }
+      awaitProgress(next);
     }
 
     private Duration waited() {
@@ -356,7 +385,6 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
         return;
       }
       search.resolve(Reason.SILENT);
-      Overdue.Renewal renewal = overdue.renewal();
       if (!health.ready()) {
         // Every node is unready during an election, which usually ends within the limit.
         if (waited().compareTo(overdue.limit()) >= 0) {
@@ -365,10 +393,7 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
         return;
       }
       search.resolve(Reason.UNREADY);
-      if (renewal != null) {
-        servers.failed(connection.endpoint());
-        search.startForRenewal(renewal);
-      }
+      renewElsewhere(connection, overdue);
     }
   }
 }

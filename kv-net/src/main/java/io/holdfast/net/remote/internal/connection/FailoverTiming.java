@@ -1,5 +1,6 @@
 package io.holdfast.net.remote.internal.connection;
 
+import io.holdfast.net.remote.RemoteOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ public final class FailoverTiming {
   static final Duration DEFAULT = Duration.ofMillis(1500);
 
   private static final Duration MIN = Duration.ofMillis(200);
+  private static final long SLOWEST_BYTES_PER_MILLI = 500;
 
   private FailoverTiming() {}
 
@@ -23,8 +25,12 @@ public final class FailoverTiming {
    *
    * @param shortestLease the TTL of the shortest lease in use, or null if there is none
    */
-  public static Duration limit(Duration attemptTimeout, @Nullable Duration shortestLease) {
-    Duration usual = max(attemptTimeout, DEFAULT);
+  public static Duration limit(RemoteOptions options, @Nullable Duration shortestLease) {
+    // A call must still be running when the limit is reached.
+    Duration usual =
+        min(
+            max(options.attemptTimeout(), DEFAULT),
+            max(MIN, options.requestTimeout().dividedBy(2)));
     return shortestLease == null ? usual : min(usual, max(MIN, shortestLease.dividedBy(6)));
   }
 
@@ -41,6 +47,11 @@ public final class FailoverTiming {
   /** Returns how long a probed server may stay silent. */
   static Duration probeTimeout(Duration limit) {
     return limit.minus(probeAfter(limit));
+  }
+
+  /** Returns how long a server may stay silent because {@code bytes} are on their way to it. */
+  static Duration silenceLimit(Duration limit, long bytes) {
+    return limit.plus(min(limit, Duration.ofMillis(bytes / SLOWEST_BYTES_PER_MILLI)));
   }
 
   static Duration min(Duration one, Duration other) {

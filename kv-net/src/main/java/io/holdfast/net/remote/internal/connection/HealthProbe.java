@@ -28,7 +28,7 @@ final class HealthProbe {
   private static final Health UNKNOWN = new Health(true, "", "");
 
   private final Executor threads;
-  private final Set<CompletableFuture<Health>> pending = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> onDenial = ConcurrentHashMap.newKeySet();
   private volatile boolean denied;
 
   /** Sending can block, so it happens on {@code threads}. */
@@ -52,19 +52,20 @@ final class HealthProbe {
   /** Uses pings from now on. The denial itself shows that the server responds. */
   void denied() {
     denied = true;
-    pending.forEach(answer -> answer.complete(UNKNOWN));
+    onDenial.forEach(Runnable::run);
   }
 
   CompletionStage<Health> send(Connection nats) {
     var answer = new CompletableFuture<Health>();
-    pending.add(answer);
+    Runnable assumeHealthy = () -> answer.complete(UNKNOWN);
+    onDenial.add(assumeHealthy);
     try {
       threads.execute(() -> send(nats, answer));
     } catch (RejectedExecutionException noThread) {
       // A shortage of threads says nothing against the server.
       answer.complete(UNKNOWN);
     }
-    return answer.whenComplete((health, failure) -> pending.remove(answer));
+    return answer.whenComplete((health, failure) -> onDenial.remove(assumeHealthy));
   }
 
   private void send(Connection nats, CompletableFuture<Health> answer) {

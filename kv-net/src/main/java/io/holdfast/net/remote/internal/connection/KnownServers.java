@@ -103,6 +103,11 @@ final class KnownServers {
     return !endpoint.configured() && !history(endpoint).reached();
   }
 
+  /** Returns whether an advertised address has been tried, but never reached. */
+  boolean isUnreachable(Endpoint endpoint) {
+    return isUnproven(endpoint) && history(endpoint).failure() != 0;
+  }
+
   /**
    * Returns the position in the order of attempts: configured servers, advertised ones, those that
    * failed with the latest last, and finally advertised ones that have only ever failed.

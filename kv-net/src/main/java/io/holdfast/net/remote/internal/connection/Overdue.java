@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param waited the age of the oldest call
  * @param limit see {@link FailoverTiming}
+ * @param writeBytes the size of the unanswered writes
  * @param renewal a lease renewal that is older than the limit, or null
  */
-public record Overdue(Duration waited, Duration limit, @Nullable Renewal renewal) {
+public record Overdue(Duration waited, Duration limit, long writeBytes, @Nullable Renewal renewal) {
   /** A lease renewal in progress. Thread-safe. */
   public interface Renewal {
     boolean isDone();

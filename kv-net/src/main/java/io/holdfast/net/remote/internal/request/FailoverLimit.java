@@ -1,6 +1,7 @@
 package io.holdfast.net.remote.internal.request;
 
 import io.holdfast.kv.time.Clock;
+import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.FailoverTiming;
 import java.time.Duration;
 import java.util.Objects;
@@ -18,21 +19,21 @@ final class FailoverLimit {
   }
 
   private final Clock clock;
-  private final Duration attemptTimeout;
+  private final RemoteOptions options;
   private final Shortest none;
   private final AtomicReference<Shortest> shortest;
 
-  FailoverLimit(Clock clock, Duration attemptTimeout) {
+  FailoverLimit(Clock clock, RemoteOptions options) {
     this.clock = clock;
-    this.attemptTimeout = attemptTimeout;
-    this.none = new Shortest(FailoverTiming.limit(attemptTimeout, null), clock.nanos());
+    this.options = options;
+    this.none = new Shortest(FailoverTiming.limit(options, null), clock.nanos());
     this.shortest = new AtomicReference<>(none);
   }
 
   /** Records the renewal of a lease with the given TTL. */
   void renewing(Duration ttl) {
     long now = clock.nanos();
-    Duration limit = FailoverTiming.limit(attemptTimeout, ttl);
+    Duration limit = FailoverTiming.limit(options, ttl);
     if (limit.compareTo(none.limit()) < 0) {
       var renewed = new Shortest(limit, now + ttl.toNanos());
       shortest.updateAndGet(

@@ -98,6 +98,10 @@ final class PendingCall implements Overdue.Renewal {
     return startedNanos;
   }
 
+  int writeBytes() {
+    return Math.max(0, call.writeBytes());
+  }
+
   boolean isRenewal() {
     return call.lease() != null;
   }

@@ -91,7 +91,7 @@ public final class Requester implements CallSender, Transport.Listener {
     this.backoff = ConnectionSettings.backoff(options);
     this.breaker = breaker(options, scheduler);
     this.deadlineTimer = new DeadlineTimer(scheduler, this::wakeOverdue);
-    this.failoverLimit = new FailoverLimit(scheduler.clock(), attemptTimeout);
+    this.failoverLimit = new FailoverLimit(scheduler.clock(), options);
   }
 
   private static CircuitBreaker breaker(RemoteOptions options, Scheduler scheduler) {
@@ -238,10 +238,12 @@ public final class Requester implements CallSender, Transport.Listener {
     long next = Long.MAX_VALUE;
     Duration limit = failoverLimit.get();
     long oldest = -1;
+    long writeBytes = 0;
     PendingCall lateRenewal = null;
     for (PendingCall pending : pendingCalls) {
       long age = now - pending.startedNanos();
       oldest = Math.max(oldest, age);
+      writeBytes += pending.writeBytes();
       if (pending.isRenewal()
           && age >= limit.toNanos()
           && (lateRenewal == null || age < now - lateRenewal.startedNanos())) {
@@ -256,7 +258,7 @@ public final class Requester implements CallSender, Transport.Listener {
     }
     long untilProbe = FailoverTiming.probeAfter(limit).toNanos() - oldest;
     if (untilProbe <= 0) {
-      transport.checkServer(new Overdue(Duration.ofNanos(oldest), limit, lateRenewal));
+      transport.checkServer(new Overdue(Duration.ofNanos(oldest), limit, writeBytes, lateRenewal));
       next = Math.min(next, FailoverTiming.interval(limit).toNanos());
     } else if (oldest >= 0) {
       next = Math.min(next, untilProbe);
@@ -270,7 +272,8 @@ public final class Requester implements CallSender, Transport.Listener {
   public void checkServer(Duration silence) {
     Duration limit = failoverLimit.get();
     // No call has failed yet, so a silent connection is replaced rather than reset.
-    transport.checkServer(new Overdue(silence.compareTo(limit) < 0 ? silence : limit, limit, null));
+    transport.checkServer(
+        new Overdue(silence.compareTo(limit) < 0 ? silence : limit, limit, 0, null));
   }
 
   private void record(long nanos, @Nullable Throwable failure) {

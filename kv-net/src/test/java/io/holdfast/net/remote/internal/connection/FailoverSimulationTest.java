@@ -44,18 +44,17 @@ class FailoverSimulationTest {
     final Failover<Link> failover;
     final Requester requester;
 
-    World(long seed, String urls, Consumer<SimulatedServers> setUp) {
+    World(long seed, RemoteOptions options, Consumer<SimulatedServers> setUp) {
       this.seed = seed;
       this.scheduler = new VirtualScheduler(seed);
       var random = new Random(seed * 0x9E3779B97F4A7C15L);
       this.servers = new SimulatedServers(scheduler, random);
       setUp.accept(servers);
-      RemoteOptions options = RemoteOptions.to(urls.split(" ", -1)).build();
       var settings =
           new ConnectionSettings(
               options,
               options.urls().stream().map(ServerUrl::of).toList(),
-              urls,
+              "servers",
               Optional.empty(),
               Optional.empty(),
               false);
@@ -128,11 +127,16 @@ class FailoverSimulationTest {
     simulate(urls, servers -> {}, scenario);
   }
 
-  /** Also checks that only one connection remains in the end. */
   private static void simulate(
       String urls, Consumer<SimulatedServers> setUp, Consumer<World> scenario) {
+    simulate(RemoteOptions.to(urls.split(" ", -1)).build(), setUp, scenario);
+  }
+
+  /** Also checks that only one connection remains in the end. */
+  private static void simulate(
+      RemoteOptions options, Consumer<SimulatedServers> setUp, Consumer<World> scenario) {
     for (long seed = 1; seed <= SEEDS; seed++) {
-      var world = new World(seed, urls, setUp);
+      var world = new World(seed, options, setUp);
       scenario.accept(world);
       world.scheduler.advance(Duration.ofSeconds(30));
       assertEquals(List.of(world.current()), world.servers.openLinks().toList(), "seed " + seed);
@@ -211,6 +215,61 @@ class FailoverSimulationTest {
 
           world.assertWithin(RESUMPTION, world.write());
         });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"400, 1500, HUNG", "1000, 1500, ISOLATED", "5000, 30000, HUNG"})
+  void shouldFailOverWithinTheRequestTimeout(int requestMillis, int attemptMillis, State fault) {
+    Duration timeout = Duration.ofMillis(requestMillis);
+    simulate(
+        RemoteOptions.to("n1")
+            .requestTimeout(timeout)
+            .attemptTimeout(Duration.ofMillis(attemptMillis))
+            .build(),
+        servers -> {},
+        world -> {
+          world.servers.set("n1", fault);
+
+          world.assertWithin(timeout, world.write());
+        });
+  }
+
+  @Test
+  void shouldRenewElsewhereWhenDataArrivesButRequestsAreLost() {
+    simulate(
+        "n1",
+        world -> {
+          world.current().streaming = true;
+          world.servers.forgetConnections();
+
+          world.assertWithin(RESUMPTION, world.renew(LEASE));
+        });
+  }
+
+  @Test
+  void shouldAllowTimeForALargeWrite() {
+    simulate(
+        "n1",
+        world -> {
+          world.servers.set("n1", State.HUNG);
+          world.scheduler.schedule(
+              Duration.ofMillis(2300), () -> world.servers.set("n1", State.HEALTHY));
+
+          world.assertWithin(RESUMPTION, world.time(World.call(Call.Lane.NORMAL).writing(700_000)));
+          assertEquals(1, world.servers.links.size());
+        });
+  }
+
+  @Test
+  void shouldResetASilentConnectionOnClose() {
+    var world = new World(1, RemoteOptions.to("n1").build(), servers -> {});
+    world.servers.forgetConnections();
+    var unused = world.requester.send(World.call(Call.Lane.NORMAL));
+    world.scheduler.advance(Duration.ofSeconds(1));
+
+    assertTrue(world.failover.close().isDone());
+
+    assertTrue(world.current().isClosed());
   }
 
   @Test
@@ -307,7 +366,7 @@ class FailoverSimulationTest {
           world.servers.set("n1", State.HUNG);
 
           assertEquals(NEVER, world.write());
-          world.scheduler.advance(Duration.ofSeconds(1));
+          world.scheduler.advance(Duration.ofMillis(1));
 
           assertTrue(silent.isClosed());
           world.servers.set("n1", State.HEALTHY);

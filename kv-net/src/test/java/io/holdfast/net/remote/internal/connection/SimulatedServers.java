@@ -88,6 +88,10 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
   /** One connection. */
   final class Link implements ServerConnection {
     final String host;
+
+    /** Whether the server keeps sending, whatever becomes of requests. */
+    boolean streaming;
+
     private final Endpoint endpoint;
     private Runnable onClosed = () -> {};
     private boolean forgotten;
@@ -154,7 +158,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
 
     @Override
     public long progress() {
-      return replies;
+      return replies + (streaming ? scheduler.elapsed().toMillis() : 0);
     }
 
     @Override

@@ -123,7 +123,8 @@ class AvailabilityIT {
     Connection writer = JnatsCalls.connect(List.of(cluster.url(leader)));
     try {
       writer.keyValueManagement().create(KeyValueConfiguration.builder().name("W").build());
-      var watcher = new MixWatcher("watcher", cluster.url(follower), "W");
+      var watcher =
+          new MixWatcher("watcher", List.of(cluster.url(follower), cluster.url(leader)), "W");
       try {
         var unused = LinkFaults.isolate(cluster.net(), follower, true);
         long start = System.nanoTime();

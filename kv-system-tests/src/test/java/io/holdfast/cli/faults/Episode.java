@@ -67,7 +67,7 @@ final class Episode {
     for (int node = 1; node <= FaultCluster.NODES; node++) {
       String name = "watcher at n" + node;
       String url = cluster.url(node);
-      watching.add(() -> Insist.on(name, () -> new MixWatcher(name, url, bucket)));
+      watching.add(() -> Insist.on(name, () -> new MixWatcher(name, List.of(url), bucket)));
     }
     watchers = Together.all(watching);
   }

@@ -21,9 +21,10 @@ final class MixWatcher implements KeyValueWatcher {
   private final Connection connection;
   private final List<Event> told = new ArrayList<>();
 
-  MixWatcher(String name, String url, String bucket) throws IOException, InterruptedException {
+  MixWatcher(String name, List<String> urls, String bucket)
+      throws IOException, InterruptedException {
     this.name = name;
-    this.connection = JnatsCalls.connect(List.of(url));
+    this.connection = JnatsCalls.connect(urls);
     KeyValue kv = Insist.on("finding " + bucket, () -> JnatsCalls.bucket(connection, bucket));
     try {
       kv.watchAll(this, KeyValueWatchOption.INCLUDE_HISTORY);

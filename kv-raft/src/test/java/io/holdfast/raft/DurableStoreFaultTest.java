@@ -143,8 +143,10 @@ class DurableStoreFaultTest {
       store.createBucket(BucketConfig.of("data"));
       store.submit(put("kept", "value")).join();
       var release = new CountDownLatch(1);
-      disk.holdSyncs(release);
+      disk.holdSyncs(".segment", release);
       writes.add(store.submit(put("lost", "value")));
+      // Otherwise a background sync can fail first, and the write is rejected unwritten.
+      disk.awaitHeldSync();
       disk.failSyncs();
       release.countDown();
 

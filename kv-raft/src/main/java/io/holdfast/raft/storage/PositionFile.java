@@ -2,11 +2,12 @@ package io.holdfast.raft.storage;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records how far the log is durable, outside its segments, so that a lost tail cannot pass for a
- * torn write (guarantee G11). Earlier releases neither write nor read it. Not thread-safe.
+ * torn write (guarantee G11). Earlier releases neither write nor read it. Thread-safe.
  */
 final class PositionFile {
   private static final long MAGIC = 0x686F6C64_706F736EL; // "holdposn"
@@ -18,11 +19,36 @@ final class PositionFile {
 
   private final Path path;
   private final AtomicFile file;
+  private final FaultLatch latch;
   private @Nullable Position written;
+  private boolean present;
+  private boolean closed;
 
   PositionFile(Path folder, StorageScope scope, FaultLatch latch) {
     this.path = folder.resolve("position");
     this.file = new AtomicFile(path, MAGIC, VERSION, scope, latch);
+    this.latch = latch;
+    this.present = file.exists();
+  }
+
+  /** Returns a check of the file, or none before it is first written. */
+  synchronized List<FileScrub> scrubbing() {
+    return present ? List.of(FileScrub.atOnce(this::scrub)) : List.of();
+  }
+
+  private int scrub() {
+    try {
+      synchronized (this) {
+        return closed ? 0 : file.read().remaining();
+      }
+    } catch (DamagedFileException e) {
+      throw latch.damaged(e);
+    }
+  }
+
+  /** Ends scrubs in progress, because the directory may change from now on. */
+  synchronized void close() {
+    closed = true;
   }
 
   /** Checks the file's checksum, if it exists. */
@@ -53,7 +79,7 @@ final class PositionFile {
   }
 
   /** Records a position if it has changed. On a full disk, the previous one remains. */
-  void write(Position position) {
+  synchronized void write(Position position) {
     if (position.equals(written)) {
       return;
     }
@@ -61,6 +87,7 @@ final class PositionFile {
       file.write(
           ByteBuffer.allocate(BYTES).putLong(position.segment()).putInt(position.frames()).array());
       written = position;
+      present = true;
     } catch (DiskFullException full) {
       written = null;
     }

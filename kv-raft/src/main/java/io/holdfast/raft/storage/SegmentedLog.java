@@ -4,6 +4,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.raft.storage.LogRecovery.Recovered;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -32,7 +33,6 @@ public final class SegmentedLog implements AutoCloseable {
   private final FaultLatch latch;
   private final LogIndex index;
 
-  /** Used by the maintainer, and by {@link #close} once that has stopped. */
   private final PositionFile position;
 
   private final SegmentAllocator allocator;
@@ -241,9 +241,12 @@ public final class SegmentedLog implements AutoCloseable {
     }
   }
 
-  /** Returns an incremental scrub for each segment. */
+  /** Returns an incremental scrub for each segment and for the recorded position. */
   List<FileScrub> scrubbing() {
-    return new LogScrub(writing, chain, options.scope().disk(), latch).files();
+    var files =
+        new ArrayList<>(new LogScrub(writing, chain, options.scope().disk(), latch).files());
+    files.addAll(position.scrubbing());
+    return files;
   }
 
   /**
@@ -265,6 +268,7 @@ public final class SegmentedLog implements AutoCloseable {
     if (maintainer != null) {
       maintainer.stop();
     }
+    position.close();
     writing.lock();
     try {
       if (closed) {

@@ -59,7 +59,7 @@ class ScrubPassTest {
     try (var node = new Node(disk)) {
       var pass = node.scrub();
       assertEquals(files().size(), pass.files(), files().toString());
-      long aroundTheBodies = 2 * 28;
+      long aroundTheBodies = 3 * 28;
       long used = files().stream().mapToLong(file -> disk.bytes(file).length).sum();
       assertEquals(used - aroundTheBodies, pass.bytes());
       assertTrue(node.told.isEmpty());

@@ -25,7 +25,12 @@ record RoutedReply(Router router, Connection requester, Message request, boolean
     String replyTo = request.replyTo();
     if (replyTo != null) {
       var answer = new Message(replyTo, null, headers.block(), payload);
-      requester.execute(() -> route(answer));
+      if (requester.loop().inEventLoop()) {
+        // Another thread may have queued the replies to earlier requests.
+        requester.inOrder(() -> route(answer));
+      } else {
+        requester.later(() -> route(answer));
+      }
     }
   }
 

@@ -178,7 +178,10 @@ public final class EngineGroup implements ConsensusGroup {
 
   @Override
   public void confirmReads(ReadConfirmation confirmation) {
-    long before = reads.before();
+    reads.begin(before -> confirmReads(confirmation, before));
+  }
+
+  private void confirmReads(ReadConfirmation confirmation, long before) {
     try {
       node.readIndex(
           ReadOnlyOption.ReadOnlySafe,

@@ -4,8 +4,11 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.raft.storage.VoteFile;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongConsumer;
 
 /**
  * Refuses ReadIndex on a leader that is being removed. JRaft counts the leader towards a majority
@@ -18,10 +21,31 @@ import io.holdfast.raft.storage.VoteFile;
 record ReadIndexGuard(Node node, VoteFile vote) {
   private static final long REFUSED = -1;
 
-  /** Call before a round. Returns the argument for {@link #after}. */
+  /**
+   * Call before a round. Returns the argument for {@link #after}. Can take the node's lock, so the
+   * caller must not be inside a callback of JRaft.
+   */
   long before() {
     long term = term();
     return node.getNodeState() == State.STATE_FOLLOWER || leadsAsVoter() ? term : REFUSED;
+  }
+
+  /**
+   * Passes the result of {@link #before} to {@code round}, on another thread if that needs the
+   * node's lock. A round often starts in the callback of the previous one, which holds a monitor
+   * that JRaft takes under that lock.
+   */
+  void begin(LongConsumer round) {
+    long term = term();
+    if (node.getNodeState() == State.STATE_FOLLOWER) {
+      round.accept(term);
+      return;
+    }
+    try {
+      var unused = ThreadPoolsFactory.runInThread(node.getGroupId(), () -> round.accept(before()));
+    } catch (RejectedExecutionException noThread) {
+      round.accept(REFUSED);
+    }
   }
 
   /** Returns the result of a round that JRaft has finished with {@code status}. */

@@ -28,7 +28,7 @@ final class ConnectRound<C extends ServerConnection> {
     /** Reports a connection, which the owner must then {@link #take} or {@link #reject}. */
     void connected(ConnectRound<C> round, C connection, Health health);
 
-    void failed(Throwable failure);
+    void failed(C connection, Throwable failure);
 
     /** Called before each attempt, so that the owner can cancel a round that it no longer needs. */
     void cancelIfObsolete();
@@ -198,7 +198,7 @@ final class ConnectRound<C extends ServerConnection> {
 
   private void failed(C connection, Throwable failure) {
     if (attempts.contains(connection)) {
-      owner.failed(failure);
+      owner.failed(connection, failure);
       reject(connection);
     }
   }

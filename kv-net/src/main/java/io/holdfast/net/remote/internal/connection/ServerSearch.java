@@ -3,6 +3,7 @@ package io.holdfast.net.remote.internal.connection;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.ServerConnection.Health;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,6 +82,8 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private long optionalNotBeforeNanos;
   private long lastUseNanos;
   private int generation;
+  private int brokenHandshakes;
+  private boolean firstRepeated;
 
   ServerSearch(ConnectRound.Context<C> context, RemoteOptions options, Client<C> client) {
     this.context = context;
@@ -282,7 +285,10 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   }
 
   @Override
-  public void failed(Throwable failure) {
+  public void failed(C connection, Throwable failure) {
+    if (connection.progress() > 0 && failure instanceof IOException) {
+      brokenHandshakes++;
+    }
     client.attemptFailed(failure);
   }
 
@@ -296,7 +302,14 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
         scheduleRound(pause());
       }
     }
-    if (!repeat && rounds.isEmpty()) {
+    if (repeat || !rounds.isEmpty()) {
+      return;
+    }
+    if (reason == Reason.FIRST && brokenHandshakes > 1 && !firstRepeated) {
+      // In a JVM that is starting on a busy machine, overlapping handshakes all time out together.
+      firstRepeated = true;
+      startRound(context.servers().all());
+    } else {
       stop();
       client.searchFailed();
     }

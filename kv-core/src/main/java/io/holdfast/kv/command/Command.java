@@ -150,6 +150,16 @@ public sealed interface Command {
   record SetMembers(long expected, String list) implements Command {}
 
   /**
+   * Stops counting short-lived markers and request outcomes against the reserve for locks. Nodes
+   * that do not support state format {@value #FORMAT} cannot read this command, so submit it only
+   * when all nodes have been upgraded.
+   */
+  record UpgradeReserve() implements Command {
+    /** The state format that this command switches to. */
+    public static final int FORMAT = 6;
+  }
+
+  /**
    * Sets the default quota, and ends {@link io.holdfast.kv.watch.QuotaSource#LEGACY} accounting.
    * The first release cannot read this command, so submit it only when all nodes have been
    * upgraded.

@@ -124,6 +124,8 @@ public final class CommandCodec {
     } else if (command instanceof Command.Import entries) {
       out.u8(14);
       writeImport(out, entries);
+    } else if (command instanceof Command.UpgradeReserve) {
+      out.u8(15);
     } else {
       throw new IllegalArgumentException("cannot encode unknown command: " + command);
     }
@@ -160,6 +162,7 @@ public final class CommandCodec {
       case 13 ->
           new Command.SetConsumer(
               in.string(), in.string(), ACTIONS.read(in), StoredConsumerCodec.read(in));
+      case 15 -> new Command.UpgradeReserve();
       case 14 ->
           new Command.Import(
               in.string(),
@@ -169,7 +172,7 @@ public final class CommandCodec {
               in.list(
                   () ->
                       new Command.Import.Item(in.varint(), in.fixed64(), OperationCodec.read(in))));
-      default -> throw in.unknown("command tag", 1, tag, "1 to 14");
+      default -> throw in.unknown("command tag", 1, tag, "1 to 15");
     };
   }
 

@@ -262,7 +262,8 @@ final class BucketState {
 
   /** Updates this bucket's quota usage. */
   void count() {
-    share.count(table, ids.bytes() + consumers.bytes());
+    share.count(
+        table, ids.bytes() + consumers.bytes(), CapacityCheck.shortLivedBytes(config, table, ids));
   }
 
   /** Applies a validated configuration. */

@@ -104,7 +104,7 @@ final class Buckets {
 
   /** Publishes the current quota usage to readers. */
   void showUsage() {
-    tables.usage(quota.used(), quota.limit(), quota.source());
+    tables.usage(quota.used(), quota.limit(), quota.source(), quota.isReserveUpgraded());
   }
 
   Outcome defaultQuota(Command.DefaultQuota command) {

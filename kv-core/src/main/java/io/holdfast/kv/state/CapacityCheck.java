@@ -1,5 +1,6 @@
 package io.holdfast.kv.state;
 
+import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Operation.Rollup;
@@ -7,13 +8,14 @@ import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.Ttl;
 import io.holdfast.kv.command.MessageId;
 import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.watch.EntryTable;
 import io.holdfast.kv.watch.KeyTrace;
 import io.holdfast.kv.watch.StateUsage;
+import io.holdfast.kv.watch.internal.ShortLivedMarkers;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class CapacityCheck {
   /** Markers that expire within this time, such as those cancelling an acquire, are exempt. */
-  static final long EXEMPT_MARKER_NANOS = TimeUnit.SECONDS.toNanos(60);
+  static final long EXEMPT_MARKER_NANOS = ShortLivedMarkers.MAX_TTL_NANOS;
 
   /** Message IDs retained for at most this time count as usage but never cause a rejection. */
   private static final Duration EXEMPT_ID_RETENTION = MessageId.Request.SHORTEST_MEMORY;
 
   /** The header bytes of a marker that are exempt; any excess counts like a value. */
-  static final int MARKER_HEADERS = 256;
+  static final int MARKER_HEADERS = ShortLivedMarkers.MAX_HEADER_BYTES;
 
   private static final Freed NOTHING = new Freed(0, 0, 0);
 
@@ -48,6 +50,14 @@ final class CapacityCheck {
   @Nullable Refusal refusal(List<Operation> operations, MessageId id) {
     Refusal full = bucket.config().maxBytes() >= 0 ? inBucket(operations) : null;
     return full == null && quota.isSet() ? inQuota(operations, id) : full;
+  }
+
+  /** Returns how many bytes of a bucket are exempt because they disappear within minutes. */
+  static long shortLivedBytes(BucketConfig config, EntryTable table, DeduplicationTable ids) {
+    // An expired delete leaves a limit marker, which may stay for long.
+    boolean markersLeave = config.limitMarkerTtl().toNanos() <= EXEMPT_MARKER_NANOS;
+    boolean idsLeave = config.duplicateWindow().compareTo(EXEMPT_ID_RETENTION) <= 0;
+    return (markersLeave ? table.shortLivedMarkerBytes() : 0) + (idsLeave ? ids.bytes() : 0);
   }
 
   /** Applies the NATS discard policy, except that markers are always allowed. */
@@ -95,7 +105,7 @@ final class CapacityCheck {
     boolean reserved =
         refusal != null
             && operations.stream().allMatch(CapacityCheck::isTemporary)
-            && quota.fitsReserve(bucket.share.bytes(), growth);
+            && quota.fitsReserve(bucket.share.reserveBytes(), growth);
     return reserved ? null : refusal;
   }
 

@@ -27,11 +27,6 @@ public final class CapturedState implements AppliedState.Captured {
     return header.appliedIndex();
   }
 
-  boolean needsVersion5() {
-    return header.needsVersion5()
-        || buckets.stream().anyMatch(bucket -> !bucket.consumers().isEmpty());
-  }
-
   SnapshotHeader header() {
     return header;
   }
@@ -43,7 +38,8 @@ public final class CapturedState implements AppliedState.Captured {
 
   @Override
   public int form() {
-    return needsVersion5() ? SnapshotWriter.VERSION : SnapshotWriter.WITH_MEMBERS;
+    boolean consumers = buckets.stream().anyMatch(bucket -> !bucket.consumers().isEmpty());
+    return Math.max(header.format(), consumers ? SnapshotWriter.WITH_QUOTA_SOURCE : 0);
   }
 
   @Override

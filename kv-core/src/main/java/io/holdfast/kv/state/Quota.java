@@ -18,24 +18,30 @@ final class Quota {
   private long limit = StateUsage.NO_QUOTA;
   private QuotaSource source = QuotaSource.LEGACY;
   private long reserveFrom;
+  private boolean reserveUpgraded;
   private long used;
+
+  /** The part of {@link #used} that disappears within minutes and is exempt from the limit. */
+  private long shortLived;
 
   /**
    * The part of the quota that snapshots store.
    *
    * @param reserveFrom the usage at which the reserve starts: the limit, or more if the state
    *     already exceeded it when it was set
+   * @param reserveUpgraded whether the reserve ignores short-lived bytes
    */
-  record Setting(long limit, QuotaSource source, long reserveFrom) {}
+  record Setting(long limit, QuotaSource source, long reserveFrom, boolean reserveUpgraded) {}
 
   Setting setting() {
-    return new Setting(limit, source, reserveFrom);
+    return new Setting(limit, source, reserveFrom, reserveUpgraded);
   }
 
   void restore(Setting setting) {
     limit = setting.limit();
     source = setting.source();
     reserveFrom = setting.reserveFrom();
+    reserveUpgraded = setting.reserveUpgraded();
   }
 
   QuotaSource source() {
@@ -80,19 +86,29 @@ final class Quota {
     }
   }
 
+  void upgradeReserve() {
+    reserveUpgraded = true;
+  }
+
+  boolean isReserveUpgraded() {
+    return reserveUpgraded;
+  }
+
   void placeReserve() {
     reserveFrom = Math.max(limit, used);
   }
 
   /**
    * Returns whether the reserve for locks covers {@code growth}. It is closed to buckets larger
-   * than half of it, so that the bucket that filled the store cannot exhaust it.
+   * than half of it, so that the bucket that filled the store cannot exhaust it. Short-lived bytes
+   * do not count, because a busy lock leaves more of them than the reserve holds.
    */
   boolean fitsReserve(long bucketBytes, long growth) {
     long reserve = Math.max(MIN_RESERVE, limit / RESERVE_DIVISOR);
+    long counted = reserveUpgraded ? used - shortLived : used;
     return !isLegacy()
         && bucketBytes + growth <= reserve / 2
-        && used + growth - reserveFrom <= reserve;
+        && counted + growth - reserveFrom <= reserve;
   }
 
   /** Returns a rejection if {@code growth} bytes would exceed the quota, otherwise null. */
@@ -110,6 +126,7 @@ final class Quota {
   final class Share {
     private long config;
     private long counted;
+    private long countedShortLived;
 
     /** Returns the additional bytes that the new configuration would use. */
     long growth(BucketConfig after) {
@@ -121,26 +138,30 @@ final class Quota {
     }
 
     /** Recomputes the bucket's usage in constant time. */
-    void count(EntryTable table, long otherBytes) {
+    void count(EntryTable table, long otherBytes, long shortLivedBytes) {
       count(
           config
               + StateUsage.ofEntries(table.entries(), table.bytes())
               + (isLegacy() ? 0 : table.surcharge())
-              + otherBytes);
+              + otherBytes,
+          shortLivedBytes);
     }
 
-    long bytes() {
-      return counted;
+    /** Returns the size that decides whether the bucket may use the reserve. */
+    long reserveBytes() {
+      return reserveUpgraded ? counted - countedShortLived : counted;
     }
 
     /** Releases the usage of a deleted bucket. */
     void end() {
-      count(0);
+      count(0, 0);
     }
 
-    private void count(long now) {
+    private void count(long now, long nowShortLived) {
       used += now - counted;
       counted = now;
+      shortLived += nowShortLived - countedShortLived;
+      countedShortLived = nowShortLived;
     }
   }
 }

@@ -17,8 +17,12 @@ record SnapshotHeader(
     Quota.Setting quota,
     long grantsFrom,
     MemberList members) {
-  /** Returns whether the first release's format cannot represent this state. */
-  boolean needsVersion5() {
-    return quota.source() != QuotaSource.LEGACY || grantsFrom != 0;
+  /** Returns the oldest format, from that of the first release, that can represent this header. */
+  int format() {
+    if (quota.reserveUpgraded()) {
+      return SnapshotWriter.VERSION;
+    }
+    boolean extended = quota.source() != QuotaSource.LEGACY || grantsFrom != 0;
+    return extended ? SnapshotWriter.WITH_QUOTA_SOURCE : SnapshotWriter.WITH_MEMBERS;
   }
 }

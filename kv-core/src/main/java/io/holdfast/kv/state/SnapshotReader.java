@@ -107,8 +107,12 @@ final class SnapshotReader {
     boolean extended = version > SnapshotWriter.WITH_MEMBERS;
     var setting =
         extended
-            ? new Quota.Setting(quota, SnapshotEnums.QUOTA_SOURCES.read(in), in.unsigned())
-            : new Quota.Setting(quota, QuotaSource.LEGACY, 0);
+            ? new Quota.Setting(
+                quota,
+                SnapshotEnums.QUOTA_SOURCES.read(in),
+                in.unsigned(),
+                version > SnapshotWriter.WITH_QUOTA_SOURCE)
+            : new Quota.Setting(quota, QuotaSource.LEGACY, 0, false);
     long grantsFrom = extended ? in.fixed64() : 0;
     buckets = in.unsignedInt();
     return new SnapshotHeader(

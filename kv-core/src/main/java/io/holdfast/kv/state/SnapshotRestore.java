@@ -166,7 +166,8 @@ public final class SnapshotRestore {
             new LeaseTime(header.leaseNanos()).plusNanos(lockDelay.toNanos()).nanos(),
             MemberList.NONE);
     var writer = new SnapshotWriter(sink);
-    writer.begin(restored, SnapshotWriter.VERSION, buckets.size());
+    writer.begin(
+        restored, Math.max(restored.format(), SnapshotWriter.WITH_QUOTA_SOURCE), buckets.size());
     reader.stream(bucket -> writer.write(rewritten(bucket, base)));
     writer.end(restored);
   }

@@ -3,6 +3,7 @@ package io.holdfast.kv.state;
 import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.command.BinaryWriter;
 import io.holdfast.kv.command.BucketConfigCodec;
+import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.LeaseRefCodec;
 import io.holdfast.kv.command.OutcomeCodec;
 import io.holdfast.kv.command.StoredConsumerCodec;
@@ -23,9 +24,13 @@ final class SnapshotWriter {
 
   /**
    * Version 2 added the quota, version 3 source positions, version 4 the member list, and version 5
-   * the quota's source and reserve and the lock delay after a restore.
+   * the quota's source and reserve and the lock delay after a restore. Version 6 has the layout of
+   * version 5 and records that {@link Command.UpgradeReserve} was applied.
    */
-  static final int VERSION = 5;
+  static final int VERSION = Command.UpgradeReserve.FORMAT;
+
+  /** The first version with the quota's source and with consumers. */
+  static final int WITH_QUOTA_SOURCE = 5;
 
   /** The first version with a member list. */
   static final int WITH_MEMBERS = 4;
@@ -55,8 +60,8 @@ final class SnapshotWriter {
   }
 
   private static int oldestVersionFor(CapturedState state) {
-    if (state.needsVersion5()) {
-      return VERSION;
+    if (state.form() > WITH_MEMBERS) {
+      return state.form();
     }
     if (state.header().members().version() > 0) {
       return WITH_MEMBERS;

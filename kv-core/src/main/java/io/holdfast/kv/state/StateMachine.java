@@ -263,6 +263,10 @@ public final class StateMachine implements AppliedState {
     if (command instanceof Command.DefaultQuota set) {
       return buckets.defaultQuota(set);
     }
+    if (command instanceof Command.UpgradeReserve) {
+      buckets.quota.upgradeReserve();
+      return new Outcome.QuotaSet(buckets.quota.limit());
+    }
     if (command instanceof Command.SetMembers set) {
       return setMembers(set);
     }

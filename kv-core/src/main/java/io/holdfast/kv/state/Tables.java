@@ -21,6 +21,7 @@ final class Tables implements StoreView {
   private volatile StateUsage usage = new StateUsage(0, StateUsage.NO_QUOTA);
   private final List<Runnable> bucketsListeners = new CopyOnWriteArrayList<>();
   private volatile QuotaSource quotaSource = QuotaSource.LEGACY;
+  private volatile boolean reserveUpgraded;
   private volatile @Nullable Throwable failure;
 
   @Override
@@ -44,6 +45,11 @@ final class Tables implements StoreView {
   }
 
   @Override
+  public boolean isReserveUpgraded() {
+    return reserveUpgraded;
+  }
+
+  @Override
   public void addListener(RepublishListener listener) {
     republishing.add(listener);
   }
@@ -54,13 +60,16 @@ final class Tables implements StoreView {
   }
 
   /** Publishes the usage if it has changed. */
-  void usage(long bytes, long quota, QuotaSource source) {
+  void usage(long bytes, long quota, QuotaSource source, boolean upgraded) {
     StateUsage before = usage;
     if (before.bytes() != bytes || before.quota() != quota) {
       usage = new StateUsage(bytes, quota);
     }
     if (quotaSource != source) {
       quotaSource = source;
+    }
+    if (reserveUpgraded != upgraded) {
+      reserveUpgraded = upgraded;
     }
   }
 

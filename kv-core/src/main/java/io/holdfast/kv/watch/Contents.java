@@ -1,6 +1,7 @@
 package io.holdfast.kv.watch;
 
 import io.holdfast.kv.StoredEntry;
+import io.holdfast.kv.watch.internal.ShortLivedMarkers;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ final class Contents {
   private long keys;
   private long bytes;
   private long surcharge;
+  private long shortLivedMarkerBytes;
 
   /** Indexes snapshot entries, which must be in revision order. */
   static Contents of(Collection<StoredEntry> stored) {
@@ -41,6 +43,10 @@ final class Contents {
     return keys;
   }
 
+  long shortLivedMarkerBytes() {
+    return shortLivedMarkerBytes;
+  }
+
   long surcharge() {
     return surcharge;
   }
@@ -57,6 +63,7 @@ final class Contents {
     entries++;
     bytes += stored.size();
     surcharge += StateUsage.surcharge(stored);
+    shortLivedMarkerBytes += ShortLivedMarkers.bytes(stored);
   }
 
   /** Appends an entry to a key and removes the key's {@code surplus} oldest entries. */
@@ -66,6 +73,7 @@ final class Contents {
     entries++;
     bytes += stored.size();
     surcharge += StateUsage.surcharge(stored);
+    shortLivedMarkerBytes += ShortLivedMarkers.bytes(stored);
     if (surplus == 1) {
       forget(trace.oldest());
     } else if (surplus > 1) {
@@ -97,5 +105,6 @@ final class Contents {
     entries--;
     bytes -= stored.size();
     surcharge -= StateUsage.surcharge(stored);
+    shortLivedMarkerBytes -= ShortLivedMarkers.bytes(stored);
   }
 }

@@ -206,6 +206,11 @@ public final class EntryTable implements BucketView {
     return contents().surcharge();
   }
 
+  /** Returns the quota usage of the markers whose TTL is a minute or less. */
+  public long shortLivedMarkerBytes() {
+    return contents().shortLivedMarkerBytes();
+  }
+
   /** Returns the revision below which a watch cannot resume. */
   public long traceFloor() {
     return losses.traceFloor();

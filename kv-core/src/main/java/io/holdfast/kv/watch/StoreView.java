@@ -25,6 +25,11 @@ public interface StoreView {
     return QuotaSource.LEGACY;
   }
 
+  /** Returns whether the reserve for locks ignores short-lived markers and request outcomes. */
+  default boolean isReserveUpgraded() {
+    return false;
+  }
+
   /** Registers a listener for entries republished from now on. */
   void addListener(RepublishListener listener);
 

@@ -44,7 +44,7 @@ final class RandomCommands {
   }
 
   Command command() {
-    return switch (random.nextInt(14)) {
+    return switch (random.nextInt(15)) {
       case 0 -> new Command.CreateBucket(config());
       case 1 -> new Command.UpdateBucket(config());
       case 2 -> new Command.DeleteBucket(name());
@@ -76,6 +76,7 @@ final class RandomCommands {
               random.nextInt(9),
               Long.MAX_VALUE,
               List.of(new Command.Import.Item(9, number(), Operation.Delete.of("k"))));
+      case 13 -> new Command.UpgradeReserve();
       default -> new Command.AdvanceTime(number());
     };
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Headers;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Ttl;
@@ -13,6 +14,7 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
 import io.holdfast.kv.watch.QuotaSource;
+import io.holdfast.kv.watch.StateUsage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -101,6 +103,46 @@ class DefaultQuotaTest {
       fill(bucket, "k", Bytes.EMPTY);
     }
     assertTrue(state.machine.usedBytes() <= before + QUOTA / 16);
+  }
+
+  @Test
+  void shouldNotLetTheMarkersOfABusyLockCloseTheReserve() throws IOException {
+    state.apply(new Command.DefaultQuota(QUOTA, false));
+    state.apply(new Command.UpgradeReserve());
+    Command acquire = fillBesideBusyLock();
+
+    var snapshot = new ByteArrayOutputStream();
+    state.machine.capture().writeTo(snapshot);
+    state.machine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+
+    assertEquals(6, state.machine.capture().form());
+    assertInstanceOf(Outcome.Written.class, state.apply(acquire));
+    assertTrue(fill("locks", "k", Bytes.EMPTY) * StateUsage.ENTRY_BYTES <= QUOTA / 32);
+  }
+
+  /** A log must replay as it was first applied, and older nodes must reach the same state. */
+  @Test
+  @Tag("G19")
+  void shouldCountMarkersAgainstTheReserveUntilItIsUpgraded() throws IOException {
+    state.apply(new Command.DefaultQuota(QUOTA, false));
+    Command acquire = fillBesideBusyLock();
+
+    var snapshot = new ByteArrayOutputStream();
+    state.machine.capture().writeTo(snapshot);
+    state.machine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+
+    assertEquals(5, state.machine.capture().form());
+    StateFixture.assertRefused(Refusal.Code.QUOTA_EXCEEDED, state.apply(acquire));
+  }
+
+  /** Fills the store, leaves markers of twice the reserve, and returns a write for a new lease. */
+  private Command fillBesideBusyLock() {
+    createLockBucket("locks");
+    fill(StateFixture.BUCKET, "cache", Bytes.wrap(new byte[100]));
+    for (int i = 0; i < QUOTA / 8 / StateUsage.ENTRY_BYTES; i++) {
+      state.apply(Command.Write.of("locks", new Operation.Delete("queue." + i, Headers.NONE, TTL)));
+    }
+    return Command.Write.of("locks", Operation.Put.of("lease", Bytes.EMPTY).withTtl(TTL));
   }
 
   @Test

@@ -216,7 +216,9 @@ class ConsumerTest {
   @Tag("W124")
   void shouldListConsumersPageByPage() throws Exception {
     for (int i = 0; i < 300; i++) {
-      wire.request(CREATE, body("'name':'c" + (1000 + i) + "','deliver_subject':'_D" + i + "'"));
+      // Nobody subscribes, so with the default threshold the first ones would expire after 5 s.
+      String config = "'name':'c%d','deliver_subject':'_D%d','inactive_threshold':60000000000";
+      wire.request(CREATE, body(config.formatted(1000 + i, i)));
     }
 
     JsonResponse first = wire.request("$JS.API.CONSUMER.LIST.KV_B", "{'offset':0}").success();

@@ -77,6 +77,9 @@ public final class QuotaManager implements QuotaControl {
       } finally {
         applyConfigured();
       }
+      if (leader) {
+        upgradeReserve();
+      }
       if (cluster == null) {
         warnIfFull();
         return;
@@ -112,6 +115,13 @@ public final class QuotaManager implements QuotaControl {
       if (cluster != null) {
         warnIfFull();
       }
+    }
+  }
+
+  private void upgradeReserve() throws InterruptedException {
+    if (!store.view().isReserveUpgraded()
+        && (cluster == null || Waiting.on(cluster.allSupport(Command.UpgradeReserve.FORMAT)))) {
+      Waiting.on(submit(new Command.UpgradeReserve()));
     }
   }
 

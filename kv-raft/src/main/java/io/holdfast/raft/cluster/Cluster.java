@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -96,15 +97,31 @@ public final class Cluster implements ClusterControl {
    * runs the first release, so success also proves that all can read the current formats.
    */
   public CompletableFuture<Long> smallestHeap() {
-    var peers = new HashSet<>(book.members());
-    peers.addAll(book.voters());
-    peers.remove(log.self());
     CompletableFuture<Long> smallest =
         CompletableFuture.completedFuture(Runtime.getRuntime().maxMemory());
-    for (Member peer : peers) {
+    for (Member peer : peers()) {
       smallest = smallest.thenCombine(heapOf(peer), Math::min);
     }
     return smallest;
+  }
+
+  /** Returns whether all members and voters support a state format. Fails if one is unreachable. */
+  public CompletableFuture<Boolean> allSupport(int format) {
+    CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+    for (Member peer : peers()) {
+      all =
+          all.thenCombine(
+              peerClient.send(peer, new PeerQuestion.CheckFormat(format)),
+              (others, answer) -> others && answer instanceof Answer.Done);
+    }
+    return all;
+  }
+
+  private Set<Member> peers() {
+    var peers = new HashSet<>(book.members());
+    peers.addAll(book.voters());
+    peers.remove(log.self());
+    return peers;
   }
 
   private CompletableFuture<Long> heapOf(Member peer) {

@@ -3,6 +3,7 @@ package io.holdfast.raft.cluster;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.command.Command;
 import io.holdfast.raft.cluster.PeerQuestion.Answer;
 import io.holdfast.raft.engine.Member;
 import java.net.InetSocketAddress;
@@ -68,6 +69,12 @@ public final class ClusterDesk {
     }
     if (question instanceof PeerQuestion.HaveMoved moved) {
       return hasMoved(moved);
+    }
+    if (question instanceof PeerQuestion.CheckFormat check) {
+      return CompletableFuture.completedFuture(
+          check.format() <= Command.UpgradeReserve.FORMAT
+              ? new Answer.Done()
+              : new Answer.Refused(true, "state format " + check.format() + " is not supported"));
     }
     return CompletableFuture.completedFuture(
         question instanceof PeerQuestion.GetHeap

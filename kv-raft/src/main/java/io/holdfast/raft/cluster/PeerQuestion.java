@@ -22,6 +22,9 @@ public sealed interface PeerQuestion {
   /** Requests the maximum heap size. Nodes of the first release reject this request. */
   record GetHeap() implements PeerQuestion {}
 
+  /** Succeeds if the node supports a state format. Nodes without format 6 reject this request. */
+  record CheckFormat(int format) implements PeerQuestion {}
+
   /** Requests a leadership transfer to {@code to}. */
   record LetLead(Member to) implements PeerQuestion {}
 
@@ -99,6 +102,9 @@ public sealed interface PeerQuestion {
       out.varint(moved.port());
     } else if (this instanceof GetHeap) {
       out.u8(5);
+    } else if (this instanceof CheckFormat check) {
+      out.u8(6);
+      out.varint(check.format());
     } else {
       out.u8(1);
     }
@@ -121,7 +127,8 @@ public sealed interface PeerQuestion {
           case 3 -> new MayJoin(member(in), in.fixed64());
           case 4 -> new HaveMoved(member(in), in.string(), in.unsignedInt());
           case 5 -> new GetHeap();
-          default -> throw in.unknown("kind", 1, kind, "1 to 5");
+          case 6 -> new CheckFormat(in.unsignedInt());
+          default -> throw in.unknown("kind", 1, kind, "1 to 6");
         };
     in.end();
     return question;

@@ -18,8 +18,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Immutable options for a {@link Locks} client. Start with {@link #on}. Each setter returns a copy,
- * and throws {@link InvalidArgumentException} for a value that is out of range.
+ * Immutable options for a {@link Locks} or {@link Leases} client. Start with {@link #on}. Each
+ * setter returns a copy, and throws {@link InvalidArgumentException} for a value that is out of
+ * range.
  */
 public final class LocksOptions {
   private static final Duration SHORTEST_TTL = Duration.ofMillis(100);
@@ -83,7 +84,7 @@ public final class LocksOptions {
 
   /**
    * Sets the bucket for leases, waiters and locks, which is created if it is missing. The default
-   * is {@code locks}, {@code elections} or {@code jobs}, depending on the recipe.
+   * is {@code locks}, {@code leases}, {@code elections} or {@code jobs}, depending on the recipe.
    *
    * @param name the bucket name
    * @return the updated options

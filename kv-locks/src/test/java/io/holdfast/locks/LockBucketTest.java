@@ -60,7 +60,7 @@ class LockBucketTest {
         assertThrows(CompletionException.class, () -> world.get(alice.locks.statusAsync("a")));
 
     assertEquals(
-        "bucket 'locks' cannot be used for locks: its ttl is 2s instead of none, "
+        "bucket 'locks' cannot be used for locks or leases: its ttl is 2s instead of none, "
             + "its history is 3 instead of 1; update its configuration or use another bucket",
         assertInstanceOf(InvalidArgumentException.class, failure.getCause()).getMessage());
   }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /** A store and lock clients in virtual time. Used by one thread. */
@@ -41,6 +42,10 @@ public final class LockWorld {
       locks =
           Locks.on(
               link.store(), LocksOptions.on(scheduler).owner(name).leaseTtl(TTL).random(random));
+    }
+
+    Leases leases(UnaryOperator<LocksOptions> adjust) {
+      return Leases.on(link.store(), adjust.apply(LocksOptions.on(scheduler).random(random)));
     }
 
     CompletableFuture<MutexHandle> ask(String lock) {

@@ -5,6 +5,7 @@ import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.time.ThreadScheduler;
+import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Jobs;
@@ -74,6 +75,12 @@ public class HoldfastAutoConfiguration {
   @ConditionalOnMissingBean
   Elections holdfastElections(KeyValueStore store, Defaults defaults) {
     return Elections.on(store, defaults.options());
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  Leases holdfastLeases(KeyValueStore store, Defaults defaults) {
+    return Leases.on(store, defaults.options());
   }
 
   /** Lazy, because a standard NATS server cannot run jobs. */

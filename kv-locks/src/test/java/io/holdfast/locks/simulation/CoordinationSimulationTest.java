@@ -10,6 +10,7 @@ import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -62,6 +63,23 @@ class CoordinationSimulationTest {
       boolean isVital(Condition condition) {
         return condition instanceof Condition.KeyAt at && at.key().endsWith(".round");
       }
+    },
+    LEASES("REVOKED") {
+      @Override
+      Play play(Fleet fleet) {
+        return new LeasePlay(fleet);
+      }
+
+      @Override
+      boolean isVital(Condition condition) {
+        return false;
+      }
+
+      /** Makes every revocation a no-op. */
+      @Override
+      Transaction defect(Transaction transaction) {
+        return new Transaction(List.of(new Condition.KeyLive("missing")), transaction.operations());
+      }
     };
 
     /** What is broken where vital conditions are missing. */
@@ -75,6 +93,12 @@ class CoordinationSimulationTest {
 
     /** Whether its transactions must not do without {@code condition}. */
     abstract boolean isVital(Condition condition);
+
+    Transaction defect(Transaction transaction) {
+      return new Transaction(
+          transaction.conditions().stream().filter(each -> !isVital(each)).toList(),
+          transaction.operations());
+    }
 
     Fleet.Report run(SimulatedWorld world, UnaryOperator<Transaction> alteration) {
       return Fleet.run(world, alteration, this::play);
@@ -119,15 +143,9 @@ class CoordinationSimulationTest {
   @ParameterizedTest
   @EnumSource
   void shouldCatchTransactionsThatLackAVitalCondition(Recipe recipe) {
-    UnaryOperator<Transaction> defect =
-        transaction ->
-            new Transaction(
-                transaction.conditions().stream().filter(each -> !recipe.isVital(each)).toList(),
-                transaction.operations());
-
     assertTrue(
         LongStream.rangeClosed(1, ENOUGH_SCHEDULES)
-            .mapToObj(seed -> recipe.run(SimulatedWorld.of(seed), defect).violations())
+            .mapToObj(seed -> recipe.run(SimulatedWorld.of(seed), recipe::defect).violations())
             .anyMatch(found -> found.stream().anyMatch(each -> each.startsWith(recipe.rule))));
   }
 

@@ -4,6 +4,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.watch.BucketView;
+import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.testkit.simulation.SimulatedClient;
@@ -59,6 +60,7 @@ final class Fleet {
   final class Member implements Victim {
     private final SimulatedClient process;
     private final Locks locks;
+    private final Leases leases;
 
     /** How many of its threads rely on others, or others on them. */
     private int engaged;
@@ -66,14 +68,18 @@ final class Fleet {
     private Member(String name) {
       process = world.client(name);
       KeyValueStore store = AlteredStore.of(process.store(), alteration);
-      locks =
-          Locks.on(
-              store,
-              LocksOptions.on(process.scheduler())
-                  .owner(name)
-                  .leaseTtl(scenario.leaseTtl())
-                  .safetyMargin(scenario.safetyMargin())
-                  .random(random.split()));
+      var options =
+          LocksOptions.on(process.scheduler())
+              .owner(name)
+              .leaseTtl(scenario.leaseTtl())
+              .safetyMargin(scenario.safetyMargin())
+              .random(random.split());
+      locks = Locks.on(store, options);
+      leases = Leases.on(store, options.bucket(BUCKET));
+    }
+
+    Leases leases() {
+      return leases;
     }
 
     Locks locks() {
@@ -152,6 +158,7 @@ final class Fleet {
     }
     weather();
     finale();
+    play.settled(living());
     closeAll();
     play.judge();
     return new Report(violations.found(), turns, world.trace().lines());
@@ -200,7 +207,13 @@ final class Fleet {
   }
 
   private void closeAll() {
-    var closing = living().stream().map(member -> member.locks().closeAsync()).toList();
+    var closing =
+        living().stream()
+            .map(
+                member ->
+                    CompletableFuture.allOf(
+                        member.locks().closeAsync(), member.leases().closeAsync()))
+            .toList();
     if (!world
         .time()
         .runUntil(

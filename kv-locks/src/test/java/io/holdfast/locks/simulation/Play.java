@@ -15,6 +15,9 @@ interface Play {
   /** What one log entry has written to the bucket of the locks, before any client hears of it. */
   default void changed(List<Entry> changes) {}
 
+  /** Checks the state after the finale, while the clients are still open. */
+  default void settled(List<Fleet.Member> living) {}
+
   /** Everything is over; looks at what came of it. */
   default void judge() {}
 

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  */
 public record LeaseRecord(String key, String owner, Duration ttl) implements LeasedKey {
   static final String RENEWAL = "Lease-Renewal";
-  private static final String OWNER = "Lock-Owner";
+  static final String OWNER = "Lock-Owner";
 
   @Override
   public Bytes value() {
@@ -39,6 +39,11 @@ public record LeaseRecord(String key, String owner, Duration ttl) implements Lea
   /** Returns the sequence number of the renewal that wrote {@code entry}. */
   public static long renewalOf(Entry entry) {
     return entry.headers().first(RENEWAL).map(Long::parseLong).orElse(0L);
+  }
+
+  /** Returns the label of the client that wrote {@code entry}, or an empty string. */
+  static String ownerOf(Entry entry) {
+    return entry.headers().first(OWNER).map(LockKeys::decode).orElse("");
   }
 
   /** Always true, because the key name is random. */

@@ -38,6 +38,10 @@ public record LockKeys(String name, String lock, String queue) implements HoldKe
     return key.startsWith("lock.");
   }
 
+  public static boolean isLease(String key) {
+    return key.startsWith(LEASE_PREFIX);
+  }
+
   public static boolean isTicket(String key) {
     return key.startsWith(QUEUE_PREFIX);
   }
@@ -53,13 +57,18 @@ public record LockKeys(String name, String lock, String queue) implements HoldKe
    * @throws InvalidArgumentException if the name is empty or too long
    */
   public static String token(String name) {
+    return token("lock", name);
+  }
+
+  static String token(String kind, String name) {
     if (name.isEmpty()) {
-      throw new InvalidArgumentException("lock name is empty: use a name such as 'invoice-42'");
+      throw new InvalidArgumentException(kind + " name is empty: use a name such as 'invoice-42'");
     }
     String token = encode(name);
     if (token.length() > MAX_TOKEN_LENGTH) {
       throw new InvalidArgumentException(
-          "lock name has "
+          kind
+              + " name has "
               + token.length()
               + " bytes after escaping, but the limit is "
               + MAX_TOKEN_LENGTH

@@ -34,6 +34,16 @@ final class FailSafeListener implements LockListener {
   }
 
   @Override
+  public Span leasing() {
+    return span(listener::leasing);
+  }
+
+  @Override
+  public void rejoined() {
+    notifyListener(listener::rejoined);
+  }
+
+  @Override
   public void takenOver() {
     notifyListener(listener::takenOver);
   }

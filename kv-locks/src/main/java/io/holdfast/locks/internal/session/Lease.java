@@ -58,6 +58,7 @@ public final class Lease {
   private boolean over;
   private boolean bucketReopened;
   private boolean abandoned;
+  private @Nullable Throwable deleteFailure;
   private Scheduler.Cancellation deadlineTimer = () -> {};
   private @Nullable TicketWatch tickets;
   private @Nullable EvictionMonitor evictionMonitor;
@@ -69,9 +70,9 @@ public final class Lease {
     this.session = session;
     this.record = record;
     this.plainAtFirst = session.isPlain();
-    this.margin = session.margin;
+    this.margin = session.margin(record.ttl());
     this.created = Timestamp.now(session.clock);
-    this.createBackoff = session.backoff();
+    this.createBackoff = session.backoff(record.ttl());
   }
 
   private record Pending(Runnable ready, Consumer<Throwable> onRetry, Consumer<Throwable> failed) {}
@@ -190,7 +191,7 @@ public final class Lease {
         || (over && error instanceof IndeterminateException)) {
       session.request(
           bucket -> bucket.getAsync(record.key()), this::createdEarlier, this::createFailed);
-    } else if (!over && Session.isRetryable(error) && age < safeTime().toNanos()) {
+    } else if (!over && Session.isRetryable(error) && age < createTimeoutNanos()) {
       waiting.forEach(each -> each.onRetry.accept(error));
       session.after(createBackoff.next(), this::create);
     } else if (!over && error instanceof NotFoundException && !bucketReopened) {
@@ -200,6 +201,10 @@ public final class Lease {
     } else {
       fail(error);
     }
+  }
+
+  private long createTimeoutNanos() {
+    return Math.min(safeTime().toNanos(), session.options.leaseTtl().toNanos());
   }
 
   /** Checks whether an earlier create request was applied. */
@@ -250,6 +255,11 @@ public final class Lease {
     failed.forEach(each -> each.failed.accept(error));
   }
 
+  /** Turns background renewals on, which is the default, or off. */
+  public void keepAlive(boolean enabled) {
+    renewal().setAutomatic(enabled);
+  }
+
   /** Sends a renewal now, unless one has just been sent. */
   public void renewNow() {
     renewal().renewNow();
@@ -282,6 +292,10 @@ public final class Lease {
       return;
     }
     long left = term().nanosLeft();
+    if (!renewal().isAutomatic()) {
+      deadlineTimer = session.after(Duration.ofNanos(Math.max(1, left)), this::watchDeadline);
+      return;
+    }
     long riskyNanos = safeTime().toNanos() / 3;
     if (left <= riskyNanos && !atRisk) {
       atRisk = true;
@@ -395,6 +409,11 @@ public final class Lease {
     return gone;
   }
 
+  /** Returns why the lease could not be deleted after it ended, or null. */
+  public @Nullable Throwable deleteFailure() {
+    return deleteFailure;
+  }
+
   /** Makes the next {@link #close} stop the renewals and leave the lease to expire. */
   public void abandon() {
     abandoned = true;
@@ -429,7 +448,8 @@ public final class Lease {
           } else {
             log.debug(
                 "Lease {} was not deleted; it will expire after its TTL", record.key(), error);
-            gone.complete(!(error instanceof NotFoundException));
+            deleteFailure = error instanceof NotFoundException ? null : error;
+            gone.complete(deleteFailure != null);
           }
         });
   }

@@ -37,6 +37,11 @@ final class LeaseRenewal {
   private long renewals;
   private long lastConfirmed;
   private boolean over;
+  private boolean automatic = true;
+
+  /** Whether a renewal came due while {@link #automatic} was off. */
+  private boolean overdue;
+
   private Timestamp confirmed;
   private Backoff backoff;
   private Scheduler.Cancellation timer = () -> {};
@@ -62,7 +67,7 @@ final class LeaseRenewal {
     this.creationRevision = revision;
     this.revision = revision;
     this.onConfirmed = onConfirmed;
-    this.backoff = session.backoff();
+    this.backoff = session.backoff(record.ttl());
   }
 
   void begin() {
@@ -72,6 +77,18 @@ final class LeaseRenewal {
   void end() {
     over = true;
     timer.cancel();
+  }
+
+  /** While this is off, only {@link #forceRenewal} sends a renewal. */
+  void setAutomatic(boolean enabled) {
+    automatic = enabled;
+    if (overdue) {
+      renewIfAutomatic();
+    }
+  }
+
+  boolean isAutomatic() {
+    return automatic;
   }
 
   /** Returns the last known revision of the lease key. */
@@ -98,7 +115,7 @@ final class LeaseRenewal {
             && session.clock.nanos() - sent.lastEntry().getValue().nanos()
                 < record.ttl().toNanos() / 20;
     if (!recent) {
-      renew();
+      renewIfAutomatic();
     }
     doubtPosted.set(false);
   }
@@ -122,7 +139,14 @@ final class LeaseRenewal {
 
   private void schedule(Duration pause) {
     timer.cancel();
-    timer = session.after(pause, this::renew);
+    timer = session.after(pause, this::renewIfAutomatic);
+  }
+
+  private void renewIfAutomatic() {
+    overdue = true;
+    if (automatic) {
+      renew();
+    }
   }
 
   private void renew() {
@@ -131,6 +155,7 @@ final class LeaseRenewal {
     }
     var now = Timestamp.now(session.clock);
     sent.values().removeIf(earlier -> now.nanos() - earlier.nanos() > record.ttl().toNanos());
+    overdue = false;
     long number = ++renewals;
     sent.put(number, now);
     schedule(pause(now));
@@ -172,7 +197,7 @@ final class LeaseRenewal {
     }
     confirmed = first;
     lastConfirmed = number;
-    backoff = session.backoff();
+    backoff = session.backoff(record.ttl());
     onConfirmed.run();
   }
 

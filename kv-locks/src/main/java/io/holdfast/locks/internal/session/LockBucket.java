@@ -192,7 +192,7 @@ public final class LockBucket {
       throw new InvalidArgumentException(
           "bucket '"
               + found.name()
-              + "' cannot be used for locks: "
+              + "' cannot be used for locks or leases: "
               + String.join(", ", wrong)
               + "; update its configuration or use another bucket");
     }

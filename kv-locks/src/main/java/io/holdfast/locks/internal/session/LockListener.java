@@ -52,6 +52,14 @@ public interface LockListener {
   /** Called when a hold is lost. */
   default void lost(LossReason reason) {}
 
+  /** Called when the application is granted a lease. */
+  default Span leasing() {
+    return Span.NONE;
+  }
+
+  /** Called when a member is back in its group after its lease was lost. */
+  default void rejoined() {}
+
   /** Called when a renewal succeeds or fails. */
   default void renewed(boolean confirmed, Duration took) {}
 

@@ -32,6 +32,8 @@ final class LockMeters implements LockListener {
   private final Timer unconfirmed;
   private final Counter late;
   private final Timer margin;
+  private final LongTaskTimer granted;
+  private final Counter rejoins;
 
   LockMeters(MeterRegistry registry) {
     for (Outcome ending : Outcome.values()) {
@@ -74,6 +76,14 @@ final class LockMeters implements LockListener {
         Timer.builder("holdfast.lease.lost.margin")
             .description("Time from detecting a loss until the store can expire the lease")
             .register(registry);
+    granted =
+        LongTaskTimer.builder("holdfast.lease.granted")
+            .description("Live leases granted to the application, and their age")
+            .register(registry);
+    rejoins =
+        Counter.builder("holdfast.group.rejoins")
+            .description("Times a member rejoined its group after losing its lease")
+            .register(registry);
   }
 
   private static Counter counter(
@@ -105,6 +115,16 @@ final class LockMeters implements LockListener {
   public Span holding() {
     var hold = held.start();
     return () -> durations.record(hold.stop(), TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public Span leasing() {
+    return granted.start()::stop;
+  }
+
+  @Override
+  public void rejoined() {
+    rejoins.increment();
   }
 
   @Override

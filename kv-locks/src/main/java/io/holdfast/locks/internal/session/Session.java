@@ -22,7 +22,6 @@ import io.holdfast.locks.internal.flow.RequestWindows;
 import io.holdfast.locks.internal.protocol.LeaseRecord;
 import io.holdfast.locks.internal.protocol.LeasedKey;
 import io.holdfast.locks.internal.protocol.LockKeys;
-import io.holdfast.locks.internal.protocol.PlainRecord;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +89,7 @@ public final class Session {
             ? LockListener.NONE
             : new FailSafeListener(new LockMeters(options.meters().get()));
     this.context = new CallerContext(options.contextWrapper());
-    this.margin = Duration.ofNanos((long) (options.leaseTtl().toNanos() * options.safetyMargin()));
+    this.margin = margin(options.leaseTtl());
     this.mailbox = new Mailbox(scheduler);
     this.reports = new LeaseStatusReporter(scheduler);
     this.reachability = new StoreReachability(clock);
@@ -165,8 +164,18 @@ public final class Session {
     return time.compareTo(NEVER) < 0 ? time : NEVER;
   }
 
+  /** Returns how much earlier a lease with this TTL ends locally than in the store. */
+  Duration margin(Duration ttl) {
+    return Duration.ofNanos((long) (ttl.toNanos() * options.safetyMargin()));
+  }
+
   public Backoff backoff() {
-    Duration ttl = options.leaseTtl();
+    return backoff(options.leaseTtl());
+  }
+
+  /** Returns a backoff that is short enough for a lease with the given TTL. */
+  Backoff backoff(Duration leaseTtl) {
+    Duration ttl = leaseTtl.compareTo(options.leaseTtl()) < 0 ? leaseTtl : options.leaseTtl();
     return new Backoff(ttl.dividedBy(100), ttl.dividedBy(5), options.random());
   }
 
@@ -189,8 +198,8 @@ public final class Session {
     return lease;
   }
 
-  /** Creates a separate lease for one key on plain NATS. */
-  public Lease lease(PlainRecord key) {
+  /** Creates a lease that is separate from the session's own. */
+  public Lease lease(LeasedKey key) {
     return begin(key);
   }
 

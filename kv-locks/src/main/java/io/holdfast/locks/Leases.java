@@ -1,0 +1,103 @@
+package io.holdfast.locks;
+
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Closing;
+import io.holdfast.locks.internal.lease.LeaseClient;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/**
+ * The entry point for leases and group membership in one bucket. Create one per process and close
+ * it at shutdown. Thread-safe. Futures complete on the scheduler's threads.
+ *
+ * <p>A store without owned keys and transactions, such as plain NATS, supports only groups.
+ */
+public interface Leases extends AutoCloseable {
+  /** The default bucket name. */
+  String BUCKET = "leases";
+
+  /**
+   * Creates a client with default options and its own scheduler.
+   *
+   * @param store the store that keeps the leases
+   * @return a client, which the caller must close
+   */
+  static Leases on(KeyValueStore store) {
+    return on(store, options -> options);
+  }
+
+  /**
+   * Creates a client with its own scheduler.
+   *
+   * @param store the store that keeps the leases
+   * @param adjust customizes the default options
+   * @return a client, which the caller must close
+   */
+  static Leases on(KeyValueStore store, UnaryOperator<LocksOptions> adjust) {
+    var threads = new DefaultScheduler();
+    return Closing.onFailure(
+        threads::close,
+        () ->
+            new LeaseClient(
+                store, adjust.apply(LocksOptions.on(threads.scheduler())), threads::close));
+  }
+
+  /**
+   * Creates a client that uses the scheduler of {@code options}.
+   *
+   * @param store the store that keeps the leases
+   * @param options the client's options
+   * @return a client, which the caller must close
+   */
+  static Leases on(KeyValueStore store, LocksOptions options) {
+    return new LeaseClient(store, options, () -> {});
+  }
+
+  /**
+   * Grants a lease. It is not renewed until you call {@link Lease#keepAlive} or {@link
+   * Lease#renew}.
+   *
+   * @param ttl how long the lease lasts after the grant and after each renewal, 100 ms to one day
+   * @return a future with the lease; fails if the store stays unreachable for about {@code ttl} or
+   *     {@link LocksOptions#leaseTtl()}, whichever is shorter
+   * @throws io.holdfast.kv.InvalidArgumentException if {@code ttl} is out of range, or the store
+   *     supports only groups
+   */
+  CompletableFuture<Lease> grantAsync(Duration ttl);
+
+  /**
+   * Calls {@link #grantAsync} and waits for the result.
+   *
+   * @param ttl how long the lease lasts after the grant and after each renewal
+   * @return the lease
+   * @throws InterruptedException if interrupted while waiting
+   */
+  default Lease grant(Duration ttl) throws InterruptedException {
+    return Waiting.on(grantAsync(ttl));
+  }
+
+  /**
+   * Returns a group, without contacting the store.
+   *
+   * @param name a name as for {@link Locks#mutex}
+   * @return the group
+   * @throws io.holdfast.kv.InvalidArgumentException if the name is empty or too long
+   */
+  Group group(String name);
+
+  /**
+   * Revokes all leases of this client, leaves its groups and stops its observations.
+   *
+   * @return a future that completes when the store confirms this or retries are exhausted
+   */
+  CompletableFuture<Void> closeAsync();
+
+  /**
+   * Closes the client as {@link #closeAsync} does, waiting at most {@link
+   * LocksOptions#closeTimeout}, even on an interrupted thread. Idempotent.
+   */
+  @Override
+  void close();
+}

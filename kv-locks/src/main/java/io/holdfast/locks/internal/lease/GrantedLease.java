@@ -1,0 +1,203 @@
+package io.holdfast.locks.internal.lease;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.LeaseGoneException;
+import io.holdfast.kv.LeaseRef;
+import io.holdfast.kv.Names;
+import io.holdfast.kv.WriteOptions;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.time.ListenerCall;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.LossReason;
+import io.holdfast.locks.internal.protocol.GroupKeys;
+import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.session.Lease;
+import io.holdfast.locks.internal.session.LeaseListener;
+import io.holdfast.locks.internal.session.LeaseTerm;
+import io.holdfast.locks.internal.session.LockListener;
+import io.holdfast.locks.internal.session.Session;
+import java.time.Duration;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The application's view of a lease. Thread-safe: mutable state is confined to the session's
+ * mailbox.
+ */
+final class GrantedLease implements io.holdfast.locks.Lease, LeaseListener {
+  /** Distinguishes a revocation from the closing of the client, by identity. */
+  private static final LossReason REVOKED = new LossReason.Closed();
+
+  private record Renewal(CompletableFuture<Void> result, Scheduler.Cancellation timeout) {}
+
+  private final LeaseClient client;
+  private final Session session;
+  private final Lease lease;
+  private final LeaseRef ref;
+  private final LeaseTerm term;
+  private final LockListener.Span span;
+  private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
+
+  /** The renewals that callers are waiting for, by sequence number. */
+  private final TreeMap<Long, Renewal> renewals = new TreeMap<>();
+
+  private boolean keptAlive;
+
+  GrantedLease(LeaseClient client, Lease lease) {
+    this.client = client;
+    this.session = client.session;
+    this.lease = lease;
+    this.ref = lease.ref();
+    this.term = lease.term();
+    this.span = session.events.leasing();
+  }
+
+  void start() {
+    updateKeepAlive();
+    lease.add(this);
+  }
+
+  /** A manual renewal is retried by the background loop until it is confirmed. */
+  private void updateKeepAlive() {
+    lease.keepAlive(keptAlive || !renewals.isEmpty());
+  }
+
+  @Override
+  public LeaseRef ref() {
+    return ref;
+  }
+
+  @Override
+  public Duration safeFor() {
+    return term.remaining();
+  }
+
+  @Override
+  public void keepAlive() {
+    session.post(
+        () -> {
+          keptAlive = true;
+          updateKeepAlive();
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> renewAsync() {
+    var result = new CompletableFuture<Void>();
+    session.post(() -> beginRenewal(result));
+    return session.context.around(result);
+  }
+
+  private void beginRenewal(CompletableFuture<Void> result) {
+    long number = lease.forceRenewal();
+    if (term.ended() != null) {
+      client.fail(result, gone());
+      return;
+    }
+    var timeout = session.after(session.options.leaseTtl(), () -> timedOut(number));
+    renewals.put(number, new Renewal(result, timeout));
+    updateKeepAlive();
+  }
+
+  private void timedOut(long number) {
+    Renewal renewal = renewals.remove(number);
+    if (renewal != null) {
+      updateKeepAlive();
+      client.fail(
+          renewal.result,
+          new IndeterminateException(
+              "the store did not confirm the renewal of lease '%s' within %s: renew it again"
+                  .formatted(ref, DurationText.of(session.options.leaseTtl()))));
+    }
+  }
+
+  @Override
+  public void confirmed() {
+    finishRenewals(lease.lastRenewal(), null);
+    updateKeepAlive();
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // See REVOKED.
+  public void lost(LossReason reason) {
+    span.end();
+    finishRenewals(Long.MAX_VALUE, gone());
+    if (reason != REVOKED) {
+      lost.complete(reason);
+    }
+  }
+
+  private void finishRenewals(long upTo, @Nullable Throwable error) {
+    var finished = renewals.headMap(upTo, true);
+    for (Renewal renewal : finished.values()) {
+      renewal.timeout.cancel();
+      client.finish(renewal.result, error);
+    }
+    finished.clear();
+  }
+
+  @Override
+  public CompletableFuture<Long> putAsync(String key, Bytes value) {
+    if (LockKeys.isLease(Names.checkKey(key)) || GroupKeys.isMember(key)) {
+      throw new InvalidArgumentException(
+          "cannot attach key '" + key + "': 'lease.' and 'member.' are reserved prefixes");
+    }
+    if (term.ended() != null) {
+      return CompletableFuture.failedFuture(gone());
+    }
+    var result = new CompletableFuture<Long>();
+    session.post(
+        () ->
+            session.request(
+                bucket -> bucket.putAsync(key, value, WriteOptions.DEFAULT.ownedBy(ref)),
+                revision -> session.runOutside(() -> result.complete(revision)),
+                error -> {
+                  if (error instanceof LeaseGoneException) {
+                    lease.verify();
+                  }
+                  client.fail(result, error);
+                }));
+    return session.context.around(result);
+  }
+
+  private LeaseGoneException gone() {
+    return new LeaseGoneException(session.options.bucket(), ref);
+  }
+
+  @Override
+  public void onLost(Consumer<LossReason> listener) {
+    var calls = new ListenerCall("lease '" + ref + "'", session.clock);
+    Consumer<LossReason> wrapped = session.context.around(listener);
+    var unused =
+        lost.thenAccept(
+            reason -> session.runOutside(() -> calls.tell(reason, () -> wrapped.accept(reason))));
+  }
+
+  @Override
+  public CompletableFuture<Void> revokeAsync() {
+    // A lease that has passed its deadline was lost, not revoked.
+    if (term.ended() == null) {
+      term.end(REVOKED);
+    }
+    var result = client.newRevocation();
+    session.post(
+        () -> {
+          var unused = lease.close().thenRun(() -> client.finish(result, lease.deleteFailure()));
+        });
+    return session.context.around(result);
+  }
+
+  @Override
+  public void close() {
+    client.awaitRevocation(this::revokeAsync);
+  }
+
+  @Override
+  public String toString() {
+    return "Lease[" + ref + "]";
+  }
+}

@@ -1,0 +1,205 @@
+package io.holdfast.locks.internal.lease;
+
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.time.Backoff;
+import io.holdfast.kv.time.ListenerCall;
+import io.holdfast.locks.Group;
+import io.holdfast.locks.Group.Member;
+import io.holdfast.locks.Observation;
+import io.holdfast.locks.internal.protocol.GroupKeys;
+import io.holdfast.locks.internal.session.LockWatch;
+import io.holdfast.locks.internal.session.Session;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the changes of a group to an observer, and reopens the watch when it fails. All state but
+ * {@code closed} is confined to the session's mailbox.
+ */
+final class GroupWatch implements Observation, LeaseClient.Activity {
+  private static final Logger log = LoggerFactory.getLogger(GroupWatch.class);
+  private static final int POLLS_PER_TTL = 5;
+
+  private record Change(Member member, boolean joined) {}
+
+  private final LeaseClient client;
+  private final Session session;
+  private final GroupKeys keys;
+  private final Group.Observer observer;
+  private final ListenerCall calls;
+  private final Map<String, Member> members = new LinkedHashMap<>();
+
+  /** Undelivered changes. Opposite ones cancel out, so a slow observer needs bounded memory. */
+  private final Set<Change> pending = new LinkedHashSet<>();
+
+  /** The initial entries of a watch, until they are complete. */
+  private @Nullable Map<String, Member> initial;
+
+  private @Nullable LockWatch watch;
+  private Backoff backoff;
+  private boolean delivering;
+  private boolean failing;
+  private volatile boolean closed;
+
+  GroupWatch(LeaseClient client, GroupKeys keys, Group.Observer observer) {
+    this.client = client;
+    this.session = client.session;
+    this.keys = keys;
+    this.observer = observer;
+    this.calls = new ListenerCall("group '" + keys.name() + "'", session.clock);
+    this.backoff = session.backoff();
+  }
+
+  Observation open() {
+    session.post(
+        () -> {
+          if (!client.start(this)) {
+            log.warn("Cannot observe group '{}': the lease client is closed", keys.name());
+          }
+        });
+    return this;
+  }
+
+  @Override
+  public void start() {
+    if (closed) {
+      return;
+    }
+    if (session.isPlain()) {
+      poll();
+    } else {
+      initial = new LinkedHashMap<>();
+      var options = WatchOptions.matching(keys.filter());
+      watch = LockWatch.open(session, options, this::onEntry, this::onSynced, this::onGap);
+    }
+  }
+
+  /** A watch on plain NATS would deliver every renewal, and no expiry before version 2.11. */
+  private void poll() {
+    session.request(
+        bucket -> bucket.entriesAsync(keys.filter()),
+        found -> {
+          var listed = new LinkedHashMap<String, Member>();
+          keys.members(found.items()).forEach(member -> listed.put(member.id(), member));
+          replaceWith(listed);
+          session.afterUnlessClosed(
+              session.options.leaseTtl().dividedBy(POLLS_PER_TTL), this::start);
+        },
+        this::retry);
+  }
+
+  private void onEntry(Entry entry) {
+    Member member = keys.member(entry);
+    if (initial == null) {
+      update(member.id(), entry.isMarker() ? null : member);
+      deliver();
+    } else if (entry.isMarker()) {
+      initial.remove(member.id());
+    } else {
+      initial.put(member.id(), member);
+    }
+  }
+
+  private void onSynced() {
+    if (session.isPlain()) {
+      // The store was still connecting when the watch was opened.
+      onGap();
+    } else if (initial != null) {
+      replaceWith(initial);
+      initial = null;
+    }
+  }
+
+  private void onGap() {
+    Throwable failure = watch == null ? null : watch.failure();
+    closeWatch();
+    retry(failure);
+  }
+
+  private void retry(@Nullable Throwable failure) {
+    if (failure != null && !failing && !closed) {
+      failing = true;
+      log.warn("Cannot observe group '{}', retrying: {}", keys.name(), failure.getMessage());
+    }
+    session.afterUnlessClosed(backoff.next(), this::start);
+  }
+
+  private void replaceWith(Map<String, Member> current) {
+    failing = false;
+    backoff = session.backoff();
+    List.copyOf(members.keySet()).forEach(id -> update(id, current.get(id)));
+    current.forEach(this::update);
+    deliver();
+  }
+
+  private void update(String id, @Nullable Member now) {
+    Member before = now == null ? members.remove(id) : members.put(id, now);
+    if (before != null && !before.equals(now)) {
+      enqueue(before, false);
+    }
+    if (now != null && !now.equals(before)) {
+      enqueue(now, true);
+    }
+  }
+
+  private void enqueue(Member member, boolean joined) {
+    if (!pending.remove(new Change(member, !joined))) {
+      pending.add(new Change(member, joined));
+    }
+  }
+
+  private void deliver() {
+    if (delivering || pending.isEmpty()) {
+      return;
+    }
+    delivering = true;
+    var batch = List.copyOf(pending);
+    pending.clear();
+    session.runOutside(
+        () -> {
+          batch.forEach(this::notifyObserver);
+          session.run(
+              () -> {
+                delivering = false;
+                deliver();
+              });
+        });
+  }
+
+  private void notifyObserver(Change change) {
+    if (closed) {
+      return;
+    }
+    if (change.joined) {
+      calls.tell("a join", () -> observer.onJoin(change.member));
+    } else {
+      calls.tell("a leave", () -> observer.onLeave(change.member));
+    }
+  }
+
+  private void closeWatch() {
+    if (watch != null) {
+      watch.close();
+      watch = null;
+    }
+  }
+
+  @Override
+  public void stop() {
+    closed = true;
+    closeWatch();
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    session.post(() -> client.stop(this));
+  }
+}

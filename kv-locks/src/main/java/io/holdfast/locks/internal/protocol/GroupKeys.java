@@ -1,0 +1,55 @@
+package io.holdfast.locks.internal.protocol;
+
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.Headers;
+import io.holdfast.kv.LeaseRef;
+import io.holdfast.kv.WriteOptions;
+import io.holdfast.locks.Group;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The keys of one group; see {@code docs/lock-protocol.md}.
+ *
+ * @param name the unescaped group name
+ * @param prefix the prefix of its members' keys
+ */
+public record GroupKeys(String name, String prefix) {
+  private static final String MEMBER_PREFIX = "member.";
+
+  public static GroupKeys of(String name) {
+    return new GroupKeys(name, MEMBER_PREFIX + LockKeys.token("group", name) + '.');
+  }
+
+  public static boolean isMember(String key) {
+    return key.startsWith(MEMBER_PREFIX);
+  }
+
+  public String key(String id) {
+    return prefix + id;
+  }
+
+  /** Returns a filter for all members. */
+  public String filter() {
+    return prefix + '*';
+  }
+
+  /** Returns the options with which a member's key is written. */
+  public static WriteOptions options(LeaseRef lease, String owner) {
+    var headers = Headers.of(LeaseRecord.OWNER, LockKeys.encode(owner));
+    return WriteOptions.DEFAULT.ownedBy(lease).headers(headers);
+  }
+
+  public Group.Member member(Entry entry) {
+    return new Group.Member(
+        entry.key().substring(prefix.length()), LeaseRecord.ownerOf(entry), entry.value());
+  }
+
+  /** Converts live entries to members, sorted by ID. */
+  public List<Group.Member> members(List<Entry> entries) {
+    return entries.stream()
+        .map(this::member)
+        .sorted(Comparator.comparing(Group.Member::id))
+        .toList();
+  }
+}

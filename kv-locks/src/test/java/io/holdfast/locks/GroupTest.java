@@ -1,0 +1,158 @@
+package io.holdfast.locks;
+
+import static io.holdfast.locks.LockWorld.TTL;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.LimitExceededException;
+import io.holdfast.kv.UnavailableException;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
+
+class GroupTest {
+  private final LockWorld world = new LockWorld(11);
+  private final LockWorld.Peer alice = world.peer("alice");
+  private final LockWorld.Peer bob = world.peer("bob");
+  private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+  private final Leases leases = alice.leases(options -> options.owner("alice é").meters(meters));
+  private final Group group = leases.group("web.eu");
+  private final Group observed = bob.leases(options -> options).group("web.eu");
+  private final List<String> events = new ArrayList<>();
+
+  /** Records a join as {@code +value} and a leave as {@code -value}. */
+  record Recorder(List<String> events) implements Group.Observer {
+    @Override
+    public void onJoin(Group.Member member) {
+      events.add("+" + member.value().utf8());
+    }
+
+    @Override
+    public void onLeave(Group.Member member) {
+      events.add("-" + member.value().utf8());
+    }
+  }
+
+  private Group.Membership join(String value) {
+    var membership = world.get(group.joinAsync(Bytes.utf8(value)));
+    world.settle();
+    return membership;
+  }
+
+  private Observation observe() {
+    var observation = observed.observe(new Recorder(events));
+    world.settle();
+    return observation;
+  }
+
+  private List<String> storedKeys() {
+    return world.get(world.get(world.store.bucketAsync(Leases.BUCKET)).keysAsync(">")).items();
+  }
+
+  @Test
+  void shouldListAndObserveMembers() {
+    var first = join("a");
+    world.get(leases.group("web").joinAsync(Bytes.utf8("other group")));
+    var observation = observe();
+    var second = join("b");
+
+    world.get(first.leaveAsync());
+    world.time.advance(TTL.multipliedBy(3));
+    observation.close();
+    assertEquals(
+        List.of(new Group.Member(second.member().id(), "alice é", Bytes.utf8("b"))),
+        world.get(observed.membersAsync()));
+    join("c");
+
+    assertEquals(List.of("+a", "+b", "-a"), events);
+  }
+
+  @Test
+  void shouldRejoinWithTheSameIdAfterALongPartition() {
+    var membership = join("a");
+    observe();
+
+    alice.link.cut();
+    world.time.advance(TTL.multipliedBy(20));
+    assertEquals(List.of("+a", "-a"), events);
+    alice.link.heal();
+    world.time.advance(TTL);
+
+    assertEquals(List.of("+a", "-a", "+a"), events);
+    assertEquals(List.of(membership.member()), world.get(observed.membersAsync()));
+    assertEquals(1, meters.get("holdfast.group.rejoins").counter().count());
+  }
+
+  @Test
+  void shouldRejoinAfterTheBucketIsDeleted() {
+    var membership = join("a");
+    observe();
+
+    world.get(world.store.deleteBucketAsync(Leases.BUCKET));
+    world.time.advance(TTL);
+
+    assertEquals(List.of(membership.member()), world.get(observed.membersAsync()));
+    assertEquals("+a", events.get(events.size() - 1));
+  }
+
+  @Test
+  void shouldNotRejoinAfterLeaving() {
+    var membership = join("a");
+    alice.link.cut();
+    world.time.advance(TTL);
+
+    var unused = membership.leaveAsync();
+    alice.link.heal();
+    world.time.advance(TTL.multipliedBy(3));
+
+    assertEquals(List.of(), storedKeys());
+  }
+
+  @Test
+  void shouldLeaveNothingBehindAfterACancelledOrFailedJoin() {
+    var config = BucketConfig.builder(Leases.BUCKET).limitMarkerTtl(TTL).maxValueBytes(4096);
+    world.get(world.store.openOrCreateBucketAsync(config.build()));
+
+    group.joinAsync(Bytes.EMPTY).cancel(false);
+    var tooLarge = group.joinAsync(Bytes.wrap(new byte[5000]));
+    var failure = assertThrows(CompletionException.class, () -> world.get(tooLarge));
+    world.settle();
+
+    assertInstanceOf(LimitExceededException.class, failure.getCause());
+    assertEquals(List.of(), storedKeys());
+  }
+
+  @Test
+  void shouldLeaveOnClose() {
+    join("a");
+
+    world.get(leases.closeAsync());
+
+    assertEquals(List.of(), storedKeys());
+    var failure = assertThrows(CompletionException.class, () -> join("b"));
+    assertInstanceOf(UnavailableException.class, failure.getCause());
+  }
+
+  @Test
+  void shouldSendOneEventPerChangeOfALargeGroup() {
+    var members = new ArrayList<Group.Membership>();
+    for (int i = 0; i < 1000; i++) {
+      members.add(join("m" + i));
+    }
+    observe();
+    assertEquals(1000, events.size());
+    int before = bob.link.messages();
+
+    world.time.advance(TTL);
+    world.get(members.get(500).leaveAsync());
+    join("new");
+
+    assertEquals(List.of("-m500", "+new"), events.subList(1000, events.size()));
+    assertEquals(2, bob.link.messages() - before);
+  }
+}

@@ -1,8 +1,8 @@
-// The console's flows against `holdfast demo --console`. Set SCREENSHOTS to a directory to save each page.
+// The console's flows against `holdfast demo --console`.
 import assert from 'node:assert/strict';
 import {get} from 'node:http';
 import {before, test} from 'node:test';
-import {holdfast, open} from './support.js';
+import {checkLayout, holdfast, open} from './support.js';
 
 const MARKUP = '<img/src=x/onerror=alert(1)>';
 let nodes;
@@ -17,20 +17,11 @@ before(async () => {
   page = await open(nodes[0].url);
 });
 
-async function checkLayout(name) {
-  for (const [colorScheme, width] of [['light', 380], ['dark', 1180], ['light', 1180]]) {
-    await page.emulateMedia({colorScheme});
-    await page.setViewportSize({width, height: 660});
-    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, `${name} overflows`);
-    if (process.env.SCREENSHOTS) await page.screenshot({path: `${process.env.SCREENSHOTS}/${name}-${colorScheme}-${width}.png`});
-  }
-}
-
 test('draws a deadlock', async () => {
   await page.follow('Locks');
   await page.shows('Deadlock');
   assert.deepEqual(await page.locator('.deadlock a').allTextContents(), ['ledger', 'stock']);
-  await checkLayout('locks');
+  await checkLayout(page, 'locks');
 });
 
 test('follows a lock from the command line, and shows its name as text', async () => {
@@ -50,11 +41,11 @@ test('follows a lock from the command line, and shows its name as text', async (
 test('shows leaders and job runs', async () => {
   await page.follow('Elections');
   await page.shows(/orders-\d:8080/);
-  await checkLayout('elections');
+  await checkLayout(page, 'elections');
   await page.follow('Jobs');
   await page.shows('send-reminders');
-  await page.shows('succeeded');
-  await checkLayout('jobs');
+  await page.shows('every 5s');
+  await checkLayout(page, 'jobs');
 });
 
 test('browses, searches and compares keys', async () => {
@@ -68,13 +59,13 @@ test('browses, searches and compares keys', async () => {
   await Promise.all([put('logo', Buffer.from([0, 1, 255])), put('terms', 'x'.repeat(1000000)), put('mail.host', MARKUP)]);
   await page.shows('binary, 3 B');
   await page.shows('truncated, 976.6 KiB');
-  await checkLayout('keys');
+  await checkLayout(page, 'keys');
   await page.getByRole('searchbox').fill('HOST');
   await page.shows('1–1 of 1');
   await page.follow('mail.host');
   assert.equal(await page.locator('del').textContent(), '- mail.example.com');
   assert.equal(await page.locator('ins').textContent(), `+ ${MARKUP}`);
-  await checkLayout('history');
+  await checkLayout(page, 'history');
 });
 
 test('rejects a foreign Host header and sets a content security policy', async () => {
@@ -86,11 +77,11 @@ test('rejects a foreign Host header and sets a content security policy', async (
 
 test('reports each stage of an outage instead of old data', async () => {
   await page.follow('Cluster');
-  await page.shows('Healthy');
+  await page.shows('All nodes are up');
   assert.match(await page.locator('path.write').first().getAttribute('d'), /^M[\d. ]+/);
-  await checkLayout('cluster');
+  await checkLayout(page, 'cluster');
   process.kill(nodes[2].pid, 'SIGKILL');
-  await page.shows('Degraded: n3 is unreachable');
+  await page.shows('Node n3 is unreachable');
 
   await page.follow('Keys');
   await page.shows('mail.host');
@@ -98,7 +89,11 @@ test('reports each stage of an outage instead of old data', async () => {
   await page.shows('cannot read current data');
   assert.equal(await page.locator('table').count(), 0);
   await page.follow('Cluster');
-  await page.shows('No leader.');
+  await page.shows('The cluster has no leader');
+  await page.follow('Problems');
+  await page.shows('Not checked: buckets');
+  await page.shows('The cluster has no leader');
+  assert.match(await client('status').exits(3), /no leader/);
 
   process.kill(nodes[0].pid, 'SIGKILL');
   await page.shows('connection to this node is lost');

@@ -9,9 +9,10 @@ test('opens the buckets of a Spring Boot application', async () => {
   for (const bucket of ['jobs-orders', 'settings']) await holdfast(['kv', 'add', bucket], {HOLDFAST_URL: url}).exits(0);
 
   const page = await open(consoleUrl);
+  await page.shows('No problems.');
   await page.follow('Jobs');
   await page.shows('No job is registered.');
-  assert.equal(await page.locator('#bucket').inputValue(), 'jobs-orders');
+  assert.equal(await page.locator('#bucket').inputValue(), '');
   await page.follow('Keys');
   await page.shows('This bucket is empty.');
   assert.equal(await page.locator('#bucket').inputValue(), 'settings');

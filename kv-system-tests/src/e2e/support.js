@@ -1,4 +1,5 @@
 // Runs the unpacked, read-only distribution that .ci/distribution names in HOLDFAST_HOME.
+import assert from 'node:assert/strict';
 import {execFileSync, spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {chmodSync, mkdtempSync, rmSync} from 'node:fs';
@@ -79,4 +80,14 @@ export async function open(url) {
   page.follow = name => page.getByRole('link', {name, exact: true}).first().click();
   await page.goto(url);
   return page;
+}
+
+/** Checks that a page fits a phone and a desktop. Set SCREENSHOTS to a directory to save each view. */
+export async function checkLayout(page, name) {
+  for (const [colorScheme, width] of [['light', 380], ['dark', 1180], ['light', 1180]]) {
+    await page.emulateMedia({colorScheme});
+    await page.setViewportSize({width, height: 660});
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, `${name} overflows`);
+    if (process.env.SCREENSHOTS) await page.screenshot({path: `${process.env.SCREENSHOTS}/${name}-${colorScheme}-${width}.png`});
+  }
 }

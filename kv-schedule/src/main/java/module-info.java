@@ -6,5 +6,6 @@ module io.holdfast.schedule {
 
   exports io.holdfast.schedule;
   exports io.holdfast.schedule.internal.model to
+      io.holdfast.cli,
       io.holdfast.console;
 }

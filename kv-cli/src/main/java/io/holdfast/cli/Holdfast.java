@@ -17,6 +17,7 @@ import io.holdfast.cli.lock.LockCommand;
 import io.holdfast.cli.server.HashCommand;
 import io.holdfast.cli.server.ServerCommand;
 import io.holdfast.cli.settings.ConfigCommand;
+import io.holdfast.cli.status.StatusCommand;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.raft.storage.PlainReason;
 import java.io.PrintWriter;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Command;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ServerCommand.class,
+      StatusCommand.class,
       KvCommand.class,
       LockCommand.class,
       ConfigCommand.class,

@@ -7,6 +7,7 @@ import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.testkit.Eventually;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -58,7 +59,18 @@ class JobCommandTest {
       Eventually.until(LONG, "a leader", () -> !nightly.statuses().isEmpty());
 
       assertTrue(job.done("ls", "--bucket", "nightly").startsWith("clean "), job.printed());
-      assertEquals("", job.done("ls"));
+      assertTrue(job.done("ls").matches("clean .*; every 300d, next tick .*, bucket nightly\n"));
     }
+    assertTrue(job.done("status", "clean").contains("warning: no process is running this job"));
+    assertEquals("job 'clean' in bucket 'nightly' was triggered\n", job.done("trigger", "clean"));
+    assertTrue(job.errors().contains("no process is running this job"), job.errors());
+  }
+
+  @Test
+  void shouldNotCreateABucket() throws Exception {
+    assertEquals("", job.done("ls"));
+    job.refused(ExitCode.REFUSED, "job 'report' is unknown", "status", "report");
+    assertEquals(List.of(), jobs.statuses());
+    assertEquals(List.of(), job.store().buckets());
   }
 }

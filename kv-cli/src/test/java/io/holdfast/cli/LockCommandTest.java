@@ -3,10 +3,12 @@ package io.holdfast.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.locks.LockStatus.Holder;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.testkit.Eventually;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -68,5 +70,36 @@ class LockCommandTest {
     } finally {
       thread.shutdownNow();
     }
+  }
+
+  @Test
+  void shouldCoverReadWriteLocksAndSemaphores() throws Exception {
+    var writer = locks.readWriteLock("prices").writeLock().acquire(LONG);
+    var first = locks.semaphore("exports", 2).acquire(LONG);
+    var second = locks.semaphore("exports", 2).acquire(LONG);
+
+    String listed = lock.done("ls");
+    assertTrue(listed.matches("(?s)exports +semaphore: .*\nprices +read-write lock: .*"), listed);
+    assertTrue(listed.contains(first.token() + " ") && listed.contains(second.token() + " "));
+    assertTrue(lock.done("why", "prices").startsWith("prices: read-write lock: writer shop-1"));
+
+    assertEquals("shop-1 no longer holds 'prices'\n", lock.done("evict", "prices"));
+    writer.lost().toCompletableFuture().get();
+    lock.refused(ExitCode.USAGE, "has 2 holders", "evict", "exports");
+    lock.refused(ExitCode.REFUSED, "no holder", "evict", "exports", "--holder=" + writer.token());
+    lock.done("evict", "exports", "--holder=" + second.token());
+    assertEquals(
+        List.of(first.token()),
+        locks.semaphore("exports", 2).status().holders().stream().map(Holder::token).toList());
+  }
+
+  @Test
+  void shouldNotCreateABucket() throws Exception {
+    assertEquals("", lock.done("ls"));
+    lock.done("why", "orders");
+    lock.refused(ExitCode.REFUSED, "nobody holds", "evict", "orders");
+    assertEquals(ExitCode.DONE, Holdfast.run("elect", "ls", "--url", lock.url()));
+    assertEquals(ExitCode.REFUSED, Holdfast.run("elect", "resign", "e", "--url", lock.url()));
+    assertEquals(List.of(), lock.store().buckets());
   }
 }

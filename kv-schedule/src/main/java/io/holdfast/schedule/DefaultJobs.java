@@ -11,6 +11,7 @@ import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.schedule.internal.model.JobReport;
 import io.holdfast.schedule.internal.model.JobState;
 import io.holdfast.schedule.internal.runner.JobControl;
 import io.holdfast.schedule.internal.runner.JobDispatcher;
@@ -57,7 +58,7 @@ final class DefaultJobs implements Jobs {
 
   private final Mailbox mailbox;
   private final JobDispatcher dispatcher;
-  private final JobControl control = new JobControl(this::openBucket);
+  private final JobControl control;
   private final AtomicBoolean started = new AtomicBoolean();
   private final AtomicBoolean draining = new AtomicBoolean();
   private volatile @Nullable Candidacy candidacy;
@@ -73,8 +74,9 @@ final class DefaultJobs implements Jobs {
     this.whenClosed = whenClosed;
     store.capabilities().requireOwnedKeysAndTransactions("jobs");
     this.elections = Elections.on(store, options);
-    this.election = elections.election(Successors.ELECTION);
+    this.election = elections.election(JobReport.ELECTION);
     this.drainLocks = Locks.on(store, options);
+    this.control = new JobControl(store, options.bucket());
     this.mailbox = new Mailbox(scheduler);
     this.dispatcher = new JobDispatcher(this::openBucket, options, mailbox);
   }

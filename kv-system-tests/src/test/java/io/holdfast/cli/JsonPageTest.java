@@ -89,6 +89,7 @@ class JsonPageTest {
       printed.putAll(jobCommands(node));
       String backup = directory.resolve("backup").toString();
       String restored = directory.resolve("restored").toString();
+      printed.put("status", on(url, "status", "--bucket", "app"));
       printed.put("quota", on(url, "quota"));
       printed.put("backup", on(url, "backup", backup));
       printed.put("restore", run("restore", backup, "--data", restored, "--json"));

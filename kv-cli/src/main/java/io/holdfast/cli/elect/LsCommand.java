@@ -6,9 +6,12 @@ import io.holdfast.cli.Table;
 import io.holdfast.cli.TerminalText;
 import io.holdfast.cli.held.InspectCommand;
 import io.holdfast.election.Elections;
+import io.holdfast.kv.Entry;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
+import io.holdfast.locks.internal.protocol.LockKeys;
 import java.util.LinkedHashMap;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /** Lists elections with their leaders. */
@@ -24,7 +27,8 @@ final class LsCommand extends InspectCommand {
 
   @Override
   protected int with(Locks locks) throws InterruptedException {
-    for (String name : locks.names()) {
+    List<Entry> entries = entries(List.of(LockKeys.allFilters()));
+    for (String name : LockKeys.names(entries.stream().map(Entry::key).toList())) {
       LockStatus status = locks.status(name);
       out().println(json() ? json(status) : text(status));
     }

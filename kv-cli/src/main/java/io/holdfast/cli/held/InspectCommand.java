@@ -2,13 +2,17 @@ package io.holdfast.cli.held;
 
 import io.holdfast.cli.ClientOptions;
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.protocol.LockRecord;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +58,7 @@ public abstract class InspectCommand implements Callable<Integer> {
   }
 
   /** Opens the inspected bucket. */
-  protected final Bucket bucket() throws InterruptedException {
+  private Bucket bucket() throws InterruptedException {
     try {
       return Objects.requireNonNull(connected).bucket(bucket);
     } catch (NotFoundException e) {
@@ -63,6 +67,15 @@ public abstract class InspectCommand implements Callable<Integer> {
           "bucket '%s' does not exist: check its name; the first lock or election creates it"
               .formatted(bucket),
           e);
+    }
+  }
+
+  /** Lists entries without creating the bucket. A missing default bucket has none. */
+  protected final List<Entry> entries(List<String> filters) throws InterruptedException {
+    try {
+      return bucket().entries(filters.toArray(String[]::new)).items();
+    } catch (NotFoundException unused) {
+      return List.of();
     }
   }
 
@@ -96,12 +109,12 @@ public abstract class InspectCommand implements Callable<Integer> {
    * @param has a phrase for error messages, such as {@code holds lock}
    * @throws NotFoundException if there is no holder, or the holder changes meanwhile
    */
-  protected static LockStatus.Holder evict(Locks locks, String has, String name)
+  protected final LockStatus.Holder evict(Locks locks, String has, String name)
       throws InterruptedException {
     var holder =
-        locks
-            .status(name)
-            .holder()
+        entries(List.of(LockKeys.of(name).lock())).stream()
+            .findFirst()
+            .map(LockRecord::holder)
             .orElseThrow(() -> new NotFoundException("nobody " + has + " '" + name + "'"));
     if (!locks.evict(name, holder)) {
       throw new NotFoundException(

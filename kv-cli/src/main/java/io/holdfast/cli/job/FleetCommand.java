@@ -3,13 +3,17 @@ package io.holdfast.cli.job;
 import io.holdfast.cli.ClientOptions;
 import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.Json;
+import io.holdfast.cli.held.StoreBuckets;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
-import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.Jobs;
+import io.holdfast.schedule.internal.model.JobReport;
 import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -23,9 +27,8 @@ abstract class FleetCommand implements Callable<Integer> {
   @Option(
       names = "--bucket",
       paramLabel = "BUCKET",
-      defaultValue = Jobs.BUCKET,
-      description = "Bucket that stores the jobs (default: ${DEFAULT-VALUE}).")
-  private String bucket;
+      description = "Bucket that stores the jobs (default: all buckets).")
+  private @Nullable String bucket;
 
   @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
@@ -34,31 +37,46 @@ abstract class FleetCommand implements Callable<Integer> {
   public final Integer call() throws Exception {
     return client.call(
         store -> {
-          if (!bucket.equals(Jobs.BUCKET)) {
-            requireBucket(store);
-          }
-          try (var jobs = Jobs.on(store, (LocksOptions options) -> options.bucket(bucket))) {
-            with(jobs);
-          }
+          with(store, reports(store));
           spec.commandLine().getOut().flush();
           return ExitCode.DONE;
         });
   }
 
-  /** Fails on a misspelled bucket name instead of creating the bucket. */
-  private void requireBucket(KeyValueStore store) throws InterruptedException {
+  /** Reads the jobs without creating a bucket. */
+  private List<JobReport> reports(KeyValueStore store) throws InterruptedException {
+    String only = bucket;
+    if (only == null) {
+      var buckets = StoreBuckets.all(store, List.of());
+      if (buckets.complete()) {
+        return buckets.jobs(Instant.now());
+      }
+      warn("this user may not list buckets; name any other than 'jobs' with --bucket");
+      only = Jobs.BUCKET;
+    }
     try {
-      store.bucket(bucket);
+      var found = store.bucket(only).entries(JobReport.FILTERS.toArray(String[]::new));
+      return JobReport.of(only, found.items(), Instant.now());
     } catch (NotFoundException e) {
+      if (only.equals(Jobs.BUCKET)) {
+        return List.of();
+      }
       // The usual advice, 'kv add', would create a bucket that cannot store jobs.
       throw new NotFoundException(
-          "bucket '%s' does not exist: check its name; the first job creates it".formatted(bucket),
+          "bucket '%s' does not exist: check its name; the first job creates it".formatted(only),
           e);
     }
   }
 
-  /** Runs the command. */
-  abstract void with(Jobs jobs) throws InterruptedException;
+  /** Runs the command on the jobs of the selected buckets. */
+  abstract void with(KeyValueStore store, List<JobReport> jobs) throws InterruptedException;
+
+  /** Prints a warning on standard error, unless JSON output was requested. */
+  final void warn(String text) {
+    if (!json) {
+      spec.commandLine().getErr().println("holdfast: " + text);
+    }
+  }
 
   /** Prints {@code text}, or {@code fields} if JSON output was requested. */
   final void print(String text, Map<String, ?> fields) {

@@ -1,7 +1,8 @@
 package io.holdfast.cli.job;
 
-import io.holdfast.schedule.JobStatus;
-import io.holdfast.schedule.Jobs;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.schedule.internal.model.JobReport;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /** Lists the jobs of a fleet. */
@@ -9,11 +10,11 @@ import picocli.CommandLine.Command;
     name = "ls",
     aliases = "list",
     mixinStandardHelpOptions = true,
-    description = "List the registered jobs and their latest runs.")
+    description = "List the jobs with their schedules, next ticks and latest runs.")
 final class LsCommand extends FleetCommand {
   @Override
-  void with(Jobs jobs) throws InterruptedException {
-    for (JobStatus job : jobs.statuses()) {
+  void with(KeyValueStore store, List<JobReport> jobs) {
+    for (JobReport job : jobs) {
       print(RunFormat.line(job), RunFormat.fields(job));
     }
   }

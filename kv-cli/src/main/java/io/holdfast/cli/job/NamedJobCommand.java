@@ -1,7 +1,14 @@
 package io.holdfast.cli.job;
 
-import io.holdfast.cli.TerminalText;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.locks.LocksOptions;
+import io.holdfast.schedule.Jobs;
+import io.holdfast.schedule.internal.model.JobReport;
+import io.holdfast.schedule.internal.model.JobSpec;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Parameters;
 
@@ -10,15 +17,52 @@ abstract class NamedJobCommand extends FleetCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the job.")
   private String name;
 
-  final String name() {
-    return name;
+  @Override
+  final void with(KeyValueStore store, List<JobReport> all) throws InterruptedException {
+    JobReport job = select(all);
+    try (var jobs = Jobs.on(store, (LocksOptions options) -> options.bucket(job.bucket()))) {
+      with(jobs, job);
+    }
+  }
+
+  /** Runs the command on {@code job}, whose bucket {@code jobs} controls. */
+  abstract void with(Jobs jobs, JobReport job) throws InterruptedException;
+
+  /** Prefers the default bucket, and otherwise requires the name to be unique. */
+  private JobReport select(List<JobReport> all) {
+    JobSpec.checkName(name);
+    List<JobReport> named = all.stream().filter(job -> job.name().equals(name)).toList();
+    if (named.isEmpty()) {
+      throw new NotFoundException(
+          "job '"
+              + name
+              + "' is unknown: check the name, or wait until a process that defines it becomes"
+              + " the leader");
+    }
+    List<String> buckets = named.stream().map(JobReport::bucket).toList();
+    if (buckets.size() > 1 && !buckets.contains(Jobs.BUCKET)) {
+      throw new InvalidArgumentException(
+          "job '%s' is in the buckets %s: choose one with --bucket"
+              .formatted(name, String.join(", ", buckets)));
+    }
+    return named.get(Math.max(0, buckets.indexOf(Jobs.BUCKET)));
   }
 
   /** Prints a confirmation as text or JSON. */
-  final void printDone(String text, String field, boolean value) {
+  final void printDone(JobReport job, String text, String field, boolean value) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("job", name);
+    fields.put("bucket", job.bucket());
     fields.put(field, value);
-    print("job '" + TerminalText.shown(name) + "' " + text, fields);
+    fields.put("has_process", job.hasProcess());
+    String where = job.bucket().equals(Jobs.BUCKET) ? "" : "in bucket '" + job.bucket() + "' ";
+    print("job '" + name + "' " + where + text, fields);
+  }
+
+  /** Warns that a requested run must wait for a process. */
+  final void warnIfNoProcess(JobReport job) {
+    if (!job.hasProcess()) {
+      warn("no process is running this job; it runs when one starts");
+    }
   }
 }

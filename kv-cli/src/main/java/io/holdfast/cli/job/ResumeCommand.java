@@ -1,6 +1,7 @@
 package io.holdfast.cli.job;
 
 import io.holdfast.schedule.Jobs;
+import io.holdfast.schedule.internal.model.JobReport;
 import picocli.CommandLine.Command;
 
 /** Resumes a paused job. */
@@ -10,8 +11,9 @@ import picocli.CommandLine.Command;
     description = "Resume a paused job from its next tick.")
 final class ResumeCommand extends NamedJobCommand {
   @Override
-  void with(Jobs jobs) throws InterruptedException {
-    jobs.resume(name());
-    printDone("resumes at its next tick", "paused", false);
+  void with(Jobs jobs, JobReport job) throws InterruptedException {
+    jobs.resume(job.name());
+    printDone(job, "resumes at its next tick", "paused", false);
+    warnIfNoProcess(job);
   }
 }

@@ -3,11 +3,14 @@ package io.holdfast.cli.job;
 import io.holdfast.cli.Table;
 import io.holdfast.cli.TerminalText;
 import io.holdfast.kv.time.DurationText;
-import io.holdfast.schedule.JobStatus;
 import io.holdfast.schedule.Run;
+import io.holdfast.schedule.internal.model.JobReport;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -16,22 +19,48 @@ import java.util.stream.Collectors;
 final class RunFormat {
   private RunFormat() {}
 
-  /** Formats a job and its newest run. */
-  static String line(JobStatus job) {
-    String newest = job.runs().isEmpty() ? "no run yet" : text(job.runs().get(0));
-    return TerminalText.line(Table.NAMED.row(job.job(), (job.paused() ? "paused, " : "") + newest));
+  /** Formats a job, its newest run and its last error. */
+  static String line(JobReport job) {
+    List<Run> runs = job.status().runs();
+    var text = new StringBuilder(job.status().paused() ? "paused, " : "");
+    if (!job.warning().isEmpty()) {
+      text.append(job.warning()).append("; ");
+    }
+    text.append(runs.isEmpty() ? "no run yet" : text(job, runs.get(0)));
+    text.append("; ").append(schedule(job));
+    Run failure = job.lastFailure();
+    if (failure != null && !failure.equals(runs.get(0))) {
+      text.append("; run ").append(failure.number()).append(" failed: ").append(failure.error());
+    }
+    return TerminalText.line(Table.NAMED.row(job.name(), text));
   }
 
   /** Formats a job and all its stored runs. */
-  static String lines(JobStatus job) {
-    String name = TerminalText.line(job.job() + (job.paused() ? ": paused" : ": not paused"));
-    return job.runs().stream()
-        .map(run -> "\n  " + TerminalText.line(text(run)))
-        .collect(Collectors.joining("", name, ""));
+  static String lines(JobReport job) {
+    var lines = new ArrayList<String>();
+    lines.add(job.name() + (job.status().paused() ? ": paused" : ": not paused"));
+    if (!job.warning().isEmpty()) {
+      lines.add("warning: " + job.warning());
+    }
+    lines.add(schedule(job) + (job.leader().isEmpty() ? "" : ", led by " + job.leader()));
+    job.status().runs().forEach(run -> lines.add(text(job, run)));
+    return lines.stream().map(TerminalText::line).collect(Collectors.joining("\n  "));
   }
 
-  private static String text(Run run) {
-    var text = new StringBuilder("run ").append(run.number()).append(' ').append(word(run));
+  private static String schedule(JobReport job) {
+    Instant next = job.nextTick();
+    boolean overdue =
+        job.state() == JobReport.State.NO_PROCESS && next != null && next.isBefore(Instant.now());
+    return (job.schedule().isEmpty() ? "schedule unknown" : job.schedule())
+        + (next == null ? "" : (overdue ? ", overdue since " : ", next tick ") + next)
+        + ", bucket "
+        + job.bucket();
+  }
+
+  private static String text(JobReport job, Run run) {
+    boolean running = job.running() && run.equals(job.status().runs().get(0));
+    var text = new StringBuilder("run ").append(run.number()).append(' ');
+    text.append(running ? "is running" : word(run));
     text.append(", ").append(cause(run)).append(' ').append(run.scheduled());
     if (run.outcome() != Run.Outcome.MISSED) {
       text.append(", by ").append(run.by());
@@ -52,7 +81,7 @@ final class RunFormat {
 
   private static String word(Run run) {
     return switch (run.outcome()) {
-      case BEGUN -> "is running or was interrupted";
+      case BEGUN -> "was interrupted";
       case SUCCEEDED -> "succeeded";
       case FAILED -> "failed";
       case MISSED -> "was missed";
@@ -67,11 +96,19 @@ final class RunFormat {
     };
   }
 
-  static Map<String, Object> fields(JobStatus job) {
+  static Map<String, Object> fields(JobReport job) {
     var fields = new LinkedHashMap<String, Object>();
-    fields.put("job", job.job());
-    fields.put("paused", job.paused());
-    fields.put("runs", job.runs().stream().map(RunFormat::fields).toList());
+    fields.put("job", job.name());
+    fields.put("bucket", job.bucket());
+    fields.put("paused", job.status().paused());
+    fields.put("state", job.state().id());
+    fields.put("has_process", job.hasProcess());
+    fields.put("schedule", job.schedule());
+    Instant next = job.nextTick();
+    if (next != null) {
+      fields.put("next_tick", next.toString());
+    }
+    fields.put("runs", job.status().runs().stream().map(RunFormat::fields).toList());
     return fields;
   }
 

@@ -1,17 +1,17 @@
 package io.holdfast.cli.job;
 
 import io.holdfast.schedule.Jobs;
+import io.holdfast.schedule.internal.model.JobReport;
 import picocli.CommandLine.Command;
 
 /** Shows the last runs of a job. */
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,
-    description = "Show whether a job is paused, and its recent runs, newest first.")
+    description = "Show a job's schedule, next tick and recent runs, newest first.")
 final class StatusCommand extends NamedJobCommand {
   @Override
-  void with(Jobs jobs) throws InterruptedException {
-    var job = jobs.status(name());
+  void with(Jobs jobs, JobReport job) {
     print(RunFormat.lines(job), RunFormat.fields(job));
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.cli.job;
 
 import io.holdfast.schedule.Jobs;
+import io.holdfast.schedule.internal.model.JobReport;
 import picocli.CommandLine.Command;
 
 /** Requests a manual run of a job. */
@@ -13,8 +14,9 @@ import picocli.CommandLine.Command;
     })
 final class TriggerCommand extends NamedJobCommand {
   @Override
-  void with(Jobs jobs) throws InterruptedException {
-    jobs.trigger(name());
-    printDone("was triggered", "triggered", true);
+  void with(Jobs jobs, JobReport job) throws InterruptedException {
+    jobs.trigger(job.name());
+    printDone(job, "was triggered", "triggered", true);
+    warnIfNoProcess(job);
   }
 }

@@ -2,11 +2,15 @@ package io.holdfast.cli.lock;
 
 import io.holdfast.cli.Json;
 import io.holdfast.cli.TerminalText;
+import io.holdfast.console.internal.inspect.LockEntry;
+import io.holdfast.console.internal.inspect.LockState;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.LockStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Formats locks and their holders as text or JSON. */
@@ -32,18 +36,38 @@ final class HolderFormat {
     return holder.host().isEmpty() ? holder.owner() : holder.owner() + " on " + holder.host();
   }
 
-  /** Describes a lock's holder and its number of waiters. */
-  static String text(LockStatus lock) {
-    String taken = lock.holder().map(HolderFormat::text).orElse("it is free");
-    return TerminalText.shown(taken) + ", " + lock.waiters().size() + " waiting";
+  /** Describes a lock's kind, its first holder and the number of its other holders and waiters. */
+  static String text(LockState lock) {
+    List<LockEntry> holders = lock.holders();
+    return (lock.kind() == LockState.Kind.MUTEX ? "" : lock.kind().label() + ": ")
+        + (holders.isEmpty() ? "it is free" : holder(holders.get(0)))
+        + (holders.size() > 1 ? ", " + (holders.size() - 1) + " more holding" : "")
+        + ", "
+        + lock.waiters().size()
+        + " waiting";
   }
 
-  static Map<String, Object> fields(LockStatus lock) {
+  static String holder(LockEntry holder) {
+    return mode(holder) + TerminalText.shown(text(holder.details()));
+  }
+
+  private static String mode(LockEntry party) {
+    return party.mode().isEmpty() ? "" : party.mode() + " ";
+  }
+
+  /** Returns the fields of a lock. Those of its first holder also appear at the top level. */
+  static Map<String, Object> fields(LockState lock) {
     var fields = new LinkedHashMap<String, Object>();
     fields.put("lock", lock.name());
-    lock.holder().ifPresent(holder -> put(fields, holder));
-    fields.put("waiting", lock.waiters().stream().map(LockStatus.Waiter::owner).toList());
+    fields.put("kind", kind(lock));
+    lock.holders().stream().findFirst().ifPresent(first -> put(fields, first.details()));
+    fields.put("holders", lock.holders().stream().map(HolderFormat::holderFields).toList());
+    fields.put("waiting", lock.waiters().stream().map(each -> each.details().owner()).toList());
     return fields;
+  }
+
+  static String kind(LockState lock) {
+    return lock.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   private static void put(Map<String, Object> fields, LockStatus.Holder holder) {
@@ -54,18 +78,30 @@ final class HolderFormat {
     Json.putValue(fields, holder.value());
   }
 
-  static String waiter(LockStatus.Holder ticket) {
+  private static Map<String, Object> holderFields(LockEntry holder) {
+    var fields = waiterFields(holder);
+    fields.put("token", holder.details().token().toString());
+    return fields;
+  }
+
+  static String waiter(LockEntry waiter) {
+    LockStatus.Holder ticket = waiter.details();
     long millis = Math.max(0, Duration.between(ticket.since(), Instant.now()).toMillis());
-    return TerminalText.shown(who(ticket))
+    return mode(waiter)
+        + TerminalText.shown(who(ticket))
         + " has waited for "
         + DurationText.display(Duration.ofMillis(millis));
   }
 
-  static Map<String, Object> waiterFields(LockStatus.Holder ticket) {
+  static Map<String, Object> waiterFields(LockEntry waiter) {
+    LockStatus.Holder ticket = waiter.details();
     var fields = new LinkedHashMap<String, Object>();
     fields.put("owner", ticket.owner());
     fields.put("host", ticket.host());
     fields.put("since", ticket.since().toString());
+    if (!waiter.mode().isEmpty()) {
+      fields.put("mode", waiter.mode());
+    }
     return fields;
   }
 }

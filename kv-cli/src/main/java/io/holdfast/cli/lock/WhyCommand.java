@@ -4,15 +4,18 @@ import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.Json;
 import io.holdfast.cli.TerminalText;
 import io.holdfast.cli.held.InspectCommand;
-import io.holdfast.locks.LockStatus;
+import io.holdfast.console.internal.inspect.LockState;
+import io.holdfast.console.internal.inspect.LockTable;
+import io.holdfast.console.internal.inspect.WaitGraph;
 import io.holdfast.locks.LockStatus.Grip;
 import io.holdfast.locks.Locks;
-import io.holdfast.locks.WaitChain;
+import io.holdfast.locks.internal.protocol.LockKeys;
 import java.util.LinkedHashMap;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows the wait chain of a mutex and detects deadlocks. */
+/** Shows the wait chain of a lock and detects deadlocks. */
 @Command(
     name = "why",
     mixinStandardHelpOptions = true,
@@ -31,34 +34,54 @@ final class WhyCommand extends InspectCommand {
 
   @Override
   protected int with(Locks locks) throws InterruptedException {
-    var chain = locks.why(name);
-    if (json()) {
-      var fields = new LinkedHashMap<String, Object>();
-      fields.put("lock", name);
-      fields.put("chain", chain.links().stream().map(HolderFormat::fields).toList());
-      chain.deadlock().ifPresent(lock -> fields.put("deadlock", lock));
-      out().println(Json.line(fields));
-    } else {
-      print(chain);
+    LockKeys.token(name); // Rejects an invalid name.
+    var table = new LockTable(entries(LockTable.FILTERS));
+    var graph = new WaitGraph(table);
+    List<LockState> named =
+        table.locks().stream().filter(lock -> lock.name().equals(name)).toList();
+    if (named.isEmpty()) {
+      named = List.of(new LockState(name, LockState.Kind.MUTEX, List.of(), List.of()));
+    }
+    for (LockState lock : named) {
+      WaitGraph.Chain chain = graph.chain(lock);
+      if (json()) {
+        printJson(chain);
+      } else {
+        print(chain, graph);
+      }
     }
     out().flush();
     return ExitCode.DONE;
   }
 
-  private void print(WaitChain chain) {
-    String before = "";
-    for (LockStatus lock : chain.links()) {
-      out().println(before + TerminalText.shown(lock.name()) + ": " + HolderFormat.text(lock));
-      before = "and waits for ";
+  private void printJson(WaitGraph.Chain chain) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("lock", name);
+    fields.put("chain", chain.links().stream().map(HolderFormat::fields).toList());
+    LockState deadlock = chain.deadlock();
+    if (deadlock != null) {
+      fields.put("deadlock", deadlock.name());
     }
-    var last = chain.links().get(chain.links().size() - 1);
-    if (chain.deadlock().isPresent()) {
-      out().println(before + TerminalText.shown(chain.deadlock().get()) + ": a deadlock");
+    out().println(Json.line(fields));
+  }
+
+  private void print(WaitGraph.Chain chain, WaitGraph graph) {
+    String before = "";
+    for (LockState lock : chain.links()) {
+      out().println(before + TerminalText.shown(lock.name()) + ": " + HolderFormat.text(lock));
+      before = lock.holders().size() > 1 ? "and one of them waits for " : "and waits for ";
+    }
+    LockState last = chain.links().get(chain.links().size() - 1);
+    LockState deadlock = chain.deadlock();
+    if (deadlock != null) {
+      out().println(before + TerminalText.shown(deadlock.name()) + ": a deadlock");
       out()
           .println(
               "unless another thread releases one of these locks, break the deadlock with"
                   + " 'holdfast lock evict'");
-    } else if (last.holder().filter(holder -> holder.grip() == Grip.HELD).isPresent()) {
+    } else if (graph.hasWaitingHolder(last)) {
+      out().println(before + "a lock above, but another holder can still release a permit");
+    } else if (last.holders().stream().anyMatch(holder -> holder.details().grip() == Grip.HELD)) {
       out().println("and is not known to be waiting for another lock");
     }
   }

@@ -1,12 +1,12 @@
 package io.holdfast.console.internal;
 
+import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.watch.StateUsage;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.node.internal.HttpExtension;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -14,20 +14,21 @@ import org.jspecify.annotations.Nullable;
 record ClusterView(HttpExtension.Node node, TrafficHistory traffic) {
   CompletionStage<Bytes> render(Query query) {
     query.requireMonitoring();
-    return node.cluster()
-        .map(cluster -> cluster.status().thenApply(this::json))
-        .orElseGet(() -> CompletableFuture.completedFuture(json(null)));
+    var problems = new ProblemsView(node);
+    return problems
+        .status()
+        .thenApply(status -> json(status.orElse(null), problems.ofCluster(status)));
   }
 
-  private Bytes json(@Nullable ClusterStatus status) {
+  private Bytes json(@Nullable ClusterStatus status, Problems problems) {
     StateUsage usage = node.store().view().usage();
     return JsonBody.of(
         body -> {
           body.number("now", System.currentTimeMillis())
               .text("self", node.name())
               .number("used", usage.bytes())
-              .number("quota", usage.quota())
-              .text("refusal", node.store().writeRefusal().map(Throwable::getMessage).orElse(""));
+              .number("quota", usage.quota());
+          ProblemsView.write(body, problems);
           body.objects(
               "traffic",
               traffic.samples(),

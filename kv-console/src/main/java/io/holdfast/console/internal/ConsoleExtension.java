@@ -35,13 +35,15 @@ public final class ConsoleExtension implements HttpExtension {
       List.of(
           "app.js",
           "cluster.js",
+          "config.js",
           "console.css",
           "diff.js",
           "dom.js",
           "icon.svg",
           "jobs.js",
           "keys.js",
-          "locks.js");
+          "locks.js",
+          "problems.js");
   private static final Map<String, String> TYPES =
       Map.of(
           "html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
@@ -76,6 +78,7 @@ public final class ConsoleExtension implements HttpExtension {
     pages.put("/ui/", file(node, "index.html"));
     FILES.forEach(name -> pages.put("/ui/" + name, file(node, name)));
     pages.put("/ui/api/cluster", authenticated(node, new ClusterView(node, traffic)::render));
+    pages.put("/ui/api/problems", authenticated(node, query -> problems(node, query)));
     Map.<String, View>of(
             "buckets",
             KeyViews::buckets,
@@ -88,7 +91,11 @@ public final class ConsoleExtension implements HttpExtension {
             "lock",
             LockViews::one,
             "jobs",
-            JobsView::render)
+            JobsView::all,
+            "job",
+            JobsView::one,
+            "config",
+            FleetView::render)
         .forEach(
             (name, view) ->
                 pages.put(
@@ -133,6 +140,26 @@ public final class ConsoleExtension implements HttpExtension {
                             : view.apply(new Query(node.store(), user.get(), request))
                                 .thenApply(Answer::json))
                 .exceptionallyCompose(ConsoleExtension::explain));
+  }
+
+  /** Lists the cluster's problems even when an outage hides those of the buckets. */
+  private CompletionStage<Bytes> problems(Node node, Query query) {
+    return new ProblemsView(node)
+        .begin(query)
+        .thenCompose(
+            found ->
+                whenCurrent(node, current -> ProblemsView.finish(found, current), query)
+                    .exceptionallyCompose(
+                        failure -> {
+                          Throwable cause = Waiting.causeOf(failure);
+                          if (found.list().isEmpty()
+                              || !(cause instanceof TimeoutException
+                                  || cause instanceof UnavailableException)) {
+                            return CompletableFuture.failedStage(cause);
+                          }
+                          found.skip("buckets: this node cannot read current data");
+                          return CompletableFuture.completedStage(ProblemsView.json(found));
+                        }));
   }
 
   /** Confirms that there is a leader first, so that an outage does not occupy the worker. */

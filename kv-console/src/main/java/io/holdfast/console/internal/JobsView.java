@@ -1,42 +1,70 @@
 package io.holdfast.console.internal;
 
+import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.kv.Bytes;
 import io.holdfast.net.json.JsonBody;
-import io.holdfast.schedule.JobStatus;
-import io.holdfast.schedule.internal.model.JobState;
+import io.holdfast.schedule.Run;
+import io.holdfast.schedule.internal.model.JobReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** The jobs of a bucket, with their latest run and recent outcomes. */
+/** The jobs of one bucket or of all, and the runs of one job. */
 final class JobsView {
   private static final int RECENT_RUNS = 20;
 
   private JobsView() {}
 
-  static Bytes render(Query query) throws InterruptedException {
-    List<JobStatus> jobs =
-        JobState.groupByJob(query.entries(List.of(JobState.ALL)).items()).stream()
-            .map(JobState::status)
-            .filter(job -> query.matches(job.job()))
-            .toList();
-    return JsonBody.of(body -> query.page(body, jobs, JobsView::job));
+  static Bytes all(Query query) throws InterruptedException {
+    List<JobReport> jobs =
+        (query.parameter("bucket").isEmpty() ? query.jobs(Instant.now()) : inBucket(query))
+            .stream().filter(job -> query.matches(job.name())).toList();
+    return JsonBody.of(body -> query.page(body, jobs, (row, job) -> job(row, job, 1)));
   }
 
-  private static void job(JsonBody row, JobStatus job) {
-    row.text("name", job.job())
-        .flag("paused", job.paused())
-        .texts(
-            "recent",
-            job.runs().stream().limit(RECENT_RUNS).map(run -> run.outcome().name()).toList());
-    if (!job.runs().isEmpty()) {
-      var last = job.runs().get(0);
-      Instant ended = last.ended();
-      row.number("started", last.started().toEpochMilli()).text("by", last.by());
-      ValuePreview.write(row, "error", Bytes.utf8(last.error()), ValuePreview.LONG);
-      if (ended != null) {
-        row.number("millis", Duration.between(last.started(), ended).toMillis());
-      }
+  /** Lists the named job with all its stored runs, or nothing if it is unknown. */
+  static Bytes one(Query query) throws InterruptedException {
+    List<JobReport> jobs =
+        inBucket(query).stream().filter(job -> job.name().equals(query.parameter("name"))).toList();
+    return JsonBody.of(
+        body -> query.page(body, jobs, (row, job) -> job(row, job, job.status().runs().size())));
+  }
+
+  private static List<JobReport> inBucket(Query query) throws InterruptedException {
+    return JobReport.of(
+        query.parameter("bucket"), query.entries(JobReport.FILTERS).items(), Instant.now());
+  }
+
+  private static void job(JsonBody row, JobReport job, int maxRuns) {
+    List<Run> runs = job.status().runs();
+    row.text("name", job.name())
+        .text("bucket", job.bucket())
+        .text("state", job.state().id())
+        .text("schedule", job.schedule())
+        .text("leader", job.leader())
+        .flag("running", job.running())
+        .texts("recent", runs.stream().limit(RECENT_RUNS).map(run -> run.outcome().name()).toList())
+        .objects("runs", runs.stream().limit(maxRuns).toList(), JobsView::run);
+    Instant next = job.nextTick();
+    if (next != null) {
+      row.number("next", next.toEpochMilli());
+    }
+    Run failure = job.lastFailure();
+    if (failure != null) {
+      row.object("failure", out -> run(out, failure));
+    }
+  }
+
+  private static void run(JsonBody row, Run run) {
+    row.number("number", run.number())
+        .text("cause", run.cause().name())
+        .text("outcome", run.outcome().name())
+        .number("started", run.started().toEpochMilli())
+        .text("by", run.by())
+        .text("error", Problems.message(run.error()));
+    Instant ended = run.ended();
+    if (ended != null) {
+      row.number("millis", Duration.between(run.started(), ended).toMillis());
     }
   }
 }

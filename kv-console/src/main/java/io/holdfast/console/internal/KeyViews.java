@@ -1,6 +1,7 @@
 package io.holdfast.console.internal;
 
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
@@ -27,7 +28,7 @@ final class KeyViews {
   private final Map<PageId, KeyPage> pages = new HashMap<>();
 
   static Bytes buckets(Query query) throws InterruptedException {
-    List<String> names = query.buckets();
+    List<String> names = query.list().stream().map(BucketConfig::name).toList();
     return JsonBody.of(body -> body.texts("names", names));
   }
 

@@ -1,67 +1,38 @@
 package io.holdfast.console.internal;
 
+import io.holdfast.console.internal.inspect.LockEntry;
+import io.holdfast.console.internal.inspect.LockState;
+import io.holdfast.console.internal.inspect.LockTable;
+import io.holdfast.console.internal.inspect.WaitGraph;
 import io.holdfast.kv.Bytes;
-import io.holdfast.kv.Entry;
-import io.holdfast.kv.Listing;
 import io.holdfast.locks.LockStatus;
-import io.holdfast.locks.internal.mutex.LockListing;
-import io.holdfast.locks.internal.protocol.LockKeys;
-import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.net.json.JsonBody;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 
 /** The locks of a bucket with their holders, waiters and deadlocks. Elections are mutexes too. */
 final class LockViews {
   private static final int MAX_DEADLOCKS = 10;
   private static final int MAX_CYCLE_SHOWN = 20;
 
-  /** Holders first, then waiters in queue order. */
-  private static final Comparator<LockEntry> QUEUE_ORDER =
-      Comparator.comparing(LockEntry::waiting).thenComparingLong(each -> each.entry().revision());
-
-  private record Id(String name, String kind) {}
-
+  /** A holder has place 0. */
   private record Position(LockEntry party, long place) {}
-
-  private record Lock(LockEntry first, long holders, long waiters) {
-    static Lock of(List<LockEntry> parties) {
-      long waiters = parties.stream().filter(LockEntry::waiting).count();
-      return new Lock(Collections.min(parties, QUEUE_ORDER), parties.size() - waiters, waiters);
-    }
-  }
 
   private LockViews() {}
 
   /** Lists the locks, contended ones first. */
   static Bytes all(Query query) throws InterruptedException {
-    Listing<Entry> listing = query.entries(LockEntry.FILTERS);
-    Map<Id, Lock> byId =
-        listing.items().stream()
-            .map(LockEntry::of)
-            .collect(
-                Collectors.groupingBy(
-                    each -> new Id(each.name(), each.kind()),
-                    Collectors.collectingAndThen(Collectors.toList(), Lock::of)));
-    List<Lock> locks =
-        byId.values().stream()
-            .filter(
-                lock ->
-                    query.matches(lock.first().name())
-                        || query.matches(LockRecord.label(lock.first().entry())))
-            .sorted(
-                Comparator.comparing((Lock lock) -> lock.waiters() == 0)
-                    .thenComparing(lock -> lock.first().name())
-                    .thenComparing(lock -> lock.first().kind()))
+    var table = new LockTable(query.entries(LockTable.FILTERS).items());
+    List<LockState> locks =
+        table.locks().stream()
+            .filter(lock -> query.matches(lock.name()) || query.matches(first(lock).label()))
+            .sorted(Comparator.comparing(lock -> lock.waiters().isEmpty()))
             .toList();
-    List<List<String>> deadlocks = new LockListing(listing).deadlocks();
+    List<List<WaitGraph.Edge>> deadlocks = new WaitGraph(table).deadlocks();
     return JsonBody.of(
         body -> {
-          query.page(body, locks, LockViews::lock);
+          query.page(body, locks, (row, lock) -> lock(row, lock, first(lock)));
           body.number("deadlockCount", deadlocks.size())
               .objects(
                   "deadlocks",
@@ -70,57 +41,57 @@ final class LockViews {
                       out.number("length", cycle.size())
                           .objects(
                               "locks",
-                              cycle.stream()
-                                  .limit(MAX_CYCLE_SHOWN)
-                                  .map(name -> byId.get(new Id(name, "mutex")))
-                                  .toList(),
-                              LockViews::lock));
+                              cycle.stream().limit(MAX_CYCLE_SHOWN).toList(),
+                              (row, edge) -> lock(row, edge.lock(), edge.holder())));
         });
   }
 
   /** Lists the holders and waiters of one lock. */
   static Bytes one(Query query) throws InterruptedException {
-    List<LockEntry> parties =
-        query.entries(LockEntry.filters(LockKeys.token(query.parameter("name")))).items().stream()
-            .map(LockEntry::of)
-            .filter(each -> each.kind().equals(query.parameter("kind")))
-            .sorted(QUEUE_ORDER)
-            .toList();
+    String name = query.parameter("name");
     var found = new ArrayList<Position>();
-    long place = 0;
-    for (LockEntry party : parties) {
-      place += party.waiting() ? 1 : 0;
-      if (query.matches(LockRecord.label(party.entry()))) {
-        found.add(new Position(party, place));
+    for (LockState lock : new LockTable(query.entries(LockTable.filters(name)).items()).locks()) {
+      if (lock.kind().label().equals(query.parameter("kind"))) {
+        lock.holders().forEach(holder -> found.add(new Position(holder, 0)));
+        for (int i = 0; i < lock.waiters().size(); i++) {
+          found.add(new Position(lock.waiters().get(i), i + 1L));
+        }
       }
     }
+    found.removeIf(each -> !query.matches(each.party().label()));
     return JsonBody.of(
         body ->
             query.page(
                 body,
                 found,
-                (row, each) -> party(row.number("place", each.place()), each.party())));
+                (row, each) ->
+                    party(
+                        row.number("place", each.place()), name, each.party(), each.place() == 0)));
   }
 
-  private static void lock(JsonBody row, Lock lock) {
-    row.text("name", lock.first().name())
-        .text("kind", lock.first().kind())
-        .number("holders", lock.holders())
-        .number("waiters", lock.waiters());
-    if (lock.holders() > 0) {
-      row.object("holder", holder -> party(holder, lock.first()));
+  private static LockEntry first(LockState lock) {
+    return (lock.holders().isEmpty() ? lock.waiters() : lock.holders()).get(0);
+  }
+
+  private static void lock(JsonBody row, LockState lock, LockEntry shown) {
+    row.text("name", lock.name())
+        .text("kind", lock.kind().label())
+        .number("holders", lock.holders().size())
+        .number("waiters", lock.waiters().size());
+    if (!lock.holders().isEmpty()) {
+      row.object("holder", holder -> party(holder, lock.name(), shown, true));
     }
   }
 
-  private static void party(JsonBody out, LockEntry party) {
-    LockStatus.Holder details = LockRecord.holder(party.entry());
+  private static void party(JsonBody out, String lock, LockEntry party, boolean holds) {
+    LockStatus.Holder details = party.details();
     out.text("owner", details.owner())
         .text("host", details.host())
         .text("mode", party.mode())
         .number("since", details.since().toEpochMilli());
-    if (!party.waiting()) {
+    if (holds) {
       out.text("token", details.token().toString()).text("grip", details.grip().name());
     }
-    ValuePreview.write(out, party.name(), details.value(), ValuePreview.SHORT);
+    ValuePreview.write(out, lock, details.value(), ValuePreview.SHORT);
   }
 }

@@ -1,6 +1,9 @@
 package io.holdfast.console.internal;
 
+import io.holdfast.console.internal.inspect.Buckets;
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
@@ -20,7 +23,7 @@ import java.util.function.Consumer;
  * One request of a user. Views reach the store only through it, so each read needs the same
  * permissions as over the wire extension.
  */
-final class Query {
+final class Query implements Buckets {
   static final int PAGE_SIZE = 50;
 
   private final LocalStore store;
@@ -71,12 +74,29 @@ final class Query {
     return requested.matches("[0-9]{1,9}") ? Math.min(Integer.parseInt(requested), lastPage) : 0;
   }
 
-  /** Returns the names of the buckets that the user may list. */
-  List<String> buckets() throws InterruptedException {
+  /** Returns the buckets that the user may list. */
+  List<BucketStatus> buckets() throws InterruptedException {
     return store.buckets().stream()
-        .map(status -> status.config().name())
-        .filter(name -> permits(name, "LIST." + name, ExtensionAuthorizer::checkStatus))
+        .filter(
+            status -> {
+              String name = status.config().name();
+              return permits(name, "LIST." + name, ExtensionAuthorizer::checkStatus);
+            })
         .toList();
+  }
+
+  @Override
+  public List<BucketConfig> list() throws InterruptedException {
+    return buckets().stream().map(BucketStatus::config).toList();
+  }
+
+  /** Does not audit a denial, because the user did not name the bucket. */
+  @Override
+  public List<Entry> entries(String bucket, List<String> filters) throws InterruptedException {
+    if (!mayRead(bucket, filters)) {
+      throw new UnauthorisedException(user + " may not read bucket '" + bucket + "'");
+    }
+    return store.bucket(bucket).entries(filters.toArray(String[]::new)).items();
   }
 
   Listing<Entry> entries(List<String> filters) throws InterruptedException {
@@ -89,16 +109,26 @@ final class Query {
 
   Bucket readable(List<String> filters) throws InterruptedException {
     String bucket = Names.checkBucket(parameter("bucket"));
-    require(
-        permits(bucket, "LIST." + bucket, rules -> rules.checkList(filters)),
-        "read these keys: it needs the read right on bucket '" + bucket + "'");
+    requireRead(bucket, filters);
     return store.bucket(bucket);
   }
 
-  void requireMonitoring() {
+  void requireRead(String bucket, List<String> filters) {
     require(
-        permits("", "CLUSTER.STATUS", ExtensionAuthorizer::checkClusterStatus),
-        "read the cluster status: it needs 'monitor: true'");
+        mayRead(bucket, filters),
+        "read these keys: it needs the read right on bucket '" + bucket + "'");
+  }
+
+  private boolean mayRead(String bucket, List<String> filters) {
+    return permits(bucket, "LIST." + bucket, rules -> rules.checkList(filters));
+  }
+
+  boolean mayMonitor() {
+    return permits("", "CLUSTER.STATUS", ExtensionAuthorizer::checkClusterStatus);
+  }
+
+  void requireMonitoring() {
+    require(mayMonitor(), "read the cluster status: it needs 'monitor: true'");
   }
 
   private boolean permits(String bucket, String operation, Consumer<ExtensionAuthorizer> check) {

@@ -1,11 +1,14 @@
 // Routing, sign-in and polling. The URL fragment holds the state, so every page can be linked.
 import {cluster} from './cluster.js';
+import {config} from './config.js';
 import {h, href, notice, patch} from './dom.js';
 import {jobs} from './jobs.js';
 import {keys} from './keys.js';
 import {elections, locks} from './locks.js';
+import {problems} from './problems.js';
 
-const VIEWS = new Map(Object.entries({cluster, locks, elections, jobs, keys}));
+const VIEWS = new Map(Object.entries({problems, cluster, locks, elections, jobs, config, keys}));
+const WITHOUT_BUCKET = ['problems', 'cluster'];
 const POLL_MILLIS = 1500;
 const SLOW_MILLIS = 2000;
 const TIMEOUT_MILLIS = 8000;
@@ -33,20 +36,24 @@ function freshness(tone, text) {
 
 const show = content => patch(byId('content'), [h('div', {}, content)]);
 
-/** Picks a bucket by its name. The Spring Boot starter keeps jobs in `jobs-<application>`. */
+/** Picks a bucket by its name. The instances of a configuration report to `<bucket>-instances`. */
 function defaultBucket(view, names) {
+  const viewOf = name => name.match(/^(locks|elections|jobs)(-|$)/)?.[1] ?? (name.endsWith('-instances') ? '' : 'keys');
+  const first = wanted => names.find(name => viewOf(name) === wanted);
+  if (view === 'config') return names.find(name => names.includes(`${name}-instances`)) ?? first('keys') ?? names[0];
   if (names.includes(view)) return view;
-  const viewOf = name => name.match(/^(locks|elections|jobs)(-|$)/)?.[1] ?? 'keys';
-  return names.find(name => viewOf(name) === view) ?? (view === 'keys' ? names[0] : view);
+  return first(view) ?? (view === 'keys' ? names[0] : view);
 }
 
 async function render(signal) {
   const load = name => request(name, route, signal);
-  if (route.view !== 'cluster') {
+  if (!WITHOUT_BUCKET.includes(route.view)) {
     const {names} = await load('buckets');
-    route.bucket ||= defaultBucket(route.view, names);
-    if (!route.bucket) return notice('', 'There is no bucket that you can read. Create one with “holdfast kv add”.');
-    patch(byId('bucket'), [...new Set([...names, route.bucket])].map(name => h('option', {}, name)));
+    const all = route.view === 'jobs';
+    route.bucket ||= all ? '' : defaultBucket(route.view, names);
+    if (!route.bucket && !all) return notice('', 'There is no bucket that you can read. Create one with “holdfast kv add”.');
+    patch(byId('bucket'), [...new Set([...all ? [''] : [], ...names, route.bucket])]
+      .map(name => h('option', {value: name}, name || 'All buckets')));
     byId('bucket').value = route.bucket;
     byId('filters').hidden = false;
   }
@@ -96,17 +103,17 @@ async function poll() {
 function navigate() {
   clearTimeout(searchTimer);
   route = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
-  if (!VIEWS.has(route.view)) route.view = 'cluster';
+  if (!VIEWS.has(route.view)) route.view = 'problems';
   for (const tab of document.querySelectorAll('nav a')) {
     tab.setAttribute('aria-current', tab.hash === href({view: route.view}) ? 'page' : 'false');
   }
-  byId('filters').hidden ||= route.view === 'cluster';
+  byId('filters').hidden ||= WITHOUT_BUCKET.includes(route.view);
   byId('sign-in').hidden = true;
   byId('sign-out').hidden = !authorization;
   Object.assign(byId('search'), {
     value: route.q ?? '',
-    hidden: route.view === 'keys' && 'name' in route,
-    placeholder: route.name ? 'Search owners and hosts' : `Search ${route.view}`,
+    hidden: ['keys', 'jobs'].includes(route.view) && 'name' in route,
+    placeholder: route.name ? 'Search owners and hosts' : `Search ${route.view === 'config' ? 'instances' : route.view}`,
   });
   freshness('warn', 'Loading');
   poll();

@@ -1,20 +1,11 @@
 // The cluster page: health, members, quota and traffic.
-import {badge, count, duration, h, muted, notice, size, svg, table} from './dom.js';
+import {badge, count, duration, h, muted, notice, size, svg, table, tile} from './dom.js';
+import {tone} from './problems.js';
 
-const QUOTA_WARNING = 0.8;
-
-function health({nodes, refusal, used, quota}, leader) {
-  const degraded = (nodes ?? []).filter(node => !node.up || !['leader', 'follower'].includes(node.role));
-  if (nodes && !leader) return notice('bad', 'No leader. Reads and writes fail until a majority of the nodes is connected.');
-  if (refusal) return notice('bad', `Writes are refused: ${refusal}`);
-  if (degraded.length) {
-    return notice('warn', `Degraded: ${degraded.map(node => `${node.name} is ${node.up ? node.role : 'unreachable'}`).join(', ')}.`);
-  }
-  if (quota > 0 && used > QUOTA_WARNING * quota) return notice('warn', 'The store is nearly full. Delete keys or raise the quota.');
-  return notice('good', nodes ? 'Healthy. All nodes are up.' : 'Healthy. This is a standalone server.');
+function health({nodes, problems}) {
+  if (problems.length) return problems.map(problem => notice(tone(problem), `${problem.summary}.`));
+  return notice('good', nodes ? 'All nodes are up.' : 'This standalone server is up.');
 }
-
-const tile = (title, figure, detail) => h('section', {class: 'card'}, h('h2', {}, title), h('b', {}, figure), detail);
 
 /** Plots reads and writes. `measure` turns the change between two samples into a point, or NaN for a gap. */
 function chart(title, samples, measure) {
@@ -50,7 +41,7 @@ export async function cluster(route, load) {
   const {nodes, self, used, quota, traffic} = status;
   const leader = nodes?.find(node => node.role === 'leader');
   return [
-    health(status, leader),
+    health(status),
     h('div', {class: 'tiles'},
       nodes && tile('Leader', leader?.name ?? 'None', muted(`Raft term ${status.term}`)),
       nodes && tile('Nodes up', `${nodes.filter(node => node.up).length} of ${nodes.length}`, muted(`as seen by ${self}`)),

@@ -26,6 +26,7 @@ export const link = (route, text) => h('a', {href: href(route)}, text);
 export const muted = text => h('span', {class: 'muted'}, text);
 export const badge = (tone, text) => h('span', {class: `badge ${tone}`}, text);
 export const notice = (tone, text) => h('p', {class: `notice ${tone}`, role: tone === 'bad' ? 'alert' : 'status'}, text);
+export const tile = (title, figure, detail) => h('section', {class: 'card'}, h('h2', {}, title), h('b', {}, figure), detail);
 export const count = number => number.toLocaleString('en-US', {maximumFractionDigits: 2});
 export const heading = (route, parent) =>
   h('h1', {}, link({view: route.view, bucket: route.bucket}, parent), muted(' / '), route.name);

@@ -84,6 +84,10 @@ class ConsoleTest {
     "reader:pw, locks?bucket=other, 403",
     "reader:pw, lock?bucket=other&name=a, 403",
     "reader:pw, jobs?bucket=other, 403",
+    "reader:pw, job?bucket=other&name=a, 403",
+    "reader:pw, config?bucket=settings, 403",
+    "admin:pw, config?bucket=settings, 200",
+    "'', problems, 401",
     "reader:pw, keys?bucket=missing, 403",
     "partial:pw, keys?bucket=settings, 403",
     "partial:pw, key?bucket=settings&name=private.a, 403",
@@ -168,6 +172,20 @@ class ConsoleTest {
               .containsAll(List.of("holdfast_store_locks_held 3.0", "holdfast_store_leases 1.0")));
     }
     assertTrue(metrics().contains("holdfast_store_locks_held 0.0"));
+  }
+
+  @Test
+  void shouldShowProblemsAndJobsOnlyFromReadableBuckets() throws Exception {
+    node.store().bucket("other").put("job.hidden.ticks", "2026-01-01T00:00:00Z");
+    for (String view : List.of("/ui/api/problems", "/ui/api/jobs")) {
+      assertTrue(get("admin:pw", view).body().contains("hidden"));
+      for (String login : List.of("reader:pw", "monitor:pw")) {
+        var response = get(login, view);
+        assertEquals(200, response.statusCode());
+        assertFalse(response.body().contains("hidden") || response.body().contains("other"));
+      }
+    }
+    assertTrue(get("reader:pw", "/ui/api/problems").body().contains("monitor: true"));
   }
 
   @Test

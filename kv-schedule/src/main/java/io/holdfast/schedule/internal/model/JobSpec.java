@@ -2,6 +2,7 @@ package io.holdfast.schedule.internal.model;
 
 import io.holdfast.kv.InvalidArgumentException;
 import java.time.Duration;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +22,15 @@ public record JobSpec(
     @Nullable Duration timeLimit) {
   private static final int MAX_NAME_LENGTH = 100;
 
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1," + MAX_NAME_LENGTH + "}");
+
+  static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
   /** Validates and returns a job name. */
   public static String checkName(String name) {
-    if (!name.matches("[A-Za-z0-9_-]{1," + MAX_NAME_LENGTH + "}")) {
+    if (!isName(name)) {
       throw new InvalidArgumentException(
           "job name '"
               + name

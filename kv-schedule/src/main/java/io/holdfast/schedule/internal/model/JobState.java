@@ -90,6 +90,12 @@ public final class JobState {
     return WatchOptions.matching("job.*.trigger", "job.*.ticks").withoutMarkers().withoutValues();
   }
 
+  /** Returns whether a key starts with a valid job name, as the keys of jobs do. */
+  static boolean isJobKey(String key) {
+    String[] tokens = key.split("\\.", 3);
+    return tokens.length == 3 && tokens[0].equals("job") && JobSpec.isName(tokens[1]);
+  }
+
   /** Extracts the job name from a key. */
   public static String jobOf(String key) {
     return key.split("\\.", 3)[1];
@@ -151,10 +157,13 @@ public final class JobState {
     return put(triggerKey(), Bytes.EMPTY);
   }
 
+  /** Returns the stored {@link Ticks#description}, or an empty string if there is none. */
+  String schedule() {
+    return entry(scheduleKey()).map(stored -> stored.value().utf8()).orElse("");
+  }
+
   boolean hasSchedule(Ticks ticks) {
-    return entry(scheduleKey())
-        .filter(stored -> stored.value().utf8().equals(ticks.description()))
-        .isPresent();
+    return schedule().equals(ticks.description());
   }
 
   /**

@@ -1,8 +1,10 @@
 package io.holdfast.schedule.internal.runner;
 
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Transaction;
+import io.holdfast.kv.Waiting;
 import io.holdfast.schedule.internal.model.JobSpec;
 import io.holdfast.schedule.internal.model.JobState;
 import java.util.List;
@@ -10,25 +12,30 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Reads and controls jobs from any process by writing keys that the leader watches. Immutable.
  *
- * @param open opens the bucket, creating it if necessary
+ * @param bucket the name of the bucket, which only a started scheduler creates
  */
-public record JobControl(Supplier<CompletionStage<Bucket>> open) {
+public record JobControl(KeyValueStore store, String bucket) {
   /** Reads a job's state. Fails if no leader has registered the job. */
   public CompletableFuture<JobState> state(String job) {
     JobSpec.checkName(job);
-    return open.get().thenCompose(bucket -> state(bucket, job)).toCompletableFuture();
+    return open(job).thenCompose(opened -> state(opened, job)).toCompletableFuture();
   }
 
   /** Reads the state of every registered job, sorted by name. */
   public CompletableFuture<List<JobState>> states() {
-    return open.get()
-        .thenCompose(bucket -> bucket.entriesAsync(JobState.ALL))
+    return store
+        .bucketAsync(bucket)
+        .thenCompose(opened -> opened.entriesAsync(JobState.ALL))
         .thenApply(found -> JobState.groupByJob(found.items()))
+        .exceptionallyCompose(
+            error ->
+                isNotFound(error)
+                    ? CompletableFuture.completedStage(List.of())
+                    : CompletableFuture.failedStage(error))
         .toCompletableFuture();
   }
 
@@ -36,7 +43,28 @@ public record JobControl(Supplier<CompletionStage<Bucket>> open) {
   public CompletableFuture<Void> change(
       String job, Function<JobState, Optional<Transaction>> change) {
     JobSpec.checkName(job);
-    return open.get().thenCompose(bucket -> change(bucket, job, change)).toCompletableFuture();
+    return open(job).thenCompose(opened -> change(opened, job, change)).toCompletableFuture();
+  }
+
+  private CompletionStage<Bucket> open(String job) {
+    return store
+        .bucketAsync(bucket)
+        .exceptionallyCompose(
+            error ->
+                CompletableFuture.failedStage(isNotFound(error) ? unknown(job, bucket) : error));
+  }
+
+  private static boolean isNotFound(Throwable error) {
+    return Waiting.causeOf(error) instanceof NotFoundException;
+  }
+
+  private static NotFoundException unknown(String job, String bucket) {
+    return new NotFoundException(
+        "job '"
+            + job
+            + "' is unknown in bucket '"
+            + bucket
+            + "': check the name, or wait until a process that defines it becomes the leader");
   }
 
   private static CompletionStage<Void> change(
@@ -62,13 +90,7 @@ public record JobControl(Supplier<CompletionStage<Bucket>> open) {
             found -> {
               var state = new JobState(job, found.items());
               if (!state.isKnown()) {
-                throw new NotFoundException(
-                    "job '"
-                        + job
-                        + "' is unknown in bucket '"
-                        + bucket.name()
-                        + "': check the name, or wait until a process that defines it"
-                        + " becomes the leader");
+                throw unknown(job, bucket.name());
               }
               return state;
             });

@@ -3,6 +3,7 @@ package io.holdfast.schedule.internal.runner;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.schedule.internal.model.JobReport;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -10,9 +11,6 @@ import java.util.concurrent.CompletionStage;
  * locks and would start those jobs again, so candidates declare that they respect them.
  */
 public final class Successors {
-  /** The name of the election in the jobs bucket. */
-  public static final String ELECTION = "jobs";
-
   /** The value that this version campaigns with. Earlier versions use an empty one. */
   public static final Bytes RESPECTS_DRAIN_LOCKS = Bytes.utf8("respects-drain-locks");
 
@@ -21,7 +19,7 @@ public final class Successors {
   /** Reads whether there are waiting candidates and all of them respect drain locks. */
   public static CompletionStage<Boolean> respectDrainLocks(Bucket bucket) {
     return bucket
-        .entriesAsync(LockKeys.of(ELECTION).tickets())
+        .entriesAsync(LockKeys.of(JobReport.ELECTION).tickets())
         .thenApply(
             tickets ->
                 !tickets.items().isEmpty()

@@ -1,0 +1,197 @@
+package io.holdfast.cli.status;
+
+import io.holdfast.cli.ClientOptions;
+import io.holdfast.cli.DurationConverter;
+import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.Json;
+import io.holdfast.cli.TerminalText;
+import io.holdfast.cli.held.StoreBuckets;
+import io.holdfast.config.internal.rollout.InstanceReports;
+import io.holdfast.console.internal.inspect.Buckets;
+import io.holdfast.console.internal.inspect.Problem;
+import io.holdfast.console.internal.inspect.Problems;
+import io.holdfast.election.Elections;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.cluster.QuotaStatus;
+import io.holdfast.kv.time.ThreadScheduler;
+import io.holdfast.locks.Locks;
+import io.holdfast.net.remote.RemoteCluster;
+import io.holdfast.schedule.Jobs;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Prints the problems that the console's first page shows. */
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    description = {
+      "List the problems of nodes, locks, elections, jobs and settings.",
+      "Exits with 0 if there is none, 1 if there is one, and 3 without a server or a leader."
+    })
+public final class StatusCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private ClientOptions client;
+
+  @Option(
+      names = "--bucket",
+      paramLabel = "BUCKET",
+      description = "Check this bucket instead of all. Repeatable.")
+  private List<String> buckets = List.of();
+
+  @Option(
+      names = "--lock-threshold",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "Report locks that are held or awaited for longer (default: 10m).")
+  private Duration threshold = Problems.LOCK_THRESHOLD;
+
+  @Option(names = "--json", description = "Print one JSON object.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    var problems = new Problems();
+    boolean available;
+    try (var scheduler = ThreadScheduler.create("holdfast-client");
+        var cluster = client.cluster(scheduler)) {
+      checkNodes(cluster, problems);
+      available = problems.list().stream().noneMatch(each -> each.kind() == Problem.Kind.NO_LEADER);
+      if (!available) {
+        problems.skip("quota and buckets: there is no leader");
+      } else {
+        try (var store = client.connect(scheduler)) {
+          checkQuota(cluster, problems);
+          checkBuckets(store, problems);
+        } catch (UnavailableException e) {
+          if (problems.list().isEmpty()) {
+            throw e;
+          }
+          available = false;
+          problems.skip("buckets: " + e.getMessage());
+        }
+      }
+    }
+    print(problems, spec.commandLine().getOut());
+    if (!available) {
+      return ExitCode.UNREACHABLE;
+    }
+    return problems.list().isEmpty() ? ExitCode.DONE : ExitCode.REFUSED;
+  }
+
+  private static void checkNodes(RemoteCluster cluster, Problems problems)
+      throws InterruptedException {
+    try {
+      problems.checkNodes(Waiting.on(cluster.status()));
+    } catch (UnauthorisedException denied) {
+      problems.skip("nodes: they need 'monitor: true'");
+    } catch (NotFoundException standalone) {
+      return;
+    }
+  }
+
+  private static void checkQuota(RemoteCluster cluster, Problems problems)
+      throws InterruptedException {
+    try {
+      QuotaStatus status = Waiting.on(cluster.quota());
+      problems.checkQuota(status.used(), status.quota());
+    } catch (UnauthorisedException denied) {
+      problems.skip("quota: it needs the right to run 'holdfast quota'");
+    } catch (NotFoundException unsupported) {
+      problems.skip("nodes and quota: this server does not report them");
+    }
+  }
+
+  private void checkBuckets(KeyValueStore store, Problems problems) throws InterruptedException {
+    StoreBuckets selected =
+        buckets.isEmpty()
+            ? StoreBuckets.all(store, List.of(Locks.BUCKET, Elections.BUCKET, Jobs.BUCKET))
+            : named(store, problems);
+    if (buckets.isEmpty() && !selected.complete()) {
+      problems.skip(
+          "buckets other than %s: this user may not list them; name them with --bucket"
+              .formatted(selected.list().stream().map(BucketConfig::name).toList()));
+    }
+    problems.checkBuckets(selected, Instant.now(), threshold);
+  }
+
+  /** Selects the named buckets with their instance reports. Fails if one cannot be opened. */
+  private StoreBuckets named(KeyValueStore store, Problems problems) throws InterruptedException {
+    var found = new TreeMap<String, BucketConfig>();
+    for (String name : buckets) {
+      BucketConfig config;
+      try {
+        config = store.bucket(name).status().config();
+      } catch (NotFoundException e) {
+        throw new NotFoundException("bucket '" + name + "' does not exist: check its name", e);
+      }
+      found.put(name, config);
+      String reports = InstanceReports.bucketName(name);
+      try {
+        if (!config.description().startsWith(Buckets.LOCK_DESCRIPTION)) {
+          found.put(reports, store.bucket(reports).status().config());
+        }
+      } catch (UnauthorisedException denied) {
+        problems.skip("bucket '" + reports + "': it needs the read right");
+      } catch (NotFoundException noInstances) {
+        continue;
+      }
+    }
+    return new StoreBuckets(store, List.copyOf(found.values()), false);
+  }
+
+  private void print(Problems problems, PrintWriter out) {
+    List<Problem> listed = problems.list();
+    if (json) {
+      var fields = new LinkedHashMap<String, Object>();
+      fields.put("problems", listed.stream().map(StatusCommand::fields).toList());
+      fields.put("omitted", problems.omitted());
+      fields.put("unchecked", problems.skipped());
+      out.println(Json.line(fields));
+    } else {
+      for (Problem problem : listed) {
+        String where = problem.bucket().isEmpty() ? "" : " (bucket " + problem.bucket() + ")";
+        out.println(
+            TerminalText.line(problem.kind().severity() + ": " + problem.summary() + where));
+        out.println(TerminalText.line("  " + problem.remedy() + ": " + problem.command()));
+      }
+      if (problems.omitted() > 0) {
+        out.println(problems.omitted() + " more problems of these kinds are not shown");
+      } else if (listed.isEmpty()) {
+        out.println(
+            problems.skipped().isEmpty()
+                ? "no problems"
+                : "no problems in the parts that were checked");
+      }
+      problems.skipped().forEach(what -> out.println(TerminalText.line("not checked: " + what)));
+    }
+    out.flush();
+  }
+
+  private static Map<String, Object> fields(Problem problem) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("kind", problem.kind().id());
+    fields.put("severity", problem.kind().severity());
+    fields.put("bucket", problem.bucket());
+    fields.put("name", problem.name());
+    fields.put("summary", problem.summary());
+    fields.put("remedy", problem.remedy());
+    fields.put("command", problem.command());
+    return fields;
+  }
+}

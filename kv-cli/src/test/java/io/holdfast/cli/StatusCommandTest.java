@@ -1,0 +1,171 @@
+package io.holdfast.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.holdfast.config.Audience;
+import io.holdfast.config.ConfigView;
+import io.holdfast.config.ConfigWriter;
+import io.holdfast.config.Rollout;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.locks.Locks;
+import io.holdfast.schedule.Job;
+import io.holdfast.schedule.Jobs;
+import io.holdfast.testkit.Eventually;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Plants problems, and repairs each with the command that {@code status} gives for it. */
+@Timeout(60)
+class StatusCommandTest {
+  private static final Duration LONG = Duration.ofSeconds(50);
+
+  private final CommandsOnAServer status = new CommandsOnAServer("status");
+
+  @AfterEach
+  void stop() {
+    status.close();
+  }
+
+  @Test
+  void shouldFindNothingAndCreateNothingInAnEmptyStore() throws Exception {
+    assertEquals("no problems\n", status.done("--timeout=20s"));
+    assertEquals(List.of(), status.store().buckets());
+    status.refused(ExitCode.REFUSED, "bucket 'typo' does not exist", "--bucket=typo");
+  }
+
+  @Test
+  void shouldNotMistakeAnApplicationsKeysForLocksOrJobs() throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.of("app"));
+    for (String key : List.of("lock.door", "queue.a.b.c", "rw.a.b.c.d", "job.a.run.1")) {
+      bucket.put(key, "x");
+    }
+    status.store().createBucket(BucketConfig.of("cloud-instances")).put("vm-1", "x");
+    assertEquals("no problems\n", status.done("--lock-threshold=0s"));
+  }
+
+  @Test
+  void shouldEndADeadlockBetweenKindsOfLock() throws Exception {
+    var one = Executors.newSingleThreadExecutor();
+    var other = Executors.newSingleThreadExecutor();
+    try (var locks = Locks.on(status.store(), options -> options.bucket("team"))) {
+      one.submit(() -> locks.mutex("ledger").acquire(LONG)).get();
+      other.submit(() -> locks.readWriteLock("-stock").readLock().acquire(LONG)).get();
+      var writer = one.submit(() -> locks.readWriteLock("-stock").writeLock().acquire(LONG));
+      var unused = other.submit(() -> locks.mutex("ledger").acquire(LONG));
+
+      repair(await("deadlock"));
+      assertTrue(writer.get().held());
+    } finally {
+      one.shutdownNow();
+      other.shutdownNow();
+    }
+  }
+
+  @Test
+  void shouldReportLongHoldsAndWaits() throws Exception {
+    try (var locks = Locks.on(status.store())) {
+      locks.semaphore("exports", 1).acquire(LONG);
+      await();
+      await(List.of("--lock-threshold=1ms"), "lock-long-hold");
+      var waiter = locks.semaphore("exports", 1).acquireAsync(LONG);
+      repair(await(List.of("--lock-threshold=1ms"), "lock-long-wait"));
+      assertTrue(waiter.get().held());
+    }
+  }
+
+  @Test
+  void shouldReportAFailingJobAndOneWithoutAProcess() throws Exception {
+    var broken = new AtomicBoolean(true);
+    try (var jobs = Jobs.on(status.store(), options -> options.bucket("jobs-orders"))) {
+      jobs.start(
+          Job.every(
+              "report",
+              Duration.ofDays(300),
+              run -> {
+                if (broken.get()) {
+                  throw new IllegalStateException("cannot reach postgres://app:hunter2@db");
+                }
+              }));
+      Eventually.until(LONG, "a leader", () -> !jobs.statuses().isEmpty());
+      jobs.trigger("report");
+      var failing = await("job-failing");
+      assertEquals(-1, failing.toString().indexOf("hunter2"), failing.toString());
+      broken.set(false);
+      repair(failing);
+    }
+    repair(await("job-no-process"));
+  }
+
+  @Test
+  void shouldReportRejectedSettings() throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
+    bucket.put("port", "25");
+    try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
+      view.value("port", 1);
+      bucket.put("port", "many");
+      bucket.put("host", "later");
+      repair(await(List.of("--bucket=app"), "setting-rejected"));
+      assertEquals("later", bucket.get("host").orElseThrow().value().utf8());
+
+      Rollout.on(bucket)
+          .stage(ConfigWriter.on(bucket).edit().put("port", "few"), Audience.percent(100));
+      repair(await("setting-rejected"));
+    }
+  }
+
+  @Test
+  void shouldReportAFullStore() throws Exception {
+    status.store().createBucket(BucketConfig.of("data")).put("large", "x".repeat(100_000));
+    assertEquals(0, Holdfast.run("quota", "110k", "--url", status.url()));
+    await("store-nearly-full");
+    assertEquals(0, Holdfast.run("quota", "80k", "--url", status.url()));
+    var full = await("store-full");
+    status.run("--timeout=20s");
+    assertTrue(status.printed().startsWith("error: Full: writes are refused."), status.printed());
+    repair(full);
+  }
+
+  private List<Map<?, ?>> await(String... kinds) throws Exception {
+    return await(List.of(), kinds);
+  }
+
+  /** Waits until exactly these kinds are listed, and checks the exit code. */
+  private List<Map<?, ?>> await(List<String> options, String... kinds) throws Exception {
+    var arguments = new ArrayList<>(List.of("--json"));
+    arguments.addAll(options);
+    Eventually.until(
+        LONG,
+        List.of(kinds).toString(),
+        () ->
+            status.run(arguments.toArray(String[]::new)) == Math.min(1, kinds.length)
+                && problems().stream()
+                    .map(each -> each.get("kind"))
+                    .toList()
+                    .equals(List.of(kinds)));
+    return problems();
+  }
+
+  private List<Map<?, ?>> problems() throws IOException {
+    return ((List<?>) JSON.std.mapFrom(status.printed()).get("problems"))
+        .stream().<Map<?, ?>>map(each -> (Map<?, ?>) each).toList();
+  }
+
+  private void repair(List<Map<?, ?>> problems) throws Exception {
+    String command = String.valueOf(problems.get(0).get("command"));
+    var words = new ArrayList<>(List.of(command.replace("'", "").split(" ", -1)));
+    words.add(3, "--url=" + status.url());
+    words.remove("holdfast");
+    assertEquals(0, Holdfast.run(words.toArray(String[]::new)), command + ": " + status.errors());
+    await();
+  }
+}

@@ -1,0 +1,74 @@
+package io.holdfast.console.internal;
+
+import io.holdfast.console.internal.inspect.Problem;
+import io.holdfast.console.internal.inspect.Problems;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.kv.watch.StateUsage;
+import io.holdfast.net.json.JsonBody;
+import io.holdfast.node.internal.HttpExtension;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The first page: the problems in everything that the user may read. */
+record ProblemsView(HttpExtension.Node node) {
+  /** Reads the nodes' status, or nothing for a standalone server. Needs no leader. */
+  CompletionStage<Optional<ClusterStatus>> status() {
+    return node.cluster()
+        .<CompletionStage<Optional<ClusterStatus>>>map(
+            cluster -> cluster.status().thenApply(Optional::of))
+        .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
+  }
+
+  /** Checks the nodes and the quota. */
+  Problems ofCluster(Optional<ClusterStatus> status) {
+    var problems = new Problems();
+    status.ifPresent(problems::checkNodes);
+    if (status.isEmpty()) {
+      node.store()
+          .writeRefusal()
+          .ifPresent(why -> problems.addRefusal(node.name(), String.valueOf(why.getMessage())));
+    }
+    StateUsage usage = node.store().view().usage();
+    problems.checkQuota(usage.bytes(), usage.quota());
+    return problems;
+  }
+
+  /** Starts the list with the cluster's problems, if the user may see them. */
+  CompletionStage<Problems> begin(Query query) {
+    if (query.mayMonitor()) {
+      return status().thenApply(this::ofCluster);
+    }
+    var problems = new Problems();
+    problems.skip("nodes and quota: they need 'monitor: true'");
+    return CompletableFuture.completedStage(problems);
+  }
+
+  /** Adds the problems of the buckets, on the worker thread. */
+  static Bytes finish(Problems problems, Query query) throws InterruptedException {
+    problems.checkBuckets(query, Instant.now(), Problems.LOCK_THRESHOLD);
+    return json(problems);
+  }
+
+  static Bytes json(Problems problems) {
+    return JsonBody.of(body -> write(body, problems));
+  }
+
+  static void write(JsonBody body, Problems problems) {
+    body.objects("problems", problems.list(), ProblemsView::problem)
+        .number("omitted", problems.omitted())
+        .texts("unchecked", problems.skipped());
+  }
+
+  private static void problem(JsonBody row, Problem problem) {
+    row.text("kind", problem.kind().id())
+        .text("severity", problem.kind().severity())
+        .text("bucket", problem.bucket())
+        .text("summary", problem.summary())
+        .text("remedy", problem.remedy())
+        .text("command", problem.command())
+        .object("details", route -> problem.details().forEach(route::text));
+  }
+}

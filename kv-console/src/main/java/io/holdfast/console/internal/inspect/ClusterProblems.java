@@ -1,0 +1,107 @@
+package io.holdfast.console.internal.inspect;
+
+import io.holdfast.console.internal.inspect.Problem.Kind;
+import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
+import io.holdfast.kv.cluster.ClusterStatus.Role;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Finds the problems of the nodes and the quota. */
+final class ClusterProblems {
+  /** Nodes answer at slightly different times, so a busy cluster always shows some lag. */
+  private static final long MAX_LAG_ENTRIES = 5_000;
+
+  private static final double NEARLY_FULL = 0.8;
+
+  /** A write that does not fit is refused, so a full store stays just below its quota. */
+  private static final long FULL_MARGIN_BYTES = 64 << 10;
+
+  private static final long MIB = 1 << 20;
+  private static final String STATUS = "holdfast cluster status";
+
+  private ClusterProblems() {}
+
+  static List<Problem> of(ClusterStatus status) {
+    var problems = new ArrayList<Problem>();
+    NodeStatus leader = status.leader().orElse(null);
+    if (leader == null) {
+      problems.add(
+          problem(
+              Kind.NO_LEADER,
+              "",
+              "The cluster has no leader: reads and writes fail",
+              "Start or reconnect a majority of the nodes, and check",
+              STATUS));
+    }
+    for (NodeStatus node : status.nodes()) {
+      String name = node.name();
+      if (node.role() == Role.JOINING || node.role() == Role.LEAVING) {
+        boolean joining = node.role() == Role.JOINING;
+        problems.add(
+            problem(
+                Kind.NODE_CHANGING,
+                name,
+                "Node " + name + (joining ? " is joining and cannot vote yet" : " is leaving"),
+                joining ? "Start it and let it catch up, and check" : "Wait, and check",
+                STATUS));
+      } else if (!node.answers()) {
+        problems.add(
+            problem(
+                Kind.NODE_DOWN,
+                name,
+                "Node " + name + " is unreachable at " + node.address(),
+                "Restart or reconnect it, and check",
+                STATUS));
+      } else if (leader != null && !node.ready()) {
+        problems.add(
+            problem(
+                Kind.NODE_NOT_READY,
+                name,
+                "Node " + name + " refuses writes: its disk is full, or it cannot reach the leader",
+                "Free disk space or reconnect it, and check",
+                STATUS));
+      } else if (leader != null && leader.applied() - node.applied() > MAX_LAG_ENTRIES) {
+        problems.add(
+            problem(
+                Kind.NODE_LAGGING,
+                name,
+                "Node " + name + " is " + (leader.applied() - node.applied()) + " entries behind",
+                "Examine its disk and network, and check",
+                STATUS));
+      }
+    }
+    return problems;
+  }
+
+  static List<Problem> ofQuota(long used, long quota) {
+    if (quota < 0 || used <= NEARLY_FULL * quota) {
+      return List.of();
+    }
+    boolean full = quota - used < Math.min(quota / 100, FULL_MARGIN_BYTES);
+    return List.of(
+        problem(
+            full ? Kind.STORE_FULL : Kind.STORE_NEARLY_FULL,
+            "",
+            (full ? "Full: writes are refused. The store uses " : "Nearly full: the store uses ")
+                + 100 * used / Math.max(1, quota)
+                + "% of its quota",
+            "Delete keys or, if the nodes have the heap for it, raise the quota",
+            "holdfast quota " + (2 * used / MIB + 1) + "m"));
+  }
+
+  static Problem ofRefusal(String node, String reason) {
+    return problem(
+        Kind.NODE_NOT_READY,
+        node,
+        "Writes are refused: " + reason,
+        "Free disk space on this node, and check",
+        "holdfast status");
+  }
+
+  private static Problem problem(
+      Kind kind, String node, String summary, String remedy, String command) {
+    return new Problem(kind, "", node, summary, remedy, command, Map.of("view", "cluster"));
+  }
+}

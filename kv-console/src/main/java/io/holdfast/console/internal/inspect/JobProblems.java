@@ -1,0 +1,62 @@
+package io.holdfast.console.internal.inspect;
+
+import io.holdfast.console.internal.inspect.Problem.Kind;
+import io.holdfast.schedule.Run;
+import io.holdfast.schedule.internal.model.JobReport;
+import java.util.Map;
+import java.util.Optional;
+
+/** Finds the problem of a job. */
+final class JobProblems {
+  private JobProblems() {}
+
+  static Optional<Problem> of(JobReport job) {
+    Run failure = job.lastFailure();
+    return switch (job.state()) {
+      case OK, PAUSED -> Optional.empty();
+      case NO_PROCESS ->
+          problem(
+              Kind.JOB_NO_PROCESS,
+              job,
+              "",
+              "Start a process that defines it or, if it is retired, pause it",
+              "pause");
+      case OVERDUE ->
+          problem(
+              Kind.JOB_OVERDUE,
+              job,
+              job.leader().isEmpty() ? "" : "; the leader is " + job.leader(),
+              "Check that the leader defines it or, if it is retired, pause it",
+              "pause");
+      case FAILING ->
+          problem(
+              Kind.JOB_FAILING,
+              job,
+              failure == null ? "" : ": " + Problems.message(failure.error()),
+              "Correct the cause, and run it again",
+              "trigger");
+      case OVERRUNNING ->
+          problem(
+              Kind.JOB_OVERRUNNING,
+              job,
+              "",
+              "Give it a time limit or a longer period; see its runs",
+              "status");
+      case MISSED, INTERRUPTED -> problem(Kind.JOB_MISSED, job, "", "Run it now", "trigger");
+    };
+  }
+
+  private static Optional<Problem> problem(
+      Kind kind, JobReport job, String detail, String remedy, String subcommand) {
+    return Optional.of(
+        new Problem(
+            kind,
+            job.bucket(),
+            job.name(),
+            "Job '" + job.name() + "': " + job.warning() + detail,
+            remedy,
+            "holdfast job %s --bucket=%s %s"
+                .formatted(subcommand, job.bucket(), Problem.argument(job.name())),
+            Map.of("view", "jobs", "bucket", job.bucket(), "name", job.name())));
+  }
+}

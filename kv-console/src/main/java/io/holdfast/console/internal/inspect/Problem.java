@@ -1,0 +1,74 @@
+package io.holdfast.console.internal.inspect;
+
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Something that needs an operator's attention. Immutable.
+ *
+ * @param bucket the bucket, or empty for a problem of the cluster
+ * @param name the node, lock, election, job or setting, or empty for the whole store or bucket
+ * @param summary what is wrong; it contains users' text, with secrets masked
+ * @param remedy what to do, ending in the purpose of {@code command}
+ * @param command a shell command that repairs the problem or, if none can, shows more
+ * @param details the console route of the page with the details
+ */
+public record Problem(
+    Kind kind,
+    String bucket,
+    String name,
+    String summary,
+    String remedy,
+    String command,
+    Map<String, String> details) {
+  public Problem {
+    details = Map.copyOf(details);
+  }
+
+  /** The kinds, most urgent first. Scripts rely on their {@linkplain #id names}. */
+  public enum Kind {
+    NO_LEADER(true),
+    NODE_DOWN(true),
+    NODE_NOT_READY(true),
+    STORE_FULL(true),
+    DEADLOCK(true),
+    ELECTION_NO_LEADER(true),
+    JOB_NO_PROCESS(true),
+    JOB_OVERDUE(true),
+    JOB_FAILING(true),
+    SETTING_REJECTED(true),
+    LOCK_FOREIGN(true),
+    NODE_LAGGING(false),
+    NODE_CHANGING(false),
+    STORE_NEARLY_FULL(false),
+    LOCK_LONG_WAIT(false),
+    LOCK_LONG_HOLD(false),
+    JOB_OVERRUNNING(false),
+    JOB_MISSED(false),
+    ROLLOUT_WITHDRAWN(false);
+
+    private final boolean error;
+
+    Kind(boolean error) {
+      this.error = error;
+    }
+
+    public String id() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public String severity() {
+      return error ? "error" : "warning";
+    }
+  }
+
+  /** Quotes a word for a POSIX shell if necessary. */
+  static String quote(String word) {
+    return word.matches("[\\w./:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  /** Returns a positional argument, preceded by {@code --} if it would look like an option. */
+  static String argument(String word) {
+    return (word.startsWith("-") ? "-- " : "") + quote(word);
+  }
+}

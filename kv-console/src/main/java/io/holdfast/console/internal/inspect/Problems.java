@@ -1,0 +1,120 @@
+package io.holdfast.console.internal.inspect;
+
+import io.holdfast.config.internal.binding.SecretKeys;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.schedule.internal.model.JobReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Collects the problems that the console's first page and {@code holdfast status} show. The caller
+ * supplies whatever its user may read, and names the rest with {@link #skip}. Not thread-safe.
+ */
+public final class Problems {
+  /** How long a lock may be held or awaited before that is reported. */
+  public static final Duration LOCK_THRESHOLD = Duration.ofMinutes(10);
+
+  /** Per kind, so that a flood of one kind hides no other. */
+  static final int MAX_LISTED = 20;
+
+  private static final int MAX_MESSAGE_LENGTH = 500;
+
+  private static final List<String> FILTERS =
+      Stream.concat(LockTable.FILTERS.stream(), JobReport.JOB_FILTERS.stream()).toList();
+
+  private final List<Problem> listed = new ArrayList<>();
+  private final Map<Problem.Kind, Integer> counts = new EnumMap<>(Problem.Kind.class);
+  private final List<String> skipped = new ArrayList<>();
+
+  /** Checks the leader and the nodes. */
+  public void checkNodes(ClusterStatus status) {
+    ClusterProblems.of(status).forEach(this::add);
+  }
+
+  /** Checks the usage of the quota, which is negative if there is none. */
+  public void checkQuota(long used, long quota) {
+    ClusterProblems.ofQuota(used, quota).forEach(this::add);
+  }
+
+  /** Reports that a standalone server refuses writes. */
+  public void addRefusal(String node, String reason) {
+    add(ClusterProblems.ofRefusal(node, reason));
+  }
+
+  /**
+   * Checks the locks, elections, jobs and configuration of all buckets, with one listing of each
+   * bucket that can hold locks or instance reports.
+   *
+   * @param threshold how long a lock may be held or awaited
+   */
+  public void checkBuckets(Buckets buckets, Instant now, Duration threshold)
+      throws InterruptedException {
+    for (BucketConfig bucket : buckets.list()) {
+      String name = bucket.name();
+      String config = ConfigReport.configOf(name).orElse(null);
+      try {
+        if (Buckets.canHoldLocks(bucket)) {
+          List<Entry> entries = buckets.entries(name, FILTERS);
+          List<JobReport> jobs = JobReport.of(name, entries, now);
+          jobs.forEach(job -> JobProblems.of(job).ifPresent(this::add));
+          new LockProblems(name, now, threshold, this::add)
+              .check(new LockTable(entries), !jobs.isEmpty());
+        } else if (config != null) {
+          ConfigProblems.of(config, ConfigReport.read(buckets, config)).forEach(this::add);
+        }
+      } catch (UnauthorisedException denied) {
+        skip(
+            config == null
+                ? "bucket '" + name + "': it needs the read right"
+                : "configuration '%s': it needs the read right on it and on '%s'"
+                    .formatted(config, name));
+      } catch (NotFoundException deleted) {
+        continue;
+      }
+    }
+  }
+
+  /** Records what could not be checked, and why. */
+  public void skip(String whatAndWhy) {
+    skipped.add(whatAndWhy);
+  }
+
+  private void add(Problem problem) {
+    if (counts.merge(problem.kind(), 1, Integer::sum) <= MAX_LISTED) {
+      listed.add(problem);
+    }
+  }
+
+  /** Returns the first problems of each kind, most urgent first. */
+  public List<Problem> list() {
+    return listed.stream().sorted(Comparator.comparing(Problem::kind)).toList();
+  }
+
+  /** Returns the number of problems that {@link #list} leaves out. */
+  public int omitted() {
+    return counts.values().stream().mapToInt(Integer::intValue).sum() - listed.size();
+  }
+
+  /** Returns what could not be checked. */
+  public List<String> skipped() {
+    return List.copyOf(skipped);
+  }
+
+  /** Prepares an application's error message for display: bounded, and without secrets. */
+  public static String message(String text) {
+    String masked = SecretKeys.containsSecret(text) ? "(masked secret)" : text;
+    return masked.length() <= MAX_MESSAGE_LENGTH
+        ? masked
+        : masked.substring(0, MAX_MESSAGE_LENGTH) + "…";
+  }
+}

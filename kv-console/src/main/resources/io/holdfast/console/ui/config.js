@@ -1,0 +1,36 @@
+// The configuration page: the staged change, and what each instance runs and rejects.
+import {badge, count, h, link, muted, notice, paged, table, tile, value} from './dom.js';
+
+const STATES = {LOADING: 'loading', RESTORED: 'using its local copy', STALE: 'cannot read the bucket', CURRENT: 'behind', CLOSED: 'closed'};
+
+function rollout(staged) {
+  const audience = `${staged.percent}% of the instances${staged.labels.length ? ` with ${staged.labels.join(', ')}` : ''}`;
+  return [
+    staged.withdrawn
+      ? notice('warn', `The change staged at revision ${staged.revision} was withdrawn because ${staged.withdrawn}.`)
+      : notice('', `Revision ${staged.revision} is staged for ${audience}, and seen by ${count(staged.seenBy)}.`),
+    table(staged.changes, {
+      'Staged key': change => change.key,
+      'Staged value': change => change.value ? value(change.value) : badge('bad', 'deleted'),
+    }),
+  ];
+}
+
+export async function config(route, load) {
+  const page = await load('config');
+  return [
+    h('div', {class: 'tiles'},
+      tile('Revision', page.revision, link({view: 'keys', bucket: route.bucket}, 'Browse the settings')),
+      tile('Instances up to date', `${count(page.current)} of ${count(page.instances)}`),
+      tile('Instances that reject a value', count(page.rejecting))),
+    page.malformed > 0 && notice('warn', `Entries that cannot be parsed: ${count(page.malformed)}.`),
+    page.staged && rollout(page.staged),
+    paged(route, page, 'No named instance follows this bucket.', {
+      Instance: each => [each.name, each.labels.map(label => [' ', badge('', label)])],
+      Revision: each => [each.revision, each.staged && [' ', badge('', 'staged')]],
+      State: each => each.current ? badge('good', 'current') : badge('warn', STATES[each.state]),
+      'Rejected values': each => each.rejected.map(({revision, reason}) =>
+        h('div', {}, badge('bad', `revision ${revision}`), ' ', h('code', {}, reason))),
+    }),
+  ];
+}

@@ -1,0 +1,209 @@
+package io.holdfast.schedule.internal.model;
+
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.locks.LockStatus;
+import io.holdfast.locks.internal.protocol.LockKeys;
+import io.holdfast.locks.internal.protocol.LockRecord;
+import io.holdfast.schedule.JobStatus;
+import io.holdfast.schedule.Run;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The condition of a job, derived from its bucket alone, for operators. Immutable.
+ *
+ * @param schedule the schedule, or empty if the job's process stores none
+ * @param nextTick the first tick that has no run yet, or null if paused or unknown
+ * @param hasProcess whether the bucket has a leader or a candidate
+ * @param leader the label of the process that leads the bucket, or empty if there is none
+ * @param running whether the newest run is active in a live process
+ */
+public record JobReport(
+    String bucket,
+    JobStatus status,
+    State state,
+    String schedule,
+    @Nullable Instant nextTick,
+    boolean hasProcess,
+    String leader,
+    boolean running) {
+  /** The name of the election in a jobs bucket. */
+  public static final String ELECTION = "jobs";
+
+  /** Matches the keys that describe jobs, narrowly, because any bucket may be searched. */
+  public static final List<String> JOB_FILTERS =
+      List.of("job.*.ticks", "job.*.schedule", "job.*.run.*");
+
+  /** Also matches the leader, the candidates and the drain locks. */
+  public static final List<String> FILTERS =
+      Stream.concat(JOB_FILTERS.stream(), Stream.of("lock.*", LockKeys.of(ELECTION).tickets()))
+          .toList();
+
+  /** Allows for a failover and for clock skew. */
+  private static final Duration GRACE = Duration.ofSeconds(30);
+
+  private static final String EVERY = "every ";
+  private static final String IN = " in ";
+
+  /** The first of these conditions that applies. */
+  public enum State {
+    PAUSED,
+    /** There is no leader and no candidate. */
+    NO_PROCESS,
+    /** A tick is long past, usually because the leader does not define the job. */
+    OVERDUE,
+    OVERRUNNING,
+    /** The last run that ended has failed. */
+    FAILING,
+    MISSED,
+    /** The newest run has no end, and its process no longer leads. */
+    INTERRUPTED,
+    OK;
+
+    /** Returns the name in JSON, such as {@code no-process}. */
+    public String id() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /** Reports the jobs among live entries that include those of {@link #FILTERS}, by name. */
+  public static List<JobReport> of(String bucket, List<Entry> entries, Instant now) {
+    var election = LockKeys.of(ELECTION);
+    var holders = new HashMap<String, Entry>();
+    entries.stream()
+        .filter(entry -> LockKeys.isLock(entry.key()) && !LockRecord.isForeign(entry))
+        .forEach(entry -> holders.put(entry.key(), entry));
+    boolean hasProcess =
+        holders.containsKey(election.lock())
+            || entries.stream().anyMatch(entry -> entry.key().startsWith(election.queue()));
+    return JobState.groupByJob(
+            entries.stream().filter(entry -> JobState.isJobKey(entry.key())).toList())
+        .stream()
+        .map(job -> of(bucket, job, holders, hasProcess, now))
+        .toList();
+  }
+
+  private static JobReport of(
+      String bucket, JobState job, Map<String, Entry> holders, boolean hasProcess, Instant now) {
+    JobStatus status = job.status();
+    Entry leadership = holders.get(LockKeys.of(ELECTION).lock());
+    LockStatus.Holder leader = leadership == null ? null : LockRecord.holder(leadership);
+    Run newest = job.newest();
+    boolean unfinished = newest != null && newest.outcome() == Run.Outcome.BEGUN;
+    boolean running =
+        unfinished
+            && (holders.containsKey(JobState.drainKey(status.job()))
+                || (leader != null && newest != null && newest.token().equals(leader.token())));
+    Ticks ticks = parse(status.job(), job.schedule());
+    Instant next = nextTick(job, ticks);
+    Instant late = now.minus(GRACE);
+
+    State state;
+    if (status.paused()) {
+      state = State.PAUSED;
+    } else if (!hasProcess && !running) {
+      state = State.NO_PROCESS;
+    } else if (!running
+        && next != null
+        && next.isBefore(late)
+        && (leader == null || leader.since().isBefore(late))) {
+      state = State.OVERDUE;
+    } else if (running && newest != null && newest.isOverrunning()) {
+      state = State.OVERRUNNING;
+    } else {
+      Run last = status.runs().stream().skip(running ? 1 : 0).findFirst().orElse(null);
+      state = last == null ? State.OK : after(last, running);
+    }
+    return new JobReport(
+        bucket,
+        status,
+        state,
+        ticks == null ? job.schedule() : display(job.schedule()),
+        next,
+        hasProcess,
+        leadership == null ? "" : LockRecord.label(leadership),
+        running);
+  }
+
+  /** An active run makes up for a lost one, but only a success ends a series of failures. */
+  private static State after(Run last, boolean running) {
+    return switch (last.outcome()) {
+      case SUCCEEDED -> State.OK;
+      case FAILED -> State.FAILING;
+      case MISSED -> running ? State.OK : State.MISSED;
+      case BEGUN -> running ? State.OK : State.INTERRUPTED;
+    };
+  }
+
+  private static @Nullable Instant nextTick(JobState job, @Nullable Ticks ticks) {
+    Instant since = job.since();
+    Run newest = job.newest();
+    if (ticks == null || since == null) {
+      return null;
+    }
+    try {
+      return ticks.after(
+          newest != null && newest.scheduled().isAfter(since) ? newest.scheduled() : since);
+    } catch (DateTimeException | ArithmeticException outOfRange) {
+      return null;
+    }
+  }
+
+  /** Reverses {@link Ticks#description}. Returns null for any other text. */
+  private static @Nullable Ticks parse(String job, String schedule) {
+    try {
+      if (schedule.startsWith(EVERY)) {
+        return Ticks.every(job, Duration.parse(schedule.substring(EVERY.length())));
+      }
+      int in = schedule.lastIndexOf(IN);
+      return in < 0
+          ? null
+          : CronTicks.of(
+              job, schedule.substring(0, in), ZoneId.of(schedule.substring(in + IN.length())));
+    } catch (DateTimeException | ArithmeticException | InvalidArgumentException foreign) {
+      return null;
+    }
+  }
+
+  private static String display(String schedule) {
+    return schedule.startsWith(EVERY)
+        ? EVERY + DurationText.of(Duration.parse(schedule.substring(EVERY.length())))
+        : schedule.replaceFirst(" in Z$", " in UTC");
+  }
+
+  /** Returns the job's name. */
+  public String name() {
+    return status.job();
+  }
+
+  /** Returns the newest run that failed, or null if no stored run did. */
+  public @Nullable Run lastFailure() {
+    return status.runs().stream()
+        .filter(run -> run.outcome() == Run.Outcome.FAILED)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Describes what is wrong, or returns an empty string. */
+  public String warning() {
+    return switch (state) {
+      case OK, PAUSED -> "";
+      case NO_PROCESS -> "no process is running this job";
+      case OVERDUE -> "overdue since " + nextTick;
+      case OVERRUNNING -> "its run was still active when the next tick was due";
+      case FAILING -> "its last run failed";
+      case MISSED -> "its last tick was missed";
+      case INTERRUPTED -> "its last run was interrupted";
+    };
+  }
+}

@@ -161,7 +161,9 @@ final class SettingsCheck {
     }
     String key = failure.getName().toString();
     String why = String.valueOf(cause.getMessage());
-    boolean secret = SecretKeys.isSecret(key) || SecretKeys.containsSecret(why);
-    return "'" + key + "' is invalid" + (secret ? "" : ": " + why);
+    return "'"
+        + key
+        + "' is invalid"
+        + (SecretKeys.isSecret(key) ? "" : ": " + SecretKeys.mask(why));
   }
 }

@@ -14,7 +14,6 @@ import java.util.StringJoiner;
  */
 public final class ValidationErrors {
   private static final int MAX_VALUE_LENGTH = 80;
-  private static final String HIDDEN = "(secret)";
 
   private final List<String> messages = new ArrayList<>();
   private final List<String> secrets = new ArrayList<>();
@@ -43,7 +42,7 @@ public final class ValidationErrors {
 
   void invalidValue(String key, Bytes value, Codec<?> codec, Throwable why) {
     boolean secret = codec.isSecret() || SecretKeys.containsSecret(value.utf8());
-    String shown = secret ? HIDDEN : "'" + shortened(value.utf8()) + "'";
+    String shown = secret ? SecretKeys.HIDDEN : "'" + shortened(value.utf8()) + "'";
     // Only a user's codec has anything to add to the expected format.
     boolean more = !secret && !(why instanceof InvalidFormatException);
     messages.add(
@@ -63,13 +62,7 @@ public final class ValidationErrors {
         hidden.set(at, at + secret.length());
       }
     }
-    var shown = new StringBuilder();
-    int end = 0;
-    for (int at = hidden.nextSetBit(0); at >= 0; at = hidden.nextSetBit(end)) {
-      shown.append(text, end, at).append(HIDDEN);
-      end = hidden.nextClearBit(at);
-    }
-    return shown.append(text, end, text.length()).toString();
+    return SecretKeys.mask(SecretKeys.replace(text, hidden));
   }
 
   private static String because(Throwable why) {

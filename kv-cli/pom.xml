@@ -17,6 +17,8 @@
     <!-- No Java API. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <test.forks>2</test.forks>
+    <spring-boot.version>3.5.16</spring-boot.version>
+    <snakeyaml.version>2.4</snakeyaml.version>
   </properties>
 
   <dependencies>
@@ -89,6 +91,19 @@
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
+    </dependency>
+    <!-- Imports and exports are compared with Spring Boot's loaders. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>${snakeyaml.version}</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

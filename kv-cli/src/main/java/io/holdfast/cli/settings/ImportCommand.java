@@ -15,10 +15,6 @@ import io.holdfast.kv.Names;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.WrongRevisionException;
-import io.holdfast.raft.storage.PlainReason;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +53,15 @@ final class ImportCommand extends BucketCommand {
   private @Nullable SettingsFormat form;
 
   @Option(
+      names = "--profile",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "Active Spring profiles. Merges their documents, and files such as"
+              + " application-NAME.yml beside FILE, as Spring Boot does.")
+  private List<String> profiles = List.of();
+
+  @Option(
       names = "--under",
       paramLabel = "PREFIX",
       description = "Prepend this prefix and a dot to each key.")
@@ -78,8 +83,8 @@ final class ImportCommand extends BucketCommand {
     if (!under.isEmpty()) {
       Names.checkKey(under);
     }
-    written
-        .read(source(), SettingsText.decode(source(), content()))
+    new SettingsFiles(written, note -> err().println(TerminalText.line("note: " + note)))
+        .read(file, profiles.stream().map(String::strip).toList())
         .forEach((key, value) -> settings.put(Names.checkKey(prefix() + key), value));
     if (settings.isEmpty()) {
       throw new InvalidArgumentException(file + " has no settings: nothing was changed");
@@ -91,18 +96,7 @@ final class ImportCommand extends BucketCommand {
   }
 
   private String source() {
-    return file.equals("-") ? "standard input" : file;
-  }
-
-  private byte[] content() {
-    if (file.equals("-")) {
-      return value(file).toArray();
-    }
-    try {
-      return Files.readAllBytes(Path.of(file));
-    } catch (IOException e) {
-      throw new InvalidArgumentException("cannot read " + file + ": " + PlainReason.of(e), e);
-    }
+    return SettingsFiles.source(file);
   }
 
   @Override

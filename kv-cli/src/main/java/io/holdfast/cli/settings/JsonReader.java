@@ -36,7 +36,7 @@ final class JsonReader {
       }
       flatten("", parser, 0);
       if (parser.nextToken() != null) {
-        throw settings.secondDocument(line(parser));
+        throw settings.error(line(parser), "a second document starts here: merge the two objects");
       }
     } catch (JsonProcessingException e) {
       throw settings.error(
@@ -50,7 +50,9 @@ final class JsonReader {
 
   private void flatten(String key, JsonParser parser, int depth) throws IOException {
     int line = line(parser);
-    settings.visit(depth, line);
+    if (parser.currentToken().isStructStart()) {
+      settings.visit(depth, line);
+    }
     switch (parser.currentToken()) {
       case START_OBJECT -> {
         while (parser.nextToken() != JsonToken.END_OBJECT) {
@@ -68,7 +70,9 @@ final class JsonReader {
           settings.add(key, "", line);
         }
       }
-      case VALUE_NULL -> throw settings.nullValue(key, line);
+      case VALUE_NULL ->
+          throw settings.error(
+              line, "'" + key + "' has no value: use \"\" for an empty string, or remove the key");
       default -> settings.add(key, parser.getText(), line);
     }
   }

@@ -2,8 +2,9 @@ package io.holdfast.cli.settings;
 
 import io.holdfast.config.PropertiesText;
 import io.holdfast.kv.InvalidArgumentException;
-import java.util.List;
+import java.util.Iterator;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads properties one logical line at a time, so that errors can name the line. */
@@ -14,6 +15,14 @@ final class PropertiesReader {
   /** A section or comment of another format, which Java would take as a key. */
   private static final Pattern FOREIGN = Pattern.compile("\\[[^=]*$|;|//|---");
 
+  private static final Pattern SEPARATOR = Pattern.compile("[#!]---\\s*");
+
+  /** The start of Spring Boot's short form of a list, {@code hosts[]=a,b}. */
+  private static final Pattern LIST = Pattern.compile("([^\\s=:]+)\\[]\\s*[=:\\s]");
+
+  private static final Pattern ELEMENT =
+      Pattern.compile("((?:[^,\\\\]++|\\\\.?)*+),?", Pattern.DOTALL);
+
   private final SettingsCollector settings;
 
   PropertiesReader(SettingsCollector settings) {
@@ -21,29 +30,32 @@ final class PropertiesReader {
   }
 
   void read(String text) {
-    List<String> lines = text.lines().toList();
-    int separator = 0;
-    for (int next = 0; next < lines.size(); ) {
-      String line = lines.get(next++).stripLeading();
-      int number = next;
-      // As in Spring Boot, dashes next to another comment are decoration.
-      if (line.matches("[#!]---\\s*")
-          && !settings.isEmpty()
-          && !isComment(lines, next - 2)
-          && !isComment(lines, next)) {
-        separator = number;
-      }
-      if (line.isEmpty() || isComment(lines, next - 1)) {
+    Iterator<String> lines = text.lines().iterator();
+    String lastComment = "";
+    for (int number = 1; lines.hasNext(); number++) {
+      String physical = lines.next();
+      String line = physical.stripLeading();
+      if (line.startsWith("#") || line.startsWith("!")) {
+        // As in Spring Boot, dashes next to another comment are decoration.
+        if (SEPARATOR.matcher(physical).matches()
+            && !lastComment.startsWith(line.substring(0, 1))) {
+          settings.endDocument();
+        } else {
+          settings.resumeDocument();
+          lastComment = line;
+        }
         continue;
       }
-      if (separator > 0) {
-        throw settings.secondDocument(separator);
-      }
+      lastComment = "";
+      int start = number;
       var logical = new StringBuilder(line);
-      while (continues(lines.get(next - 1)) && next < lines.size()) {
-        logical.append('\n').append(lines.get(next++));
+      for (; continues(physical) && lines.hasNext(); number++) {
+        physical = lines.next();
+        logical.append('\n').append(physical);
       }
-      assignment(logical.toString(), number);
+      if (!line.isEmpty()) {
+        assignment(logical.toString(), start);
+      }
     }
   }
 
@@ -59,6 +71,18 @@ final class PropertiesReader {
               ? "this is a shell assignment: use --format env"
               : "the key contains a blank: use '-' or '_' instead");
     }
+    Matcher list = LIST.matcher(text);
+    if (!list.lookingAt()) {
+      property(text, line);
+      return;
+    }
+    Matcher element = ELEMENT.matcher(text.substring(list.end()));
+    for (int i = 0; element.find() && (i == 0 || !element.group().isEmpty()); i++) {
+      property(list.group(1) + "[" + i + "]=" + element.group(1), line);
+    }
+  }
+
+  private void property(String text, int line) {
     Map<String, String> parsed;
     try {
       parsed = PropertiesText.read("line", text);
@@ -66,11 +90,6 @@ final class PropertiesReader {
       throw settings.error(line, "malformed Unicode escape: write a backslash as \\\\");
     }
     parsed.forEach((key, value) -> settings.add(key, value, line));
-  }
-
-  private static boolean isComment(List<String> lines, int index) {
-    String line = index < lines.size() ? lines.get(index).stripLeading() : "";
-    return line.startsWith("#") || line.startsWith("!");
   }
 
   private static boolean continues(String line) {

@@ -18,11 +18,16 @@ enum SettingsFormat {
 
     @Override
     String write(SortedMap<String, String> settings) {
-      return PropertiesText.write(settings);
+      // Spring reads properties as Latin-1, so only ASCII is safe.
+      var text = new StringBuilder();
+      PropertiesText.write(settings)
+          .chars()
+          .forEach(c -> text.append(c < 0x7F ? Character.toString(c) : "\\u%04X".formatted(c)));
+      return text.toString();
     }
   },
 
-  /** YAML 1.2, with dotted keys as nested mappings. */
+  /** YAML, with dotted keys as nested mappings. */
   YAML {
     @Override
     void parse(String text, SettingsCollector into) {
@@ -60,18 +65,7 @@ enum SettingsFormat {
     }
   };
 
-  /**
-   * Parses settings.
-   *
-   * @param source the name of the input, for error messages
-   * @throws InvalidArgumentException if the text is invalid; the message names the source and line
-   */
-  SortedMap<String, String> read(String source, String text) {
-    var settings = new SettingsCollector(source);
-    parse(text, settings);
-    return settings.finish();
-  }
-
+  /** Parses settings. An error names the source and the line. */
   abstract void parse(String text, SettingsCollector into);
 
   /** Formats settings as newline-terminated text. */

@@ -8,17 +8,28 @@ import java.nio.charset.StandardCharsets;
 
 /** Decodes a settings file as editors and shells save it. */
 final class SettingsText {
+  /** The size of the largest write that a server can accept. */
+  static final int MAX_BYTES = 16 << 20;
+
   private SettingsText() {}
 
-  /** Decodes UTF-8, or UTF-16 with a byte order mark, and ends every line with a line feed. */
-  static String decode(String source, byte[] bytes) {
+  /**
+   * Decodes UTF-8, or UTF-16 with a byte order mark, and ends every line with a line feed. Like
+   * Spring, reads other properties files as Latin-1.
+   */
+  static String decode(String source, byte[] bytes, SettingsFormat format) {
     int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
     Charset charset =
         mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     var decoded = CharBuffer.allocate(bytes.length);
     boolean malformed =
         charset.newDecoder().decode(ByteBuffer.wrap(bytes), decoded, true).isError();
-    String text = decoded.flip().toString().replaceFirst("^\uFEFF", "").replaceAll("\r\n?", "\n");
+    String read = decoded.flip().toString();
+    if (malformed && format == SettingsFormat.PROPERTIES && isLatin1(bytes)) {
+      read = new String(bytes, StandardCharsets.ISO_8859_1);
+      malformed = false;
+    }
+    String text = read.replaceFirst("^\uFEFF", "").replaceAll("\r\n?", "\n");
     // UTF-16 without a mark is valid UTF-8, with NUL as every other character.
     boolean wide = bytes.length >= 2 && (bytes[0] == 0 || bytes[1] == 0);
     if (malformed || wide) {
@@ -27,6 +38,16 @@ final class SettingsText {
               .formatted(source, wide ? 1 : lineAt(text, text.length()), charset));
     }
     return text;
+  }
+
+  /** Control codes are a sign of another encoding, such as the euro sign of Windows-1252. */
+  private static boolean isLatin1(byte[] bytes) {
+    for (byte each : bytes) {
+      if (each == 0 || (each & 0xE0) == 0x80) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the number of the line that contains {@code index}, starting at 1. */

@@ -9,10 +9,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Dump;
-import org.snakeyaml.engine.v2.api.DumpSettings;
-import org.snakeyaml.engine.v2.common.FlowStyle;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /** Writes dotted keys as nested mappings that read back unchanged. */
 final class TreeWriter {
@@ -21,13 +17,7 @@ final class TreeWriter {
   private TreeWriter() {}
 
   static String yaml(SortedMap<String, String> settings) {
-    var form =
-        DumpSettings.builder()
-            .setSchema(new CoreSchema())
-            .setDefaultFlowStyle(FlowStyle.BLOCK)
-            .setSplitLines(false)
-            .build();
-    return new Dump(form).dumpToString(tree(settings));
+    return YamlWriter.write(tree(settings));
   }
 
   static String json(SortedMap<String, String> settings) {

@@ -7,8 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
@@ -23,6 +28,11 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 /** Flattens YAML into dotted keys. Values keep their original text, so 1.10 stays 1.10. */
 final class YamlReader {
   private static final Set<String> NULLS = Set.of("~", "null", "Null", "NULL");
+  private static final int MAX_LENGTH = 3 << 20;
+
+  /** The octal, binary, grouped and base-60 integers of YAML 1.1. */
+  private static final Pattern RETYPED =
+      Pattern.compile("[-+]?(0+[1-7][0-7]+|0b[01_]+|\\d+_[\\d_]*|[1-9]\\d*(:[0-5]?\\d){1,9})");
 
   private final SettingsCollector settings;
   private final Set<String> lists = new HashSet<>();
@@ -33,8 +43,16 @@ final class YamlReader {
 
   void read(String text) {
     // The collector bounds the expansion; the default of 50 aliases is too few for real files.
-    var options = LoadSettings.builder().setMaxAliasesForCollections(Integer.MAX_VALUE).build();
+    var options =
+        LoadSettings.builder()
+            .setMaxAliasesForCollections(Integer.MAX_VALUE)
+            .setBufferSize(1 << 16)
+            .build();
+    if (text.length() > MAX_LENGTH) {
+      throw settings.error(1, "a YAML file can have at most 3 MiB: split it");
+    }
     try {
+      checkSize(new Parse(options).parseString(text));
       new Compose(options).composeAllFromString(text).forEach(this::document);
     } catch (MarkedYamlEngineException e) {
       int pasted = text.indexOf(":\u00A0");
@@ -55,21 +73,33 @@ final class YamlReader {
     }
   }
 
+  /** Runs before the tree is built, which takes stack for each level and heap for each node. */
+  private void checkSize(Iterable<Event> events) {
+    int depth = 0;
+    int count = 0;
+    for (Event event : events) {
+      if (event instanceof CollectionStartEvent) {
+        depth++;
+      } else if (event instanceof CollectionEndEvent) {
+        depth--;
+      }
+      settings.checkSize(depth, ++count, line(event.getStartMark()));
+    }
+  }
+
   private void document(Node root) {
     if (root instanceof ScalarNode scalar && scalar.getValue().isEmpty()) {
       return;
-    }
-    if (!settings.isEmpty()) {
-      throw settings.secondDocument(line(root));
     }
     if (!(root instanceof MappingNode)) {
       throw settings.error(line(root), "the top level must be a mapping, as in 'limits:'");
     }
     flatten("", root, line(root), 0);
+    settings.endDocument();
+    lists.clear();
   }
 
   private void flatten(String key, Node node, int line, int depth) {
-    settings.visit(depth, line);
     Tag tag = node.getTag();
     if (tag.equals(Tag.BINARY) || (tag.getValue().startsWith("!") && !tag.equals(Tag.ENV_TAG))) {
       throw settings.error(
@@ -86,8 +116,9 @@ final class YamlReader {
                 }
               });
     } else if (node instanceof SequenceNode sequence) {
+      settings.visit(depth, line);
       if (!lists.add(key)) {
-        throw settings.duplicate(key, line);
+        throw settings.error(line, "'" + key + "' is defined twice: remove one of them");
       }
       List<Node> elements = sequence.getValue();
       if (elements.isEmpty()) {
@@ -97,10 +128,11 @@ final class YamlReader {
         flatten(key + "[" + i + "]", elements.get(i), line(elements.get(i)), depth + 1);
       }
     } else if (node instanceof ScalarNode scalar) {
-      if (scalar.isPlain() && NULLS.contains(scalar.getValue())) {
-        throw settings.nullValue(key, line);
+      String value = scalar.getValue();
+      settings.add(key, scalar.isPlain() && NULLS.contains(value) ? "" : value, line);
+      if (scalar.isPlain() && RETYPED.matcher(value).matches()) {
+        settings.markRetyped();
       }
-      settings.add(key, scalar.getValue(), line);
     }
   }
 

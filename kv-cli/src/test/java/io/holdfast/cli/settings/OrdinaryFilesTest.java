@@ -9,16 +9,32 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.InvalidArgumentException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Files as people write them are read as they were meant, or refused with a line and a remedy. */
 class OrdinaryFilesTest {
-  private static String read(String file, byte[] bytes) {
-    return SettingsFormat.of(file).read(file, SettingsText.decode(file, bytes)).toString();
+  @TempDir Path directory;
+  private final List<String> notes = new ArrayList<>();
+
+  private String read(String file, byte[] bytes, String... profiles) {
+    try {
+      Path saved = Files.write(directory.resolve(file), bytes);
+      return new SettingsFiles(SettingsFormat.of(file), notes::add)
+          .read(saved.toString(), List.of(profiles))
+          .toString();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
-  private static void reads(String file, String text, String expected) {
+  private void reads(String file, String text, String expected) {
     for (String lineEnd : List.of("\n", "\r\n", "\r")) {
       String saved = text.replace("\n", lineEnd);
       assertEquals(expected, read(file, saved.getBytes(UTF_8)));
@@ -28,11 +44,11 @@ class OrdinaryFilesTest {
     }
   }
 
-  private static void refuses(String file, String text, int line, String remedy) {
+  private void refuses(String file, String text, int line, String remedy) {
     String message =
         assertThrows(InvalidArgumentException.class, () -> read(file, text.getBytes(ISO_8859_1)))
             .getMessage();
-    assertTrue(message.startsWith(file + ":" + line + ": ") && message.contains(remedy), message);
+    assertTrue(message.contains(file + ":" + line + ": ") && message.contains(remedy), message);
   }
 
   @Test
@@ -59,7 +75,7 @@ class OrdinaryFilesTest {
   @Test
   void nulls() {
     for (String none : List.of("~", "null", "Null", "NULL")) {
-      refuses("a.yml", "db:\n  user: " + none, 2, "use \"\"");
+      reads("a.yml", "db:\n  user: " + none, "{db.user=}");
       reads("a.yml", "user: '" + none + "'", "{user=" + none + "}");
     }
     refuses("a.json", "{\n\"user\": null}", 2, "use \"\"");
@@ -68,9 +84,11 @@ class OrdinaryFilesTest {
 
   @Test
   void profiles() {
-    refuses("a.yml", "size: 1\n---\nsize: 2\n", 3, "its own bucket");
-    refuses("a.properties", "size=1\n#---\nidle=2\n", 2, "its own bucket");
-    refuses("a.properties", "spring.config.activate.on-profile=qa\n", 1, "its own bucket");
+    reads("a.yml", "size: 1\n---\nsize: 2\n", "{size=2}");
+    reads("a.properties", "size=1\n#---\nsize=2\n", "{size=2}");
+    refuses("a.yml", "size: 1\n---\nspring.profiles: qa\n", 3, "--profile NAME");
+    refuses("a.yml", "spring.config.activate.on-cloud-platform: kubernetes", 1, "use a profile");
+    refuses("a.properties", "spring.config.activate.on-profile=qa\n", 1, "--profile NAME");
     refuses("a.properties", "size=1\nsize=2\n", 2, "remove one");
     reads("a.properties", "a=1\n#---\n# pool\n#---\nb=2\n", "{a=1, b=2}");
     reads("a.yml", "---\nsize: 1\n---\n", "{size=1}");
@@ -89,8 +107,11 @@ class OrdinaryFilesTest {
     reads("a.yml", "rate:\n  '[us.east]': 7\n  '[404]': 1\n", "{rate.404=1, rate.us.east=7}");
     reads("a.yml", "rate:\n  '[/api]': 7\n", "{rate.[/api]=7}");
     reads("a.properties", "pools[us.east].size=3\n", "{pools[us.east].size=3}");
-    refuses("a.properties", "zones[0]=a\nzones[2]=c\n", 2, "from 0");
-    refuses("a.yml", "pools:\n- x\n- name: y\n", 2, "only sections");
+    reads("a.properties", "zones[0]=a\nzones[2]=c\n", "{zones.0=a, zones.2=c}");
+    reads("a.properties", "zones[]=a, b\n", "{zones=a, b}");
+    reads("a.yml", "verbs: ['PUT,HEAD', GET]", "{verbs.0=PUT,HEAD, verbs.1=GET}");
+    reads("a.yml", "pools: [x, y, {tags: [a, b]}]", "{pools.0=x, pools.1=y, pools.2.tags=a, b}");
+    reads("a.yml", "pools:\n- x\n- name: y\n", "{pools.0=x, pools.1.name=y}");
   }
 
   @Test
@@ -109,12 +130,37 @@ class OrdinaryFilesTest {
         assertThrows(
             InvalidArgumentException.class,
             () -> read("a.yml", "a:\u00A01\nb: 2\n".getBytes(UTF_8)));
-    assertTrue(pasted.getMessage().startsWith("a.yml:1: a no-break space"));
+    assertTrue(pasted.getMessage().contains("a.yml:1: a no-break space"));
     reads("a.json", "{\n\t\"size\": 12 // per node\n}", "{size=12}");
     reads("a.yml", "a: ${HOME}\nb: ${PORT:80}\n", "{a=${HOME}, b=${PORT:80}}");
     reads("a.properties", "a=1,\\\n  2\nb=C:\\\\\nc=é\n", "{a=1,2, b=C:\\, c=é}");
     refuses("a.yml", "a: !vault abc\n", 1, "in quotes");
-    refuses("a.properties", "a=1\nb=é\n", 2, "save the file as UTF-8");
+    assertEquals("{b=é}", read("a.properties", "b=é\n".getBytes(ISO_8859_1)));
+    refuses("a.properties", "a=1\nb=\u0080\n", 2, "save the file as UTF-8");
+    refuses("a.yml", "a: 1\nb: é\n", 2, "save the file as UTF-8");
+  }
+
+  @Test
+  void shouldNoteWhatItCannotDecide() {
+    assertEquals("{mode=0640}", read("a.yml", "mode: 0640".getBytes(UTF_8), "prdo"));
+    assertEquals(2, notes.size());
+    assertTrue(notes.get(0).contains("profile 'prdo'"), notes::toString);
+    assertTrue(notes.get(1).startsWith("'mode' keeps its text"), notes::toString);
+  }
+
+  @Test
+  void shouldRefuseOversizedFiles() {
+    refuses("a.yml", "a: " + "[".repeat(6000) + "]".repeat(6000), 1, "nested more than 32");
+    refuses("a.json", "{\"a\":" + "[".repeat(6000), 1, "nested more than 32");
+    refuses("a.yml", "a: [" + "1,".repeat(250_000) + "]", 1, "split it");
+    refuses(
+        "a.yml",
+        "{a: &a " + "x".repeat(100_000) + ", b: [" + "*a,".repeat(1000) + "]}",
+        1,
+        "split it");
+    var large =
+        assertThrows(InvalidArgumentException.class, () -> read("a.env", new byte[17 << 20]));
+    assertTrue(large.getMessage().endsWith("is larger than 16 MiB: split it"));
   }
 
   @Test

@@ -65,7 +65,7 @@ class SettingsFormatTest {
 
       String written = form.write(settings);
 
-      assertEquals(settings, form.read("it", written), () -> written);
+      assertEquals(settings, read(form, written), () -> written);
     }
   }
 
@@ -82,26 +82,28 @@ class SettingsFormatTest {
   void shouldReadSectionsAndListsAsTheyAreWritten() {
     assertEquals(
         Map.of("a.b", "1.10", "a.c", "x, no, 007", "d.e.f", "0x1f", "g", ""),
-        SettingsFormat.YAML.read("it", "a: {b: 1.10, c: [x, no, 007]}\nd.e:\n  f: 0x1f\ng: []\n"));
-    assertEquals(Map.of("a.b", "1.10"), SettingsFormat.JSON.read("it", "{\"a\": {\"b\": 1.10}}"));
+        read(SettingsFormat.YAML, "a: {b: 1.10, c: [x, no, 007]}\nd.e:\n  f: 0x1f\ng: []\n"));
+    assertEquals(Map.of("a.b", "1.10"), read(SettingsFormat.JSON, "{\"a\": {\"b\": 1.10}}"));
   }
 
   @Test
   void shouldNameTheLineOfAMistake() {
     assertWrong("it:3: 'a.b' is defined twice", "a:\n  b: 1\n  b: 2\n");
     assertWrong("it:2: 'a.b' is defined twice", "a.b: 1\na: {b: 2}\n");
-    assertWrong("it:2: 'a.b' has no value", "a:\n  b: null\n");
     assertWrong("it:2: expected ',' or ']'", "a: [1\n");
     assertWrong(
         "it:1: sections are nested more than 32 deep, or contain themselves", "a: &x {b: *x}");
-    assertWrong("it:1: list 'a' may contain only scalar values", "a: [[1], 2]");
-    assertWrong("it:1: an element of 'a' has a comma", "a: ['1,2', 3]");
     assertWrong("it:1: the top level must be a mapping", "just text");
   }
 
+  private static Map<String, String> read(SettingsFormat form, String text) {
+    var settings = new SettingsCollector("it");
+    form.parse(text, settings);
+    return SettingKeys.merge(settings.documents());
+  }
+
   private static void assertWrong(String message, String text) {
-    var wrong =
-        assertThrows(InvalidArgumentException.class, () -> SettingsFormat.YAML.read("it", text));
+    var wrong = assertThrows(InvalidArgumentException.class, () -> read(SettingsFormat.YAML, text));
     String said = String.valueOf(wrong.getMessage());
     assertTrue(said.startsWith(message), said);
   }

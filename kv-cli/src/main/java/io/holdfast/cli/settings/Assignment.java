@@ -1,0 +1,10 @@
+package io.holdfast.cli.settings;
+
+import io.holdfast.kv.InvalidArgumentException;
+
+/** A setting as a file spells it, such as {@code hosts[0]}, and where it was found. */
+record Assignment(String name, String value, String source, int line) {
+  InvalidArgumentException error(String what) {
+    return new InvalidArgumentException(source + ":" + line + ": " + what);
+  }
+}

@@ -1,0 +1,86 @@
+package io.holdfast.cli.settings;
+
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.raft.storage.PlainReason;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+
+/** Reads a settings file, and the files beside it that belong to its profiles. Single-use. */
+final class SettingsFiles {
+  private final SettingsFormat format;
+  private final Consumer<String> notes;
+  private final List<Assignment> retyped = new ArrayList<>();
+
+  SettingsFiles(SettingsFormat format, Consumer<String> notes) {
+    this.format = format;
+    this.notes = notes;
+  }
+
+  static String source(String file) {
+    return file.equals("-") ? "standard input" : file;
+  }
+
+  /** Reads {@code file}, or standard input if it is {@code -}. */
+  SortedMap<String, String> read(String file, List<String> requested) {
+    List<List<Assignment>> main = documents(file);
+    var profiles = new Profiles(requested, main);
+    var selected = new ArrayList<>(profiles.select(main));
+    var unknown = new ArrayList<>(requested);
+    for (String profile : profiles.active()) {
+      int dot = file.lastIndexOf('.');
+      String sibling = dot < 0 ? "" : file.substring(0, dot) + "-" + profile + file.substring(dot);
+      if (profile.matches("[\\w.+@-]+") && Files.isRegularFile(Path.of(sibling))) {
+        notes.accept("also read " + sibling);
+        selected.addAll(profiles.select(documents(sibling)));
+        unknown.remove(profile);
+      }
+    }
+    unknown.removeIf(profiles::isMentioned);
+    unknown.forEach(name -> notes.accept("no document or file names the profile '" + name + "'"));
+    SortedMap<String, String> settings = SettingKeys.merge(selected);
+    noteRetyped(selected);
+    return settings;
+  }
+
+  private void noteRetyped(List<List<Assignment>> selected) {
+    Set<Assignment> marked = Set.copyOf(retyped);
+    List<Assignment> found =
+        selected.stream().flatMap(List::stream).filter(marked::contains).toList();
+    if (!found.isEmpty()) {
+      notes.accept(
+          "'%s'%s keeps its text, which Spring would read from YAML as a different number: quote it, or write it in plain decimal"
+              .formatted(
+                  found.get(0).name(),
+                  found.size() == 1 ? "" : " (and " + (found.size() - 1) + " more)"));
+    }
+  }
+
+  private List<List<Assignment>> documents(String file) {
+    var settings = new SettingsCollector(source(file));
+    format.parse(SettingsText.decode(source(file), content(file), format), settings);
+    retyped.addAll(settings.retyped());
+    return settings.documents();
+  }
+
+  private static byte[] content(String file) {
+    try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
+      byte[] bytes = in.readNBytes(SettingsText.MAX_BYTES + 1);
+      if (bytes.length > SettingsText.MAX_BYTES) {
+        throw new InvalidArgumentException(
+            "%s is larger than %d MiB: split it"
+                .formatted(source(file), SettingsText.MAX_BYTES >> 20));
+      }
+      return bytes;
+    } catch (IOException e) {
+      throw new InvalidArgumentException(
+          "cannot read " + source(file) + ": " + PlainReason.of(e), e);
+    }
+  }
+}

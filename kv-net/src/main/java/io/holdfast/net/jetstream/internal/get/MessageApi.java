@@ -5,6 +5,7 @@ import io.holdfast.kv.Headers;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.jetstream.internal.wire.ApiError;
 import io.holdfast.net.jetstream.internal.wire.ApiRequest;
 import io.holdfast.net.jetstream.internal.wire.EntryMessage;
@@ -71,6 +72,9 @@ public final class MessageApi {
   public CompletionStage<Map<String, Object>> delete(ApiRequest request) {
     StreamName name = request.onlyStream();
     long sequence = RequestBody.sequence(request.body(), "seq");
+    AuditLog.purge(
+        request.origin().client(),
+        "requested a purge of revision " + sequence + " in bucket " + name.bucket());
     return store
         .submit(new Command.RemoveRevision(name.bucket(), sequence))
         .thenApply(outcome -> deleted(outcome, sequence));

@@ -54,6 +54,8 @@ record BulkWrites(LocalStore store, ClusterView cluster) {
     if (!bucket.config().flags().allowRollup()) {
       throw new ApiError(500, 10111, "rollup not permitted");
     }
+    AuditLog.purge(
+        request.client(), "requested a purge of " + filter + " in bucket " + name.bucket());
     submit(
         name,
         new Command.PurgeEntries(name.bucket(), filter, Long.MAX_VALUE, 0),

@@ -77,6 +77,7 @@ public final class PublishService implements RequestService {
         } else if (BulkWrites.isWildcardPurge(write)) {
           bulk.purge(name, key, request, reply);
         } else {
+          WriteAudit.record(store, write, request.client());
           submit(name, write, reply);
         }
       }

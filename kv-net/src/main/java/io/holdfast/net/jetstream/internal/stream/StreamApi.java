@@ -6,6 +6,7 @@ import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.internal.BucketMode;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
+import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.connection.Router;
 import io.holdfast.net.jetstream.internal.consumer.ClusterConsumers;
 import io.holdfast.net.jetstream.internal.consumer.ConsumerRegistry;
@@ -113,6 +114,8 @@ public final class StreamApi {
     }
     BucketConfig config = config(request);
     var name = new StreamName(config.name());
+    AuditLog.action(
+        request.origin().client(), "requested new settings for bucket " + name.bucket());
     return store
         .submit(new Command.UpdateBucket(config))
         .thenApply(
@@ -220,6 +223,7 @@ public final class StreamApi {
       throw ApiError.emptyPayloadExpected();
     }
     StreamName name = request.onlyStream();
+    AuditLog.action(request.origin().client(), "requested the removal of bucket " + name.bucket());
     return store
         .submit(new Command.DeleteBucket(name.bucket()))
         .thenApply(
@@ -289,6 +293,9 @@ public final class StreamApi {
     if (filter == null) {
       return reads.bucket(name, bucket -> purged(0));
     }
+    AuditLog.purge(
+        request.origin().client(),
+        "requested a purge of " + filter + " in bucket " + name.bucket());
     return store
         .submit(
             new Command.PurgeEntries(

@@ -3,10 +3,16 @@ rem Runs Holdfast on Java 17 or newer. HOLDFAST_JAVA_OPTS supplies additional JV
 setlocal
 set "JAVA=java"
 if defined JAVA_HOME set "JAVA=%JAVA_HOME%\bin\java"
-set "HOLDFAST_SERVER_JVM=-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:+UseG1GC -Xms36m"
-set "HOLDFAST_JVM=-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1"
+set "G1=-XX:+UseG1GC"
+set "SERIAL=-XX:+UseSerialGC"
+rem The JVM refuses two collectors, so the user's choice replaces ours.
+for %%o in (%HOLDFAST_JAVA_OPTS% %JAVA_TOOL_OPTIONS% %JDK_JAVA_OPTIONS%) do for %%c in (Serial Parallel G1 Z Shenandoah) do (
+  if "%%~o"=="-XX:+Use%%cGC" set "G1=%%~o" & set "SERIAL=%%~o"
+)
+set "HOLDFAST_SERVER_JVM=-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 %G1% -Xms36m"
+set "HOLDFAST_JVM=%SERIAL% -Xmx256m -XX:TieredStopAtLevel=1"
 if "%~1"=="server" set "HOLDFAST_JVM=%HOLDFAST_SERVER_JVM%"
 if "%~1"=="recover" set "HOLDFAST_JVM=%HOLDFAST_SERVER_JVM%"
-if "%~1"=="bench" set "HOLDFAST_JVM=-XX:+UseG1GC -Xms1g -Xmx1g"
+if "%~1"=="bench" set "HOLDFAST_JVM=%G1% -Xms1g -Xmx1g"
 "%JAVA%" %HOLDFAST_JVM% %HOLDFAST_JAVA_OPTS% -cp "%~dp0..\lib\*" io.holdfast.cli.Holdfast %*
 exit /b %ERRORLEVEL%

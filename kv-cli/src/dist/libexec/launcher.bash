@@ -53,6 +53,7 @@ archive_classes() {
       flock -n 8 || exit 0 # Another launcher is creating the archive.
     fi
     [ ! -e "$archive" ] || exit 0
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS # They may select another collector.
     scratch="$(mktemp -d)"
     trap 'rm -rf "$scratch" "${archive%.jsa}"*.new' EXIT
     : >"$scratch/begun"
@@ -96,6 +97,11 @@ size_heap() {
 
 launch() {
   local options=(-Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off) server_options extra heap_percentage
+  local g1=-XX:+UseG1GC serial=-XX:+UseSerialGC
+  # The JVM refuses two collectors, so the user's choice replaces ours.
+  for extra in ${HOLDFAST_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}; do
+    [[ ! "$extra" =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC ]] || g1="${BASH_REMATCH[0]}" serial="${BASH_REMATCH[0]}"
+  done
   size_heap
   [ "${1:-}" != kv ] || select_client
   # Child processes receive these options as words, so the path must not contain spaces.
@@ -108,17 +114,14 @@ launch() {
   # The request path is deep and has no hot loop. With default inlining, compiling it takes most of the CPU at first.
   local compiler=(-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
   # G1 collects mostly concurrently. With a million keys, the serial collector's pauses reach half the election timeout.
-  server_options=("${options[@]}" "${compiler[@]}" -XX:+UseG1GC -Xms36m "-XX:MaxRAMPercentage=$heap_percentage")
+  server_options=("${options[@]}" "${compiler[@]}" "$g1" -Xms36m "-XX:MaxRAMPercentage=$heap_percentage")
   case "${1:-}" in
     server | recover) options=("${server_options[@]}") ;;
     # A fixed heap, large enough that the clients are not the bottleneck.
-    bench) options+=("${compiler[@]}" -XX:+UseG1GC -Xms1g -Xmx1g) ;;
+    bench) options+=("${compiler[@]}" "$g1" -Xms1g -Xmx1g) ;;
     # Most of these commands exit before compiling would pay off. Java 17 maps archived objects only with G1.
-    kv)
-      [[ "${HOLDFAST_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *+Use*GC* ]] || options+=(-XX:+UseG1GC)
-      options+=(-Xms16m -Xmx256m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:-UsePerfData)
-      ;;
-    *) options+=(-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1) ;;
+    kv) options+=("$g1" -Xms16m -Xmx256m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:-UsePerfData) ;;
+    *) options+=("$serial" -Xmx256m -XX:TieredStopAtLevel=1) ;;
   esac
   for extra in ${HOLDFAST_JAVA_OPTS:-}; do
     options+=("$extra")

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -118,6 +120,21 @@ class LauncherIT {
     awaitArchive();
   }
 
+  @Test
+  void shouldPreferTheUsersGarbageCollector() throws Exception {
+    Files.writeString(target.resolve("kv-cli-0.1.0-SNAPSHOT.jar"), "jar");
+    assertEquals(0, launch().waitFor());
+    awaitArchive();
+    for (String variable : List.of("HOLDFAST_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")) {
+      for (String command : List.of("server", "lock", "kv", "bench")) {
+        Files.delete(notes);
+        assertEquals(0, launch(Map.of(variable, "-Xss1m -XX:+UseZGC"), command).waitFor());
+        String options = Files.readString(notes);
+        assertFalse(options.matches("(?s).*Use(G1|Serial)GC.*"), options);
+      }
+    }
+  }
+
   private boolean hasArchive() throws IOException {
     try (var files = Files.list(target)) {
       return files.anyMatch(each -> each.toString().endsWith(".jsa"));
@@ -138,10 +155,15 @@ class LauncherIT {
   }
 
   private Process launch() throws IOException {
+    return launch(Map.of(), "kv");
+  }
+
+  private Process launch(Map<String, String> variables, String command) throws IOException {
     var builder =
-        new ProcessBuilder(home.resolve("holdfast").toString(), "kv", "ls")
+        new ProcessBuilder(home.resolve("holdfast").toString(), command, "ls")
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(home.resolve("errors").toFile());
+    builder.environment().putAll(variables);
     builder.environment().put("JAVA_HOME", home.resolve("jdk").toString());
     builder.environment().put("TMPDIR", home.resolve("tmp").toString());
     builder

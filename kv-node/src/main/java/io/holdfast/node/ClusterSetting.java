@@ -6,10 +6,17 @@ import io.holdfast.kv.time.DurationText;
 import io.holdfast.net.ListenAddress;
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.PeerTls;
+import io.holdfast.raft.link.LinkTls;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -126,8 +133,39 @@ record ClusterSetting(ClusterOptions options) {
     }
   }
 
-  /** Checks that the peer address can be bound and is not exposed without TLS (guarantee G41). */
+  /** Checks that the peer address can be bound and is not exposed without TLS. */
   void check(boolean insecure) {
+    peerAddress(insecure).check();
+  }
+
+  /** Checks the peer address without binding it, and that peers would accept the certificate. */
+  void checkSettings(boolean insecure) {
+    var unused = peerAddress(insecure);
+    PeerTls tls = options.tls();
+    if (tls != null) {
+      LinkTls.load(tls.authorities(), tls.certificate(), tls.key());
+      checkName(tls.certificate());
+    }
+  }
+
+  private void checkName(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      var certificate =
+          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+      var names = certificate.getSubjectAlternativeNames();
+      if (names == null
+          || names.stream()
+              .noneMatch(name -> options.self().equalsIgnoreCase(String.valueOf(name.get(1))))) {
+        throw new InvalidArgumentException(
+            "certificate %s does not have the DNS name '%s', so peers would reject this node: use its own certificate"
+                .formatted(file, options.self()));
+      }
+    } catch (IOException | CertificateException e) {
+      log.warn("Cannot check the names in {}: {}", file, e.getMessage());
+    }
+  }
+
+  private ListenAddress peerAddress(boolean insecure) {
     InetSocketAddress told = options.own();
     var own = new InetSocketAddress(told.getHostString(), told.getPort());
     InetAddress host = own.getAddress();
@@ -144,7 +182,7 @@ record ClusterSetting(ClusterOptions options) {
                   + "loopback, or pass --insecure on a trusted network")
               .formatted(text(own), options.self()));
     }
-    new ListenAddress(" for the other nodes", host.getHostAddress(), own).check();
+    return new ListenAddress(" for the other nodes", host.getHostAddress(), own);
   }
 
   /** Rejects a client or HTTP address that equals the peer address. */

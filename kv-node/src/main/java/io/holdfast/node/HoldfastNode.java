@@ -532,31 +532,8 @@ public final class HoldfastNode implements AutoCloseable {
      *     left running
      */
     public HoldfastNode start() {
-      if (memory == (data != null)) {
-        throw new InvalidArgumentException(
-            "a node keeps its data either in a directory or in memory: choose one");
-      }
       long startNanos = System.nanoTime();
-      var assembly =
-          new NodeAssembly(
-              new NodeSettings(
-                  data,
-                  serving,
-                  host,
-                  port,
-                  insecure,
-                  access,
-                  tls,
-                  limits,
-                  http,
-                  exposeMetrics,
-                  meters,
-                  scrub,
-                  diskLimits,
-                  ClusterSetting.of(name, nodes, begins, joinToken, peerTls, electionTimeout),
-                  advertise,
-                  quota),
-              onFatal);
+      NodeAssembly assembly = assembly();
       // Validate before logging the start.
       assembly.check();
       log.info(
@@ -574,6 +551,42 @@ public final class HoldfastNode implements AutoCloseable {
       log.info(
           "Ready after {}", DurationText.display(Duration.ofNanos(System.nanoTime() - startNanos)));
       return node;
+    }
+
+    /**
+     * Validates the settings and certificates without binding a port or opening the data directory,
+     * so the node may be running.
+     *
+     * @throws InvalidArgumentException if they are invalid
+     */
+    public void check() {
+      assembly().checkSettings();
+    }
+
+    private NodeAssembly assembly() {
+      if (memory == (data != null)) {
+        throw new InvalidArgumentException(
+            "a node keeps its data either in a directory or in memory: choose one");
+      }
+      return new NodeAssembly(
+          new NodeSettings(
+              data,
+              serving,
+              host,
+              port,
+              insecure,
+              access,
+              tls,
+              limits,
+              http,
+              exposeMetrics,
+              meters,
+              scrub,
+              diskLimits,
+              ClusterSetting.of(name, nodes, begins, joinToken, peerTls, electionTimeout),
+              advertise,
+              quota),
+          onFatal);
     }
   }
 }

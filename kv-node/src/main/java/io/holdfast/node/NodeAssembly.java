@@ -12,6 +12,7 @@ import io.holdfast.net.extension.ExtensionService;
 import io.holdfast.net.http.HttpEndpoint;
 import io.holdfast.net.server.NatsServer;
 import io.holdfast.net.server.ServerOptions;
+import io.holdfast.net.tls.ServerTls;
 import io.holdfast.net.tls.TlsOptions;
 import io.holdfast.node.internal.ClusterMeters;
 import io.holdfast.node.internal.ClusterStatusPoller;
@@ -74,6 +75,23 @@ final class NodeAssembly {
     }
     if (cluster != null) {
       check(cluster);
+      cluster.check(settings.insecure());
+      cluster.warn();
+    }
+  }
+
+  /** Runs the checks that do not depend on free ports, and loads the certificates. */
+  void checkSettings() {
+    var unusedHost = settings.httpHost();
+    if (settings.serving()) {
+      var unused = NatsServer.listenAddress(settings.server(null));
+      Optional.ofNullable(settings.tls()).ifPresent(ServerTls::load);
+    }
+    ClusterSetting cluster = settings.cluster();
+    if (cluster != null) {
+      check(cluster);
+      cluster.checkSettings(settings.insecure());
+      cluster.warn();
     }
   }
 
@@ -90,8 +108,6 @@ final class NodeAssembly {
     if (http != null) {
       cluster.checkApart(http.host(), http.port(), "HTTP");
     }
-    cluster.check(settings.insecure());
-    cluster.warn();
   }
 
   /** Opens everything; when that fails, nothing is left running. */

@@ -1,5 +1,6 @@
 package io.holdfast.cli.cluster;
 
+import io.holdfast.cli.cluster.init.InitCommand;
 import io.holdfast.cli.cluster.local.KillCommand;
 import io.holdfast.cli.cluster.local.RestartCommand;
 import io.holdfast.cli.cluster.local.StartCommand;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Spec;
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
+      InitCommand.class,
       StatusCommand.class,
       AddCommand.class,
       HealCommand.class,

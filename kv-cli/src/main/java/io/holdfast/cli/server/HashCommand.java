@@ -1,6 +1,7 @@
 package io.holdfast.cli.server;
 
 import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.Terminal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.access.Secret;
 import java.io.BufferedReader;
@@ -31,24 +32,10 @@ public final class HashCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Console terminal = terminal();
+    Console terminal = Terminal.console();
     String password = terminal == null ? firstLine() : typed(terminal);
     spec.commandLine().getOut().println(Secret.hashOf(password));
     return ExitCode.DONE;
-  }
-
-  /** Returns the console if it is a terminal. Since Java 22, a console can exist without one. */
-  @SuppressWarnings("SystemConsoleNull")
-  private static @Nullable Console terminal() {
-    Console console = System.console();
-    try {
-      return console != null
-              && Boolean.FALSE.equals(Console.class.getMethod("isTerminal").invoke(console))
-          ? null
-          : console;
-    } catch (ReflectiveOperationException before22) {
-      return console;
-    }
   }
 
   private static String firstLine() throws IOException {

@@ -56,10 +56,15 @@ public final class ServerCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Option(
-      names = "--config",
+      names = {"-c", "--config"},
       paramLabel = "FILE",
       description = "Configuration file, in NATS server syntax.")
   private @Nullable Path configFile;
+
+  @Option(
+      names = {"-t", "--check"},
+      description = "Validate the configuration and certificates, and exit without starting.")
+  private boolean checkOnly;
 
   @Option(
       names = "--data",
@@ -158,7 +163,7 @@ public final class ServerCommand implements Callable<Integer> {
     Security.setProperty("networkaddress.cache.ttl", "5");
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
     var setup = new ConfigSource(configFile, tls);
-    SighupHandler hangUp = setup.reloadable() ? SighupHandler.install() : null;
+    SighupHandler hangUp = setup.reloadable() && !checkOnly ? SighupHandler.install() : null;
     ServerConfig config = setup.read();
     Settings settings = config.settings();
     String level = settings.logLevel();
@@ -171,6 +176,12 @@ public final class ServerCommand implements Callable<Integer> {
               + "' for a diagnosis and recovery steps. Rebuild a cluster node with"
               + " 'holdfast cluster heal'; a standalone server has no peers to rebuild"
               + " from");
+    }
+    if (checkOnly) {
+      builder(setup, config, directory).check();
+      warn(config);
+      spec.commandLine().getOut().println("the configuration is valid");
+      return ExitCode.DONE;
     }
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> threadDied(thread, failure, directory));
@@ -304,9 +315,9 @@ public final class ServerCommand implements Callable<Integer> {
   }
 
   /**
-   * Halts without a graceful shutdown, because nothing may be acknowledged after a storage failure
-   * (guarantee G16). Damage (G12) gets a different message, since acknowledged data may be lost.
-   * Other failures include their own remedy.
+   * Halts without a graceful shutdown, because nothing may be acknowledged after a storage failure.
+   * Damage gets a different message, since acknowledged data may be lost. Other failures include
+   * their own remedy.
    */
   private static void halt(@Nullable Throwable failure, Path data) {
     try {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /** Connection options shared by all client commands. */
 public final class ClientOptions {
   @Option(
-      names = "--url",
+      names = {"-s", "--url"},
       paramLabel = "URL",
       defaultValue = "${env:HOLDFAST_URL:-nats://127.0.0.1:4222}",
       description =

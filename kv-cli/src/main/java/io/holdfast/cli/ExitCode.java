@@ -69,6 +69,9 @@ public final class ExitCode {
 
   /** Maps a failure to an exit code. Unrecognized failures count as local faults. */
   static int of(Throwable failure) {
+    if (failure instanceof Confirmation.DeclinedException) {
+      return REFUSED;
+    }
     return BY_ERROR.entrySet().stream()
         .filter(known -> known.getKey().isInstance(failure))
         .map(Map.Entry::getValue)

@@ -5,6 +5,7 @@ import io.holdfast.kv.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Formats the output of {@code --json}, one object per line. */
@@ -19,6 +20,13 @@ public final class Json {
     } else {
       fields.put("value_base64", Base64.getEncoder().encodeToString(bytes));
     }
+  }
+
+  static String error(String message, int exitCode) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("error", message);
+    fields.put("exit_code", exitCode);
+    return line(fields);
   }
 
   /** Formats {@code fields} as one line, in iteration order. */

@@ -1,8 +1,7 @@
 package io.holdfast.cli;
 
 import java.io.PrintWriter;
-import java.util.List;
-import java.util.Map;
+import java.util.Arrays;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
@@ -14,8 +13,12 @@ final class UsageErrors implements IParameterExceptionHandler {
   public int handleParseException(ParameterException error, String[] args) {
     CommandLine command = error.getCommandLine();
     PrintWriter err = command.getErr();
-    err.println("holdfast: " + text(error));
-    err.println("See '" + helpOf(command) + "'.");
+    if (Arrays.stream(args).takeWhile(word -> !word.equals("--")).anyMatch("--json"::equals)) {
+      err.println(Json.error(text(error), ExitCode.USAGE));
+    } else {
+      err.println("holdfast: " + text(error));
+      err.println("See '" + helpOf(command) + "'.");
+    }
     return ExitCode.USAGE;
   }
 
@@ -29,7 +32,7 @@ final class UsageErrors implements IParameterExceptionHandler {
             + option
             + "'"
             + Spelling.closest(option, command.getCommandSpec().optionsMap().keySet())
-                .map(UsageErrors::meant)
+                .map(Spelling::meant)
                 .orElse("; if it is an argument, put '--' before the arguments");
       }
       return command.getSubcommands().isEmpty()
@@ -38,24 +41,13 @@ final class UsageErrors implements IParameterExceptionHandler {
               + " has no command '"
               + first
               + "'"
-              + Spelling.closest(first, visible(command)).map(UsageErrors::meant).orElse("");
+              + Spelling.suggestion(command, first);
     }
     String message = error.getMessage();
     return message == null
         ? "invalid command line"
         : firstToLower(
             message.replace("option option", "option")); // picocli repeats the word for map options
-  }
-
-  private static List<String> visible(CommandLine command) {
-    return command.getSubcommands().entrySet().stream()
-        .filter(each -> !each.getValue().getCommandSpec().usageMessage().hidden())
-        .map(Map.Entry::getKey)
-        .toList();
-  }
-
-  private static String meant(String like) {
-    return ": did you mean '" + like + "'?";
   }
 
   /** Lowercases the start of a picocli message, which follows a colon in our output. */

@@ -1,9 +1,11 @@
 package io.holdfast.cli.cluster;
 
+import io.holdfast.cli.Confirmation;
 import io.holdfast.kv.cluster.ClusterControl;
 import java.io.PrintWriter;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** Removes a node. */
 @Command(
@@ -11,8 +13,11 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     description = "Remove a node, whether or not it is running.")
 final class RemoveCommand extends NodeCommand<Void> {
+  @Mixin private Confirmation confirmation = new Confirmation();
+
   @Override
   CompletionStage<Void> request(ClusterControl cluster) {
+    confirmation.ask("Remove node '" + node() + "'? It can rejoin only with an empty directory.");
     return cluster.remove(node());
   }
 

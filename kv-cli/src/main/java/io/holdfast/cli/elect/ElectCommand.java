@@ -1,21 +1,27 @@
 package io.holdfast.cli.elect;
 
 import io.holdfast.cli.ClientOptions;
+import io.holdfast.cli.CommandSeparator;
 import io.holdfast.cli.HelpCommand;
 import io.holdfast.cli.Limits;
 import io.holdfast.cli.held.ChildProcess;
 import io.holdfast.cli.held.LeaseOption;
 import io.holdfast.cli.held.ShutdownHook;
 import io.holdfast.cli.held.StartGate;
+import io.holdfast.election.Candidacy;
 import io.holdfast.election.CandidacyState;
 import io.holdfast.election.Elections;
 import io.holdfast.election.RunPolicy;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.time.ThreadScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,6 +55,8 @@ public final class ElectCommand implements Callable<Integer> {
   /** Longer than an uncontested election, so the waiting message appears only under contention. */
   private static final Duration SILENT_WAIT = Duration.ofSeconds(1);
 
+  private static final long POLL_MILLIS = 100;
+
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
   @Mixin private LeaseOption lease = new LeaseOption();
@@ -76,6 +84,10 @@ public final class ElectCommand implements Callable<Integer> {
     String name = words.get(0);
     Limits.checkNamed("NAME", name, "the election, such as scheduler");
     lease.check();
+    CommandSeparator.check(spec.commandLine(), words);
+    // This command reports failed campaigns itself, without a stack trace.
+    System.getProperties()
+        .putIfAbsent("org.slf4j.simpleLogger.log.io.holdfast.election.internal.TermLoop", "error");
     try (var scheduler = ThreadScheduler.create("holdfast-elect");
         var store = client.connect(scheduler);
         var elections = Elections.on(store, lease.options(scheduler))) {
@@ -103,9 +115,35 @@ public final class ElectCommand implements Callable<Integer> {
                   .println("holdfast: waiting to become the leader of '" + name + "'");
             }
           });
-      return Waiting.on(command.status());
+      return await(candidacy, command);
     } finally {
       hook.close();
     }
+  }
+
+  /**
+   * Waits for the command's status. Retrying cannot help a user who has never been able to lead.
+   */
+  private int await(Candidacy candidacy, LeaderProcess command) throws InterruptedException {
+    int reported = 0;
+    while (!command.status().isDone()) {
+      if (candidacy.state() instanceof CandidacyState.Hindered hindered) {
+        if (hindered.error() instanceof UnauthorisedException denied && !command.hasLed()) {
+          throw denied;
+        }
+        if (hindered.failures() != reported && Integer.bitCount(hindered.failures()) <= 1) {
+          reported = hindered.failures();
+          spec.commandLine()
+              .getErr()
+              .println("holdfast: the campaign failed; retrying: " + hindered.error().getMessage());
+        }
+      }
+      try {
+        command.status().get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException | ExecutionException expected) {
+        // A failure is thrown below.
+      }
+    }
+    return Waiting.on(command.status());
   }
 }

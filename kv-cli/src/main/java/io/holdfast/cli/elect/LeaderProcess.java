@@ -16,6 +16,7 @@ final class LeaderProcess implements LeaderTask {
   private final Duration grace;
   private final StartGate<ChildProcess> gate;
   private final CompletableFuture<Integer> status = new CompletableFuture<>();
+  private volatile boolean led;
 
   /**
    * Creates the task.
@@ -37,8 +38,13 @@ final class LeaderProcess implements LeaderTask {
     return status;
   }
 
+  boolean hasLed() {
+    return led;
+  }
+
   @Override
   public void run(Leadership term) throws InterruptedException {
+    led = true;
     Optional<ChildProcess> started;
     try {
       started =

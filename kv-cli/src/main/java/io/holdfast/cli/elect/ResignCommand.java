@@ -1,5 +1,6 @@
 package io.holdfast.cli.elect;
 
+import io.holdfast.cli.Confirmation;
 import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.Json;
 import io.holdfast.cli.TerminalText;
@@ -8,6 +9,7 @@ import io.holdfast.election.Elections;
 import io.holdfast.locks.Locks;
 import java.util.LinkedHashMap;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Forces an election's leader to resign. */
@@ -20,6 +22,8 @@ import picocli.CommandLine.Parameters;
           + " epoch protects against its writes."
     })
 final class ResignCommand extends InspectCommand {
+  @Mixin private Confirmation confirmation = new Confirmation();
+
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the election.")
   private String name;
 
@@ -29,6 +33,7 @@ final class ResignCommand extends InspectCommand {
 
   @Override
   protected int with(Locks locks) throws InterruptedException {
+    confirmation.ask("Force the leader of '" + name + "' to resign?");
     var leader = evict(locks, "leads election", name);
     if (json()) {
       var fields = new LinkedHashMap<String, Object>();

@@ -40,11 +40,11 @@ record BucketDifference(BucketConfig found, BucketConfig asked) {
     return "'" + text + "'";
   }
 
-  private static String text(Duration duration) {
+  static String text(Duration duration) {
     return duration.isZero() ? "none" : DurationText.of(duration);
   }
 
-  private static String text(long limit) {
+  static String text(long limit) {
     return limit < 0 ? "none" : Long.toString(limit);
   }
 }

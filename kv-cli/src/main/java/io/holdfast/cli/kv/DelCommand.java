@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 /** Deletes a key but keeps its history. */
 @Command(
     name = "del",
+    aliases = "delete",
     mixinStandardHelpOptions = true,
     description = {
       "Delete a key but keep its history. Prints the delete marker's revision.",
@@ -13,6 +14,11 @@ import picocli.CommandLine.Command;
           + " --revision for a conditional delete."
     })
 final class DelCommand extends RemoveCommand {
+  @Override
+  boolean isIrreversible() {
+    return false;
+  }
+
   @Override
   long remove(Bucket bucket, String key) throws InterruptedException {
     return bucket.delete(key);

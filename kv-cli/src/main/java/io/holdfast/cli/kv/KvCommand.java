@@ -10,12 +10,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "kv",
     mixinStandardHelpOptions = true,
-    description = "Work with buckets and keys.",
+    description = "Work with buckets and keys. These commands never mask secrets.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       AddCommand.class,
       EditCommand.class,
       LsCommand.class,
+      InfoCommand.class,
       PutCommand.class,
       GetCommand.class,
       CreateCommand.class,

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** Lists buckets, or the keys of one. */
 @Command(
     name = "ls",
-    aliases = "list",
+    aliases = {"list", "keys"},
     mixinStandardHelpOptions = true,
     description = "List buckets, or the keys of one bucket.")
 final class LsCommand implements Callable<Integer> {

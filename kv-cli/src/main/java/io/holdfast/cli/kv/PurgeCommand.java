@@ -14,6 +14,11 @@ import picocli.CommandLine.Command;
     })
 final class PurgeCommand extends RemoveCommand {
   @Override
+  boolean isIrreversible() {
+    return true;
+  }
+
+  @Override
   long remove(Bucket bucket, String key) throws InterruptedException {
     return bucket.purge(key);
   }

@@ -1,9 +1,12 @@
 package io.holdfast.cli.kv;
 
 import io.holdfast.cli.ClientOptions;
+import io.holdfast.cli.Confirmation;
 import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.Json;
+import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.UnauthorisedException;
 import java.util.LinkedHashMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -21,6 +24,7 @@ import picocli.CommandLine.Spec;
 final class RmCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
+  @Mixin private Confirmation confirmation = new Confirmation();
 
   @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
   private String name;
@@ -32,6 +36,9 @@ final class RmCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     return client.call(
         store -> {
+          if (confirmation.isNeeded()) {
+            confirmation.ask("Remove bucket '" + name + "' with " + contents(store) + "?");
+          }
           if (!store.deleteBucket(name)) {
             throw new NotFoundException("bucket '" + name + "' does not exist");
           }
@@ -43,5 +50,16 @@ final class RmCommand implements Callable<Integer> {
           }
           return ExitCode.DONE;
         });
+  }
+
+  private String contents(KeyValueStore store) throws InterruptedException {
+    try {
+      long keys = store.bucket(name).status().keys();
+      return keys + (keys == 1 ? " key" : " keys");
+    } catch (NotFoundException e) {
+      throw new NotFoundException("bucket '" + name + "' does not exist", e);
+    } catch (UnauthorisedException e) {
+      return "all its keys";
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.cli.lock;
 
 import io.holdfast.cli.ClientOptions;
+import io.holdfast.cli.CommandSeparator;
 import io.holdfast.cli.DurationConverter;
 import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.HelpCommand;
@@ -139,6 +140,7 @@ public final class LockCommand implements Callable<Integer> {
     Limits.check("--conflict-exit-code", conflictExitCode, 0, MAX_STATUS);
     Limits.check("--lost-exit-code", lostExitCode, 1, MAX_STATUS);
     Limits.checkNamed("NAME", name(), "the lock, such as deploy");
+    CommandSeparator.check(spec.commandLine(), words);
   }
 
   private String name() {

@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
       SetCommand.class,
       ImportCommand.class,
       DiffCommand.class,
+      HistoryCommand.class,
       RollBackCommand.class,
       WatchCommand.class,
       StatusCommand.class,

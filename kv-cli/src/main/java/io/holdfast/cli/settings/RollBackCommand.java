@@ -10,6 +10,7 @@ import io.holdfast.kv.watch.KeyFilter;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Restores settings to an earlier revision. */
@@ -19,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Restore settings to an earlier revision. The rollback is a new change and can"
           + " itself be rolled back.",
-      "'holdfast config diff BUCKET REVISION' shows what it would undo."
+      "'holdfast config history BUCKET' lists the revisions."
     })
 final class RollBackCommand extends BucketCommand {
   @Mixin private DiffPrinter difference;
@@ -34,6 +35,9 @@ final class RollBackCommand extends BucketCommand {
       description = "Key filter: '*' matches one token, a final '>' matches the rest.")
   private List<String> filters = List.of(">");
 
+  @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
+  private boolean dryRun;
+
   @Override
   protected void check() {
     Filters.check(filters);
@@ -42,8 +46,9 @@ final class RollBackCommand extends BucketCommand {
   @Override
   protected int with(Bucket bucket) throws Exception {
     var writer = ConfigWriter.on(bucket);
-    var change = ConfigDiff.between(writer.now(), writer.at(revision)).only(KeyFilter.of(filters));
-    long done = writer.rollBack(revision, filters.toArray(String[]::new));
+    var now = writer.now();
+    var change = ConfigDiff.between(now, writer.at(revision)).only(KeyFilter.of(filters));
+    long done = dryRun ? now.revision() : writer.rollBack(revision, filters.toArray(String[]::new));
     difference.print(out(), json(), change, done);
     return ExitCode.DONE;
   }

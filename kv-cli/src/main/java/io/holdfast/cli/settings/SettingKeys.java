@@ -91,7 +91,9 @@ final class SettingKeys {
             .map(Assignment::value)
             .allMatch(
                 value ->
-                    (!value.isEmpty() || keysBelow > 1) && !value.contains(",") && value.equals(value.strip().trim()));
+                    (!value.isEmpty() || keysBelow > 1)
+                        && !value.contains(",")
+                        && value.equals(value.strip().trim()));
   }
 
   private static boolean hasSection(SortedMap<String, ?> settings, String key) {

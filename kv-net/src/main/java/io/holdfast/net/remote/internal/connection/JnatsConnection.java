@@ -324,7 +324,9 @@ final class JnatsConnection implements ServerConnection {
     public void errorOccurred(Connection source, String error) {
       String text = error.toLowerCase(Locale.ROOT);
       boolean login = LOGIN_REFUSALS.stream().anyMatch(text::contains);
-      log.atLevel(open == null ? Level.DEBUG : Level.WARN)
+      // A denied request fails with its own exception.
+      boolean reported = open == null || error.contains("Permissions Violation for Publish to");
+      log.atLevel(reported ? Level.DEBUG : Level.WARN)
           .log("The server at {} reported an error: {}", endpoint.url(), error);
       if (login) {
         refused(error);

@@ -1,0 +1,47 @@
+package io.holdfast.cli.kv;
+
+import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.Json;
+import io.holdfast.cli.TerminalText;
+import io.holdfast.kv.Bucket;
+import java.util.LinkedHashMap;
+import picocli.CommandLine.Command;
+
+/** Prints a bucket's size and settings. */
+@Command(
+    name = "info",
+    aliases = "status",
+    mixinStandardHelpOptions = true,
+    description = "Show a bucket's size and settings.")
+final class InfoCommand extends BucketCommand {
+  @Override
+  protected int with(Bucket bucket) throws Exception {
+    var status = bucket.status();
+    var config = status.config();
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("bucket", config.name());
+    fields.put("keys", status.keys());
+    fields.put("entries", status.entries());
+    fields.put("bytes", status.bytes());
+    fields.put("last_revision", status.lastRevision());
+    fields.put("history", config.history());
+    if (json()) {
+      fields.put("ttl_ms", config.ttl().toMillis());
+      fields.put("marker_ttl_ms", config.limitMarkerTtl().toMillis());
+      fields.put("max_value", config.maxValueBytes());
+      fields.put("max_bytes", config.maxBytes());
+      fields.put("description", config.description());
+      out().println(Json.line(fields));
+    } else {
+      fields.put("ttl", BucketDifference.text(config.ttl()));
+      fields.put("marker-ttl", BucketDifference.text(config.limitMarkerTtl()));
+      fields.put("max-value", BucketDifference.text(config.maxValueBytes()));
+      fields.put("max-bytes", BucketDifference.text(config.maxBytes()));
+      fields.put("description", TerminalText.line(config.description()));
+      fields.forEach(
+          (name, value) ->
+              out().println("%-14s %s".formatted(name.replace('_', ' '), value).strip()));
+    }
+    return ExitCode.DONE;
+  }
+}

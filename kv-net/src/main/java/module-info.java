@@ -26,6 +26,7 @@ module io.holdfast.net {
   exports io.holdfast.net.extension;
   exports io.holdfast.net.http;
   exports io.holdfast.net.http.internal to
+      io.holdfast.cli,
       io.holdfast.console,
       io.holdfast.node;
   exports io.holdfast.net.jetstream;

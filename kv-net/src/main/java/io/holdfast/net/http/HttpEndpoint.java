@@ -1,23 +1,12 @@
 package io.holdfast.net.http;
 
 import io.holdfast.net.ListenAddress;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.holdfast.net.http.internal.HttpListener;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,16 +20,17 @@ public final class HttpEndpoint implements AutoCloseable {
   public static final int MAX_CONNECTIONS = 64;
 
   private static final Logger log = LoggerFactory.getLogger(HttpEndpoint.class);
-  private static final long CLOSE_SECONDS = 2;
 
-  private final EventLoopGroup loop;
-  private final Channel listener;
-  private final Pipeline pipeline;
+  private final HttpListener listener;
+  private volatile Map<String, Page> pages;
 
-  private HttpEndpoint(EventLoopGroup loop, Channel listener, Pipeline pipeline) {
-    this.pipeline = pipeline;
-    this.loop = loop;
-    this.listener = listener;
+  private HttpEndpoint(ListenAddress address, Duration lifetime, Map<String, Page> provisional) {
+    this.pages = new TreeMap<>(provisional);
+    this.listener =
+        HttpListener.bind(
+            address,
+            MAX_CONNECTIONS,
+            tooMany -> new PageHandler(pages, lifetime.toMillis(), tooMany));
   }
 
   /**
@@ -63,27 +53,12 @@ public final class HttpEndpoint implements AutoCloseable {
   /** Like {@link #start}, with provisional pages that {@link #serve} will replace. */
   public static HttpEndpoint bind(
       InetAddress host, int port, Duration lifetime, Map<String, Page> pages) {
-    var pipeline = new Pipeline(new TreeMap<>(pages), lifetime);
-    ListenAddress address = listenAddress(host, port);
-    var loop = eventLoops(1, new DefaultThreadFactory("holdfast-http", true));
-    ChannelFuture bound =
-        new ServerBootstrap()
-            .group(loop)
-            .channel(NioServerSocketChannel.class)
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .childHandler(pipeline)
-            .bind(address.socket())
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      shutDown(loop);
-      throw address.refusal(bound.cause());
-    }
-    return new HttpEndpoint(loop, bound.channel(), pipeline);
+    return new HttpEndpoint(listenAddress(host, port), lifetime, pages);
   }
 
   /** Serves {@code pages} to new connections, and logs their address. */
   public void serve(Map<String, Page> pages) {
-    pipeline.pages = new TreeMap<>(pages);
+    this.pages = new TreeMap<>(pages);
     InetSocketAddress at = address();
     String text = at.getAddress().getHostAddress();
     log.info(
@@ -102,50 +77,12 @@ public final class HttpEndpoint implements AutoCloseable {
 
   /** Returns the bound address, including the actual port. */
   public InetSocketAddress address() {
-    return (InetSocketAddress) listener.localAddress();
+    return listener.address();
   }
 
   /** Stops the server and closes its connections within a few seconds. Idempotent. */
   @Override
   public void close() {
-    listener.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
-    shutDown(loop);
-  }
-
-  private static void shutDown(EventLoopGroup loop) {
-    loop.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
-        .awaitUninterruptibly(2 * CLOSE_SECONDS, TimeUnit.SECONDS);
-  }
-
-  /** Sets up each connection and enforces the connection limit. */
-  private static final class Pipeline extends ChannelInitializer<Channel> {
-    private volatile Map<String, Page> pages;
-    private final long lifetimeMillis;
-    private final AtomicInteger connections = new AtomicInteger();
-
-    Pipeline(Map<String, Page> pages, Duration lifetime) {
-      this.pages = pages;
-      this.lifetimeMillis = lifetime.toMillis();
-    }
-
-    @Override
-    protected void initChannel(Channel channel) {
-      boolean tooMany = connections.incrementAndGet() > MAX_CONNECTIONS;
-      channel.closeFuture().addListener(closed -> connections.decrementAndGet());
-      channel
-          .pipeline()
-          .addLast(new RequestHeadGuard())
-          .addLast(
-              new HttpServerCodec(
-                  RequestHeadGuard.MAX_BYTES,
-                  RequestHeadGuard.MAX_BYTES,
-                  RequestHeadGuard.MAX_BYTES))
-          .addLast(new PageHandler(pages, lifetimeMillis, tooMany));
-    }
-  }
-
-  @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 manages, has no replacement.
-  private static EventLoopGroup eventLoops(int count, DefaultThreadFactory threads) {
-    return new NioEventLoopGroup(count, threads);
+    listener.close();
   }
 }

@@ -1,17 +1,12 @@
 package io.holdfast.net.http;
 
+import io.holdfast.net.http.internal.HttpMessages;
 import io.holdfast.net.http.internal.PageRequest;
 import io.holdfast.net.http.internal.RequestPage;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.socket.DuplexChannel;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -35,13 +30,6 @@ import org.slf4j.LoggerFactory;
 final class PageHandler extends SimpleChannelInboundHandler<Object> {
   private static final Logger log = LoggerFactory.getLogger(PageHandler.class);
   private static final Set<String> METHODS = Set.of("GET", "HEAD");
-  private static final String CONTENT_SECURITY_POLICY =
-      "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
-          + " require-trusted-types-for 'script'";
-  private static final long LINGER_MILLIS = 500;
-  private static final int MAX_METHOD_LENGTH = 16;
-  private static final Set<HttpVersion> VERSIONS =
-      Set.of(HttpVersion.HTTP_1_0, HttpVersion.HTTP_1_1);
 
   private final Map<String, Page> pages;
   private final long lifetimeMillis;
@@ -81,25 +69,13 @@ final class PageHandler extends SimpleChannelInboundHandler<Object> {
     }
   }
 
-  private static boolean hasBody(HttpRequest request) {
-    return request.headers().contains(HttpHeaderNames.TRANSFER_ENCODING)
-        || !request.headers().getAll(HttpHeaderNames.CONTENT_LENGTH).stream().allMatch("0"::equals);
-  }
-
-  private static boolean isWellFormed(HttpRequest request) {
-    return request.decoderResult().isSuccess()
-        && VERSIONS.contains(request.protocolVersion())
-        && request.method().name().length() <= MAX_METHOD_LENGTH
-        && request.uri().startsWith("/");
-  }
-
   private CompletionStage<Answer> answer(
       ChannelHandlerContext ctx, HttpRequest request, String path) {
-    if (hasBody(request)) {
+    if (HttpMessages.hasBody(request)) {
       return CompletableFuture.completedFuture(
           Answer.text(413, "request bodies are not supported"));
     }
-    if (!isWellFormed(request)) {
+    if (!HttpMessages.isWellFormed(request)) {
       return CompletableFuture.completedFuture(
           Answer.text(400, "malformed request: expected 'GET /path HTTP/1.1' and valid headers"));
     }
@@ -144,38 +120,8 @@ final class PageHandler extends SimpleChannelInboundHandler<Object> {
     return Answer.text(500, "internal error; see the server log");
   }
 
-  /** Sends the response. The codec omits the body for a {@code HEAD} request. */
   private static void send(ChannelHandlerContext ctx, Answer answer) {
-    var response =
-        new DefaultFullHttpResponse(
-            HttpVersion.HTTP_1_1,
-            HttpResponseStatus.valueOf(answer.status()),
-            Unpooled.wrappedBuffer(answer.body().toArray()));
-    response
-        .headers()
-        .set("Content-Type", answer.contentType())
-        .setInt("Content-Length", answer.body().length())
-        .set("Cache-Control", "no-store")
-        .set("X-Content-Type-Options", "nosniff")
-        .set("Content-Security-Policy", CONTENT_SECURITY_POLICY)
-        .set("Connection", "close");
-    if (answer.status() == 405) {
-      response.headers().set("Allow", "GET, HEAD");
-    }
-    ctx.writeAndFlush(response).addListener(sent -> linger(ctx.channel()));
-  }
-
-  /**
-   * Closes the output first. A full close with unread input sends a TCP reset, which can discard
-   * the response.
-   */
-  private static void linger(Channel channel) {
-    if (channel instanceof DuplexChannel duplex && channel.isActive()) {
-      duplex.shutdownOutput();
-      channel.eventLoop().schedule(() -> channel.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
-    } else {
-      channel.close();
-    }
+    HttpMessages.send(ctx, answer, "GET, HEAD");
   }
 
   @Override

@@ -1,5 +1,6 @@
-package io.holdfast.net.http;
+package io.holdfast.net.http.internal;
 
+import io.holdfast.net.http.Answer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -10,12 +11,12 @@ import java.util.List;
  * Unlike the codec, it limits the head's total size, and rejects binary input and irregular
  * whitespace immediately. A rejection is passed on as an {@link Answer}.
  */
-final class RequestHeadGuard extends ByteToMessageDecoder {
+public final class RequestHeadGuard extends ByteToMessageDecoder {
   /**
    * The maximum size of the request line and headers together. Browsers send the cookies of every
    * application on the same host, whatever its port.
    */
-  static final int MAX_BYTES = 64 * 1024;
+  public static final int MAX_BYTES = 64 * 1024;
 
   private static final int CRLF_CRLF = 0x0d0a0d0a;
 

@@ -1,0 +1,109 @@
+package io.holdfast.net.http.internal;
+
+import io.holdfast.net.http.Answer;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes the request of one connection to a {@link StreamService}, or rejects it. */
+final class StreamHandler extends SimpleChannelInboundHandler<Object> {
+  private static final Logger log = LoggerFactory.getLogger(StreamHandler.class);
+
+  private final StreamService service;
+  private final Duration requestTimeout;
+  private final boolean tooMany;
+
+  /** Set while the request is awaited. */
+  private @Nullable Future<?> timeout;
+
+  StreamHandler(StreamService service, Duration requestTimeout, boolean tooMany) {
+    this.service = service;
+    this.requestTimeout = requestTimeout;
+    this.tooMany = tooMany;
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    if (tooMany) {
+      reject(ctx, 503, "too many connections: retry later");
+    } else {
+      timeout =
+          ctx.executor()
+              .schedule(
+                  () -> reject(ctx, 408, "the request did not arrive in time"),
+                  requestTimeout.toMillis(),
+                  TimeUnit.MILLISECONDS);
+    }
+    ctx.fireChannelActive();
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    stopWaiting();
+    ctx.fireChannelInactive();
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext ctx, Object message) {
+    if (timeout == null) {
+      return;
+    }
+    if (message instanceof Answer rejection) {
+      reject(ctx, rejection.status(), rejection.body().utf8().strip());
+    } else if (message instanceof HttpRequest request) {
+      stopWaiting();
+      dispatch(ctx, request);
+    }
+  }
+
+  private void dispatch(ChannelHandlerContext ctx, HttpRequest request) {
+    if (HttpMessages.hasBody(request)) {
+      reject(ctx, 413, "request bodies are not supported: use query parameters");
+      return;
+    }
+    if (!HttpMessages.isWellFormed(request)) {
+      reject(ctx, 400, "malformed request: expected 'POST /path HTTP/1.1' and valid headers");
+      return;
+    }
+    if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.POST)) {
+      reject(ctx, 405, "only GET and POST are supported");
+      return;
+    }
+    Exchange exchange;
+    try {
+      exchange = new Exchange(ctx, request);
+    } catch (IllegalArgumentException e) {
+      reject(ctx, 400, "malformed URL: check its percent-encoding");
+      return;
+    }
+    service.handle(exchange);
+  }
+
+  private void reject(ChannelHandlerContext ctx, int status, String message) {
+    stopWaiting();
+    HttpMessages.send(ctx, service.error(status, message), Exchange.METHODS);
+  }
+
+  private void stopWaiting() {
+    if (timeout != null) {
+      timeout.cancel(false);
+      timeout = null;
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    if (!(cause instanceof IOException)) {
+      log.error("Closed an HTTP connection after an unexpected error", cause);
+    }
+    var unused = ctx.close();
+  }
+}

@@ -1,0 +1,123 @@
+package io.holdfast.cli.agent;
+
+import io.holdfast.cli.ClientOptions;
+import io.holdfast.cli.DurationConverter;
+import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.Json;
+import io.holdfast.cli.Limits;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.time.ThreadScheduler;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.LocksOptions;
+import io.holdfast.net.ListenAddress;
+import io.holdfast.net.http.HttpEndpoint;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Runs an {@link Agent} until the process is signalled. */
+@Command(
+    name = "agent",
+    mixinStandardHelpOptions = true,
+    description = "Serve locks, semaphores and elections to local programs over HTTP.",
+    footer = {
+      "%nA lock is held for as long as its request stays open:",
+      "  curl -N -X POST http://127.0.0.1:4280/v1/locks/deploy"
+    })
+public final class AgentCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private ClientOptions client;
+
+  @Option(
+      names = "--host",
+      paramLabel = "ADDRESS",
+      description = "Loopback address to listen on (default: ${DEFAULT-VALUE}).")
+  private String host = "127.0.0.1";
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description = "Port to listen on, or 0 for any free port (default: ${DEFAULT-VALUE}).")
+  private int port = 4280;
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      defaultValue = "10s",
+      description =
+          "Lease TTL: how long others wait if the agent dies (default: ${DEFAULT-VALUE}).")
+  private Duration ttl = Duration.ofSeconds(10);
+
+  @Option(
+      names = "--bucket",
+      paramLabel = "BUCKET",
+      description = "Bucket for locks and semaphores (default: ${DEFAULT-VALUE}).")
+  private String bucket = Locks.BUCKET;
+
+  @Option(names = "--json", description = "Print the address as JSON.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Limits.check("--ttl", ttl, Duration.ofMillis(100), Duration.ofDays(1));
+    ListenAddress address = address();
+    var signalled = new CompletableFuture<Void>();
+    var stopped = new CompletableFuture<Void>();
+    try (var scheduler = ThreadScheduler.create("holdfast-agent")) {
+      var options =
+          LocksOptions.on(scheduler)
+              .owner("agent-" + ProcessHandle.current().pid())
+              .bucket(bucket)
+              .leaseTtl(ttl);
+      try (var store = client.connect(scheduler);
+          var agent = new Agent(store, options)) {
+        Runnable stop =
+            () -> {
+              signalled.complete(null);
+              stopped.join();
+            };
+        String url = listen(agent, address);
+        Runtime.getRuntime().addShutdownHook(new Thread(stop, "holdfast-shutdown"));
+        spec.commandLine()
+            .getOut()
+            .println(json ? Json.line(Map.of("url", url)) : "listening on " + url);
+        signalled.join();
+      }
+    } finally {
+      stopped.complete(null);
+    }
+    return ExitCode.DONE;
+  }
+
+  /** A port that is in use is a local fault, not an unreachable server. */
+  private static String listen(Agent agent, ListenAddress address) throws IOException {
+    try {
+      return agent.listen(address);
+    } catch (UnavailableException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private ListenAddress address() throws UnknownHostException {
+    if (port < 0 || port > 65_535) {
+      throw new InvalidArgumentException("--port must be 0 to 65535, got " + port);
+    }
+    if (!Agent.isLoopback(host)) {
+      throw new InvalidArgumentException(
+          "--host '%s' is not a loopback address: the agent has no authentication, so use 127.0.0.1 or ::1"
+              .formatted(host));
+    }
+    return HttpEndpoint.listenAddress(InetAddress.getByName(host), port);
+  }
+}

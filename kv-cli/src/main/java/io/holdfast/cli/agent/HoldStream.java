@@ -1,0 +1,155 @@
+package io.holdfast.cli.agent;
+
+import io.holdfast.cli.Json;
+import io.holdfast.kv.time.Clock;
+import io.holdfast.locks.Hold;
+import io.holdfast.net.http.internal.Exchange;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ties one acquisition to one connection. The hold is released when the caller disconnects, and
+ * otherwise never before the last deadline that was sent. Confined to the connection's thread.
+ */
+final class HoldStream {
+  static final String STOPPING = "the agent is shutting down";
+
+  private enum State {
+    WAITING,
+    HOLDING,
+    /** The caller has been asked to stop, and the lock is kept until it has. */
+    STOPPING,
+    ENDED
+  }
+
+  private final Exchange exchange;
+  private final String name;
+  private final CompletableFuture<? extends Optional<? extends Hold>> call;
+  private final Clock clock;
+  private final Duration heartbeatInterval;
+  private final long startNanos;
+  private State state = State.WAITING;
+  private @Nullable Hold hold;
+
+  /** The latest deadline sent, relative to {@link #startNanos}. */
+  private long promisedNanos;
+
+  HoldStream(
+      Exchange exchange,
+      String name,
+      CompletableFuture<? extends Optional<? extends Hold>> call,
+      Clock clock,
+      Duration heartbeatInterval) {
+    this.exchange = exchange;
+    this.name = name;
+    this.call = call;
+    this.clock = clock;
+    this.heartbeatInterval = heartbeatInterval;
+    this.startNanos = clock.nanos();
+  }
+
+  void start() {
+    exchange.onClose(this::release);
+    var unused = call.whenCompleteAsync(this::completed, exchange.executor());
+  }
+
+  private void completed(@Nullable Optional<? extends Hold> result, @Nullable Throwable error) {
+    hold = result == null ? null : result.orElse(null);
+    if (state != State.WAITING) {
+      release();
+    } else if (hold != null) {
+      granted(hold);
+    } else {
+      state = State.ENDED;
+      exchange.respond(
+          error != null
+              ? Responses.error(error)
+              : Responses.error(409, "'" + name + "' is busy: retry, or increase 'wait'"));
+    }
+  }
+
+  private void granted(Hold held) {
+    state = State.HOLDING;
+    exchange.beginStream("application/x-ndjson");
+    sendDeadline("granted", held);
+    held.onLost(reason -> exchange.executor().execute(() -> lost(held, reason.describe())));
+    exchange.schedule(heartbeatInterval, () -> heartbeat(held));
+  }
+
+  private void heartbeat(Hold held) {
+    if (state == State.HOLDING) {
+      // Skipping a heartbeat bounds the buffer, and only shortens the caller's deadline.
+      if (exchange.isWritable()) {
+        sendDeadline("heartbeat", held);
+      }
+      exchange.schedule(heartbeatInterval, () -> heartbeat(held));
+    }
+  }
+
+  /**
+   * The deadline counts from the request, so that it stays valid however late the caller reads it.
+   * The clock is read first, so a pause here can only make it earlier.
+   */
+  private void sendDeadline(String event, Hold held) {
+    long elapsedNanos = clock.nanos() - startNanos;
+    long safeNanos = held.safeFor().toNanos();
+    promisedNanos = Math.max(promisedNanos, elapsedNanos + safeNanos);
+    exchange.writeLine(Json.line(event(event, held, safeNanos, elapsedNanos + safeNanos)));
+  }
+
+  private static Map<String, Object> event(
+      String event, Hold held, long safeNanos, long deadlineNanos) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("event", event);
+    fields.put("token", held.token().toString());
+    fields.put("safe_ms", TimeUnit.NANOSECONDS.toMillis(safeNanos));
+    fields.put("deadline_ms", TimeUnit.NANOSECONDS.toMillis(deadlineNanos));
+    return fields;
+  }
+
+  private void sendLost(Hold held, String reason) {
+    var fields = event("lost", held, 0, 0);
+    fields.put("reason", reason);
+    exchange.writeLine(Json.line(fields));
+  }
+
+  private void lost(Hold held, String reason) {
+    if (state == State.HOLDING) {
+      sendLost(held, reason);
+    }
+    end();
+  }
+
+  /** Rejects a waiter, or asks a holder to stop. */
+  void stop() {
+    if (state == State.WAITING) {
+      release();
+      exchange.respond(Responses.error(503, STOPPING));
+    } else if (state == State.HOLDING && hold != null) {
+      state = State.STOPPING;
+      sendLost(hold, STOPPING);
+      // The stream stays open, because HTTP clients disconnect by themselves when it ends.
+      exchange.schedule(Duration.ofNanos(promisedNanos - (clock.nanos() - startNanos)), this::end);
+    }
+  }
+
+  private void end() {
+    if (state != State.ENDED) {
+      release();
+      exchange.endStream();
+    }
+  }
+
+  private void release() {
+    state = State.ENDED;
+    call.cancel(false);
+    if (hold != null) {
+      var unused = hold.releaseAsync();
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package io.holdfast.cli.agent;
+
+import io.holdfast.cli.Json;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.net.http.Answer;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Formats the agent's complete responses. */
+final class Responses {
+  private static final Logger log = LoggerFactory.getLogger(Responses.class);
+
+  private Responses() {}
+
+  static Answer json(int status, Map<String, ?> fields) {
+    return new Answer(status, "application/json", Bytes.utf8(Json.line(fields) + "\n"));
+  }
+
+  static Answer error(int status, String message) {
+    return json(status, Map.of("error", message));
+  }
+
+  static Answer error(Throwable failure) {
+    Throwable cause = Waiting.causeOf(failure);
+    if (!(cause instanceof HoldfastException)) {
+      log.error("An agent request failed", cause);
+      return error(500, "internal error; see the agent's log");
+    }
+    int status =
+        cause instanceof InvalidArgumentException
+            ? 400
+            : cause instanceof UnauthorisedException ? 403 : 503;
+    return error(status, String.valueOf(cause.getMessage()));
+  }
+}

@@ -1,0 +1,106 @@
+package io.holdfast.cli.lease;
+
+import io.holdfast.cli.ClientOptions;
+import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.Json;
+import io.holdfast.cli.Table;
+import io.holdfast.cli.TerminalText;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.locks.Leases;
+import io.holdfast.locks.internal.protocol.StoredLease;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Lists the leases of a bucket. */
+@Command(
+    name = "ls",
+    aliases = "list",
+    mixinStandardHelpOptions = true,
+    description = "List leases with their owner, remaining time and keys.")
+final class LsCommand implements Callable<Integer> {
+  private static final int MAX_KEYS_SHOWN = 10;
+
+  @Spec private CommandSpec spec;
+  @Mixin private ClientOptions client;
+
+  @Option(names = "--json", description = "Print one JSON object per line.")
+  private boolean json;
+
+  @Option(
+      names = "--bucket",
+      paramLabel = "BUCKET",
+      description = "Bucket to inspect, such as locks (default: ${DEFAULT-VALUE}).")
+  private String bucket = Leases.BUCKET;
+
+  @Override
+  public Integer call() throws Exception {
+    return client.call(this::list);
+  }
+
+  private int list(KeyValueStore store) throws InterruptedException {
+    store.capabilities().requireOwnedKeysAndTransactions("leases");
+    List<StoredLease> leases = StoredLease.in(entries(store));
+    Instant now = Instant.now();
+    PrintWriter out = spec.commandLine().getOut();
+    for (StoredLease lease : leases) {
+      if (json) {
+        out.println(json(lease, lease.remaining(now)));
+      } else {
+        print(out, lease, lease.remaining(now));
+      }
+    }
+    return ExitCode.DONE;
+  }
+
+  private List<Entry> entries(KeyValueStore store) throws InterruptedException {
+    try {
+      return store.bucket(bucket).entries(">").items();
+    } catch (NotFoundException e) {
+      if (bucket.equals(Leases.BUCKET)) {
+        return List.of();
+      }
+      // The usual advice, 'kv add', would create a bucket that cannot store leases.
+      throw new NotFoundException(
+          "bucket '" + bucket + "' does not exist: check its name; the first lease creates it", e);
+    }
+  }
+
+  private static String json(StoredLease lease, Duration remaining) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("lease", lease.key());
+    fields.put("owner", lease.owner());
+    fields.put("ttl_ms", lease.ttl().toMillis());
+    fields.put("remaining_ms", remaining.toMillis());
+    fields.put("keys", lease.keys());
+    return Json.line(fields);
+  }
+
+  private static void print(PrintWriter out, StoredLease lease, Duration remaining) {
+    out.println(
+        Table.NAMED.row(
+            TerminalText.shown(lease.key()),
+            "owned by %s, %s of %s left"
+                .formatted(
+                    TerminalText.shown(lease.owner()),
+                    DurationText.display(remaining),
+                    DurationText.of(lease.ttl()))));
+    lease.keys().stream()
+        .limit(MAX_KEYS_SHOWN)
+        .forEach(key -> out.println("  " + TerminalText.shown(key)));
+    if (lease.keys().size() > MAX_KEYS_SHOWN) {
+      out.println("  use --json to list all " + lease.keys().size() + " keys");
+    }
+  }
+}

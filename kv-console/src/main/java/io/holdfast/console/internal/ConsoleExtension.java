@@ -42,6 +42,7 @@ public final class ConsoleExtension implements HttpExtension {
           "icon.svg",
           "jobs.js",
           "keys.js",
+          "leases.js",
           "locks.js",
           "problems.js");
   private static final Map<String, String> TYPES =
@@ -90,6 +91,8 @@ public final class ConsoleExtension implements HttpExtension {
             LockViews::all,
             "lock",
             LockViews::one,
+            "leases",
+            LeasesView::render,
             "jobs",
             JobsView::all,
             "job",

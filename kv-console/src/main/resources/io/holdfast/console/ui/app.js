@@ -4,10 +4,11 @@ import {config} from './config.js';
 import {h, href, notice, patch} from './dom.js';
 import {jobs} from './jobs.js';
 import {keys} from './keys.js';
+import {leases} from './leases.js';
 import {elections, locks} from './locks.js';
 import {problems} from './problems.js';
 
-const VIEWS = new Map(Object.entries({problems, cluster, locks, elections, jobs, config, keys}));
+const VIEWS = new Map(Object.entries({problems, cluster, locks, elections, leases, jobs, config, keys}));
 const WITHOUT_BUCKET = ['problems', 'cluster'];
 const POLL_MILLIS = 1500;
 const SLOW_MILLIS = 2000;
@@ -38,7 +39,7 @@ const show = content => patch(byId('content'), [h('div', {}, content)]);
 
 /** Picks a bucket by its name. The instances of a configuration report to `<bucket>-instances`. */
 function defaultBucket(view, names) {
-  const viewOf = name => name.match(/^(locks|elections|jobs)(-|$)/)?.[1] ?? (name.endsWith('-instances') ? '' : 'keys');
+  const viewOf = name => name.match(/^(locks|elections|leases|jobs)(-|$)/)?.[1] ?? (name.endsWith('-instances') ? '' : 'keys');
   const first = wanted => names.find(name => viewOf(name) === wanted);
   if (view === 'config') return names.find(name => names.includes(`${name}-instances`)) ?? first('keys') ?? names[0];
   if (names.includes(view)) return view;

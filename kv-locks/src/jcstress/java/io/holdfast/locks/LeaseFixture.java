@@ -50,7 +50,7 @@ final class LeaseFixture implements Scheduler {
 
   void advance(Duration step) {
     clock.moveTo(clock.nanos() + step.toNanos());
-    for (Timer timer : timers) {
+    for (Timer timer : List.copyOf(timers)) {
       if (timer.due <= clock.nanos() && timers.remove(timer)) {
         timer.task.run();
       }

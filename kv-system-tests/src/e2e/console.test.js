@@ -60,6 +60,10 @@ test('browses, searches and compares keys', async () => {
   await page.shows('binary, 3 B');
   await page.shows('truncated, 976.6 KiB');
   await checkLayout(page, 'keys');
+  await page.follow('mail.');
+  await page.shows('1–2 of 2');
+  await page.follow('Recent changes');
+  await page.shows('Sort by key');
   await page.getByRole('searchbox').fill('HOST');
   await page.shows('1–1 of 1');
   await page.follow('mail.host');

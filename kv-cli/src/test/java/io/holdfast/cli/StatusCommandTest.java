@@ -124,6 +124,18 @@ class StatusCommandTest {
   }
 
   @Test
+  void shouldNotSuggestARollbackWithoutHistory() throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.of("app"));
+    bucket.put("port", "25");
+    try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
+      view.value("port", 1);
+      bucket.put("port", "many");
+      assertEquals(
+          "holdfast config set app port=VALUE", await("setting-rejected").get(0).get("command"));
+    }
+  }
+
+  @Test
   void shouldReportAFullStore() throws Exception {
     status.store().createBucket(BucketConfig.of("data")).put("large", "x".repeat(100_000));
     assertEquals(0, Holdfast.run("quota", "110k", "--url", status.url()));

@@ -37,23 +37,32 @@ abstract class FleetCommand implements Callable<Integer> {
   public final Integer call() throws Exception {
     return client.call(
         store -> {
-          with(store, reports(store));
+          with(store);
           spec.commandLine().getOut().flush();
           return ExitCode.DONE;
         });
   }
 
-  /** Reads the jobs without creating a bucket. */
-  private List<JobReport> reports(KeyValueStore store) throws InterruptedException {
-    String only = bucket;
-    if (only == null) {
+  /** Returns the bucket that {@code --bucket} names, or else the default one. */
+  private String bucket() {
+    return bucket == null ? Jobs.BUCKET : bucket;
+  }
+
+  /** Reads the jobs of the named bucket, or else of all. */
+  final List<JobReport> allJobs(KeyValueStore store) throws InterruptedException {
+    if (bucket == null) {
       var buckets = StoreBuckets.all(store, List.of());
       if (buckets.complete()) {
         return buckets.jobs(Instant.now());
       }
       warn("this user may not list buckets; name any other than 'jobs' with --bucket");
-      only = Jobs.BUCKET;
     }
+    return jobsInBucket(store);
+  }
+
+  /** Reads the jobs of {@link #bucket()} without creating it. */
+  final List<JobReport> jobsInBucket(KeyValueStore store) throws InterruptedException {
+    String only = bucket();
     try {
       var found = store.bucket(only).entries(JobReport.FILTERS.toArray(String[]::new));
       return JobReport.of(only, found.items(), Instant.now());
@@ -68,8 +77,8 @@ abstract class FleetCommand implements Callable<Integer> {
     }
   }
 
-  /** Runs the command on the jobs of the selected buckets. */
-  abstract void with(KeyValueStore store, List<JobReport> jobs) throws InterruptedException;
+  /** Runs the command. */
+  abstract void with(KeyValueStore store) throws InterruptedException;
 
   /** Prints a warning on standard error, unless JSON output was requested. */
   final void warn(String text) {

@@ -2,7 +2,6 @@ package io.holdfast.cli.job;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.schedule.internal.model.JobReport;
-import java.util.List;
 import picocli.CommandLine.Command;
 
 /** Lists the jobs of a fleet. */
@@ -13,8 +12,8 @@ import picocli.CommandLine.Command;
     description = "List the jobs with their schedules, next ticks and latest runs.")
 final class LsCommand extends FleetCommand {
   @Override
-  void with(KeyValueStore store, List<JobReport> jobs) {
-    for (JobReport job : jobs) {
+  void with(KeyValueStore store) throws InterruptedException {
+    for (JobReport job : allJobs(store)) {
       print(RunFormat.line(job), RunFormat.fields(job));
     }
   }

@@ -18,8 +18,8 @@ abstract class NamedJobCommand extends FleetCommand {
   private String name;
 
   @Override
-  final void with(KeyValueStore store, List<JobReport> all) throws InterruptedException {
-    JobReport job = select(all);
+  final void with(KeyValueStore store) throws InterruptedException {
+    JobReport job = select(store);
     try (var jobs = Jobs.on(store, (LocksOptions options) -> options.bucket(job.bucket()))) {
       with(jobs, job);
     }
@@ -29,9 +29,12 @@ abstract class NamedJobCommand extends FleetCommand {
   abstract void with(Jobs jobs, JobReport job) throws InterruptedException;
 
   /** Prefers the default bucket, and otherwise requires the name to be unique. */
-  private JobReport select(List<JobReport> all) {
+  private JobReport select(KeyValueStore store) throws InterruptedException {
     JobSpec.checkName(name);
-    List<JobReport> named = all.stream().filter(job -> job.name().equals(name)).toList();
+    List<JobReport> named = named(jobsInBucket(store));
+    if (named.isEmpty()) {
+      named = named(allJobs(store));
+    }
     if (named.isEmpty()) {
       throw new NotFoundException(
           "job '"
@@ -40,12 +43,16 @@ abstract class NamedJobCommand extends FleetCommand {
               + " the leader");
     }
     List<String> buckets = named.stream().map(JobReport::bucket).toList();
-    if (buckets.size() > 1 && !buckets.contains(Jobs.BUCKET)) {
+    if (buckets.size() > 1) {
       throw new InvalidArgumentException(
           "job '%s' is in the buckets %s: choose one with --bucket"
               .formatted(name, String.join(", ", buckets)));
     }
-    return named.get(Math.max(0, buckets.indexOf(Jobs.BUCKET)));
+    return named.get(0);
+  }
+
+  private List<JobReport> named(List<JobReport> jobs) {
+    return jobs.stream().filter(job -> job.name().equals(name)).toList();
   }
 
   /** Prints a confirmation as text or JSON. */

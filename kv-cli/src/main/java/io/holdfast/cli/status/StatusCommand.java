@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -70,14 +71,14 @@ public final class StatusCommand implements Callable<Integer> {
     boolean available;
     try (var scheduler = ThreadScheduler.create("holdfast-client");
         var cluster = client.cluster(scheduler)) {
-      checkNodes(cluster, problems);
+      boolean mayMonitor = checkNodes(cluster, problems);
       available = problems.list().stream().noneMatch(each -> each.kind() == Problem.Kind.NO_LEADER);
       if (!available) {
         problems.skip("quota and buckets: there is no leader");
       } else {
         try (var store = client.connect(scheduler)) {
           checkQuota(cluster, problems);
-          checkBuckets(store, problems);
+          checkBuckets(store, problems, mayMonitor);
         } catch (UnavailableException e) {
           if (problems.list().isEmpty()) {
             throw e;
@@ -94,14 +95,17 @@ public final class StatusCommand implements Callable<Integer> {
     return problems.list().isEmpty() ? ExitCode.DONE : ExitCode.REFUSED;
   }
 
-  private static void checkNodes(RemoteCluster cluster, Problems problems)
+  /** Returns false if the user may not read the nodes' status. */
+  private static boolean checkNodes(RemoteCluster cluster, Problems problems)
       throws InterruptedException {
     try {
       problems.checkNodes(Waiting.on(cluster.status()));
+      return true;
+    } catch (NotFoundException standalone) {
+      return true;
     } catch (UnauthorisedException denied) {
       problems.skip("nodes: they need 'monitor: true'");
-    } catch (NotFoundException standalone) {
-      return;
+      return false;
     }
   }
 
@@ -117,15 +121,23 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private void checkBuckets(KeyValueStore store, Problems problems) throws InterruptedException {
+  private void checkBuckets(KeyValueStore store, Problems problems, boolean mayMonitor)
+      throws InterruptedException {
     StoreBuckets selected =
         buckets.isEmpty()
             ? StoreBuckets.all(store, List.of(Locks.BUCKET, Elections.BUCKET, Jobs.BUCKET))
             : named(store, problems);
     if (buckets.isEmpty() && !selected.complete()) {
+      if (selected.list().isEmpty() && !mayMonitor) {
+        throw new UnauthorisedException(
+            "cannot check anything: this user has neither 'monitor: true' nor the right to list"
+                + " buckets; name readable ones with --bucket");
+      }
+      String checked =
+          selected.list().stream().map(BucketConfig::name).collect(Collectors.joining(", "));
       problems.skip(
-          "buckets other than %s: this user may not list them; name them with --bucket"
-              .formatted(selected.list().stream().map(BucketConfig::name).toList()));
+          (checked.isEmpty() ? "buckets" : "buckets other than " + checked)
+              + ": this user may not list them; name them with --bucket");
     }
     problems.checkBuckets(selected, Instant.now(), threshold);
   }

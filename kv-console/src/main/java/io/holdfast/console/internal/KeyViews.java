@@ -1,28 +1,40 @@
 package io.holdfast.console.internal;
 
-import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
-import io.holdfast.kv.Waiting;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.WatchOptions;
+import io.holdfast.kv.watch.BucketView;
+import io.holdfast.kv.watch.Cursor;
 import io.holdfast.net.json.JsonBody;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The bucket list, the key browser and the history of a key. */
 final class KeyViews {
   private static final int CACHED_PAGES = 16;
+  private static final int MAX_FOLDERS = 30;
+  private static final int BATCH = 1024;
+  private static final int MAX_WRITES_DURING_SCAN = 100_000;
 
   /** Identifies a page by the whole status, because expiry need not add a revision. */
-  private record PageId(BucketStatus bucket, String search, String offset) {}
+  private record PageId(BucketStatus bucket, List<String> parameters) {}
 
   /** Holds no values, which may be large. */
-  private record KeyPage(int total, int offset, List<String> keys) {}
+  private record KeyPage(
+      int total, int offset, List<String> keys, SortedMap<String, Integer> folders) {}
 
   /** Spares an unchanged bucket the scan. Confined to the console's worker. */
   private final Map<PageId, KeyPage> pages = new HashMap<>();
@@ -33,41 +45,87 @@ final class KeyViews {
   }
 
   Bytes keys(Query query) throws InterruptedException {
-    Bucket bucket = query.readable(List.of(">"));
-    var id = new PageId(bucket.status(), query.parameter("q"), query.parameter("offset"));
+    BucketView bucket = query.replica();
+    BucketStatus status = bucket.status();
+    var id =
+        new PageId(
+            status, Stream.of("q", "offset", "folder", "order").map(query::parameter).toList());
     KeyPage known = pages.get(id);
-    KeyPage page = known == null ? select(query, bucket.entries().items()) : known;
+    KeyPage page = known == null ? select(query, bucket) : known;
     if (pages.size() == CACHED_PAGES && known == null) {
       pages.clear();
     }
     pages.put(id, page);
-    var reads = page.keys().stream().map(bucket::getAsync).toList();
-    var rows = new ArrayList<Entry>();
-    for (var read : reads) {
-      Waiting.on(read).ifPresent(rows::add);
-    }
+    List<Entry> rows = page.keys().stream().map(bucket::latest).filter(Objects::nonNull).toList();
     return JsonBody.of(
-        body ->
-            Query.page(
-                body,
-                page.total(),
-                page.offset(),
-                rows,
-                (row, entry) -> entry(row, entry, ValuePreview.SHORT)));
+        body -> {
+          Query.page(
+              body,
+              page.total(),
+              page.offset(),
+              rows,
+              (row, entry) -> entry(row, entry, ValuePreview.SHORT));
+          body.number("entries", status.entries())
+              .number("bytes", status.bytes())
+              .objects(
+                  "folders",
+                  page.folders().entrySet(),
+                  (out, each) -> out.text("name", each.getKey()).number("keys", each.getValue()));
+        });
   }
 
-  /** Orders only the keys up to the end of the requested page. */
-  private static KeyPage select(Query query, List<Entry> entries) {
-    List<String> matches = entries.stream().map(Entry::key).filter(query::matches).toList();
+  /** Selects a page by key or by recency. Searches and recent changes include deleted keys. */
+  private static KeyPage select(Query query, BucketView bucket) {
+    boolean recent = query.parameter("order").equals("recent");
+    boolean deleted = recent || !query.parameter("q").isEmpty();
+    String folder = query.parameter("folder");
+    var matches = new LinkedHashSet<String>();
+    try (Cursor cursor = bucket.open(WatchOptions.matching(">"), () -> {})) {
+      Cursor.Batch.Entries batch;
+      do {
+        if (!(cursor.read(BATCH, Long.MAX_VALUE) instanceof Cursor.Batch.Entries read)) {
+          throw new UnavailableException("the bucket changed while its keys were listed; retrying");
+        }
+        batch = read;
+        for (Entry entry : batch.entries()) {
+          String key = entry.key();
+          // A key that is written during the scan appears again, in its new place.
+          matches.remove(key);
+          if ((deleted || !entry.isMarker()) && key.startsWith(folder) && query.matches(key)) {
+            matches.add(key);
+          }
+        }
+      } while (batch.pending() > 0
+          && !batch.entries().isEmpty()
+          && batch.position() < cursor.initialRevision() + MAX_WRITES_DURING_SCAN);
+    }
     int offset = query.offset(matches.size());
-    var remaining = new PriorityQueue<>(matches);
+    // The heap orders only the keys up to the end of the requested page.
+    Supplier<String> next =
+        recent ? new ArrayDeque<>(matches)::removeLast : new PriorityQueue<>(matches)::remove;
     return new KeyPage(
         matches.size(),
         offset,
-        Stream.generate(remaining::remove)
+        Stream.generate(next)
             .limit(Math.min(matches.size(), offset + Query.PAGE_SIZE))
             .skip(offset)
-            .toList());
+            .toList(),
+        folders(matches, folder));
+  }
+
+  /** Counts the keys under each next segment, for the first few segments. */
+  private static SortedMap<String, Integer> folders(Set<String> keys, String parent) {
+    var folders = new TreeMap<String, Integer>();
+    for (String key : keys) {
+      int dot = key.indexOf('.', parent.length());
+      if (dot >= 0) {
+        folders.merge(key.substring(0, dot + 1), 1, Integer::sum);
+        if (folders.size() > MAX_FOLDERS) {
+          folders.pollLastEntry();
+        }
+      }
+    }
+    return folders;
   }
 
   /** Returns all retained revisions, oldest first. The bucket's history limit bounds them. */

@@ -7,8 +7,10 @@ import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
+import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.kv.watch.BucketView;
 import io.holdfast.net.access.Identity;
 import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.access.internal.ExtensionAuthorizer;
@@ -111,6 +113,16 @@ final class Query implements Buckets {
     String bucket = Names.checkBucket(parameter("bucket"));
     requireRead(bucket, filters);
     return store.bucket(bucket);
+  }
+
+  /** Returns the local replica of a readable bucket, which also has the markers of deleted keys. */
+  BucketView replica() throws InterruptedException {
+    String name = readable(List.of(">")).name();
+    BucketView view = store.view().bucket(name);
+    if (view == null) {
+      throw NotFoundException.ofBucket(name);
+    }
+    return view;
   }
 
   void requireRead(String bucket, List<String> filters) {

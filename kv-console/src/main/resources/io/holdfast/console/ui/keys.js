@@ -1,6 +1,6 @@
 // The key browser, and the history of one key.
 import {diff} from './diff.js';
-import {age, badge, h, heading, link, muted, notice, paged, table, value} from './dom.js';
+import {age, badge, count, h, heading, link, muted, notice, paged, size, table, value} from './dom.js';
 
 const CONTEXT_LINES = 2;
 const TAGS = {'-': 'del', '+': 'ins', ' ': 'div'};
@@ -31,13 +31,22 @@ function history({rows, now}) {
   ];
 }
 
+function toolbar(route, {folders, entries, bytes}) {
+  const go = (change, text) => link({...route, offset: 0, ...change}, text);
+  return h('p', {class: 'toolbar'},
+    route.folder && [go({folder: ''}, 'All keys'), h('b', {}, route.folder)],
+    folders.map(({name, keys}) => h('span', {}, go({folder: name}, name), muted(` ${count(keys)}`))),
+    h('span', {class: 'end'}, muted(`${count(entries)} entries, ${size(bytes)} · `),
+      route.order === 'recent' ? go({order: ''}, 'Sort by key') : go({order: 'recent'}, 'Recent changes')));
+}
+
 export async function keys(route, load) {
   if (route.name) return [heading(route, 'Keys'), history(await load('key'))];
   const page = await load('keys');
-  return paged(route, page, 'This bucket is empty.', {
+  return [toolbar(route, page), paged(route, page, route.folder ? 'This folder is empty.' : 'This bucket is empty.', {
     Key: entry => link({view: 'keys', bucket: route.bucket, name: entry.key}, entry.key),
     Value: content,
     Revision: entry => entry.revision,
     Written: entry => age(entry.time, page.now, ' ago'),
-  });
+  })];
 }

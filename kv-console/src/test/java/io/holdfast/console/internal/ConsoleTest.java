@@ -246,7 +246,25 @@ class ConsoleTest {
     assertEquals(List.of(), keys());
   }
 
+  @Test
+  void shouldShowFoldersRecentChangesAndDeletedKeys() throws Exception {
+    for (String key : List.of("db.url", "db.pool.size", "mail.host", "db.url")) {
+      settings.put(key, "x");
+    }
+    settings.delete("mail.host");
+    assertEquals(List.of("db.pool.size", "db.url"), keys());
+    assertEquals(List.of("mail.host"), keys("&q=host"));
+    assertEquals(List.of("mail.host", "db.url", "db.pool.size"), keys("&order=recent"));
+    assertEquals(List.of("db.pool.size"), keys("&folder=db.pool."));
+    String page = get("admin:pw", "/ui/api/keys?bucket=settings&folder=db.").body();
+    assertTrue(page.contains("\"folders\":[{\"name\":\"db.pool.\",\"keys\":1}]"), page);
+  }
+
   private List<?> keys() throws Exception {
-    return rows("keys?bucket=settings").stream().map(row -> row.get("key")).toList();
+    return keys("");
+  }
+
+  private List<?> keys(String parameters) throws Exception {
+    return rows("keys?bucket=settings" + parameters).stream().map(row -> row.get("key")).toList();
   }
 }

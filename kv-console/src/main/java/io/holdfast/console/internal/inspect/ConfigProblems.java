@@ -61,14 +61,14 @@ final class ConfigProblems {
           "Discard the staged change",
           "drop " + target);
     }
-    if (rejection.revision() <= 1) {
+    if (!report.mayRollBack() || rejection.revision() <= 1) {
       return problem(
           Kind.SETTING_REJECTED,
           bucket,
           name,
           summary,
-          "Set a valid value, and check",
-          "status " + target);
+          "Set a valid value",
+          "set " + target + " " + (name.isEmpty() ? "KEY" : Problem.quote(name)) + "=VALUE");
     }
     // The name is a key, or the prefix of a record's keys.
     String filters =

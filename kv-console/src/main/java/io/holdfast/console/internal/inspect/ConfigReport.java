@@ -18,9 +18,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param instances the reports, by instance name
  * @param malformed the number of reports and staged changes that could not be parsed
+ * @param mayRollBack whether a value is rejected and the bucket keeps earlier values
  */
 public record ConfigReport(
-    List<InstanceReport> instances, @Nullable StagedChange staged, int malformed) {
+    List<InstanceReport> instances,
+    @Nullable StagedChange staged,
+    int malformed,
+    boolean mayRollBack) {
   private static final String SUFFIX = InstanceReports.bucketName("");
 
   /** Returns the configuration bucket whose instances report to {@code bucket}, by its name. */
@@ -50,7 +54,11 @@ public record ConfigReport(
       }
     }
     instances.sort(Comparator.comparing(each -> each.instance().name()));
-    return new ConfigReport(List.copyOf(instances), staged, malformed);
+    boolean mayRollBack =
+        instances.stream().anyMatch(each -> !each.refusals().isEmpty())
+            && buckets.list().stream()
+                .anyMatch(config -> config.name().equals(bucket) && config.history() > 1);
+    return new ConfigReport(List.copyOf(instances), staged, malformed, mayRollBack);
   }
 
   private static List<Entry> reports(Buckets buckets, String bucket) throws InterruptedException {

@@ -14,9 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Derives lock status and wait chains from a listing.
@@ -37,13 +35,6 @@ public record LockListing(Listing<Entry> found) {
       }
     }
     return new LockStatus(keys.name(), holder, waiters, found.revision());
-  }
-
-  /** Returns the valid tickets of one lock, in queue order. */
-  public List<Entry> queue(LockKeys keys) {
-    return inLine(keys).stream()
-        .filter(entry -> LockKeys.isTicket(entry.key()) && LockRecord.of(entry) != null)
-        .toList();
   }
 
   private List<Entry> inLine(LockKeys keys) {
@@ -92,32 +83,13 @@ public record LockListing(Listing<Entry> found) {
         .filter(requester -> !requester.equals(RequesterId.UNKNOWN));
   }
 
-  /** Returns each cycle of mutexes whose holders wait for the next one, in linear time. */
-  public List<List<String>> deadlocks() {
-    var unvisited = waitsFor();
-    var cycles = new ArrayList<List<String>>();
-    while (!unvisited.isEmpty()) {
-      var path = new ArrayList<String>();
-      String next = unvisited.firstKey();
-      while (unvisited.containsKey(next)) {
-        path.add(next);
-        next = unvisited.remove(next);
-      }
-      int start = path.indexOf(next);
-      if (start >= 0) {
-        cycles.add(List.copyOf(path.subList(start, path.size())));
-      }
-    }
-    return cycles;
-  }
-
   /**
    * Maps each held mutex to the one that its holder waits for. Tickets older than the grant are
    * ignored, because they may be left over from acquiring it.
    */
-  private NavigableMap<String, String> waitsFor() {
+  private Map<String, String> waitsFor() {
     var tickets = tickets();
-    var waitsFor = new TreeMap<String, String>();
+    var waitsFor = new HashMap<String, String>();
     for (Entry lock : found.items()) {
       if (LockKeys.isLock(lock.key()) && !LockRecord.isResting(lock)) {
         requester(lock)

@@ -30,7 +30,7 @@ public record StoreBuckets(KeyValueStore store, List<BucketConfig> list, boolean
         try {
           found.add(store.bucket(name).status().config());
         } catch (UnauthorisedException | NotFoundException unreadable) {
-          continue;
+          // The name was only a guess.
         }
       }
       return new StoreBuckets(store, List.copyOf(found), false);

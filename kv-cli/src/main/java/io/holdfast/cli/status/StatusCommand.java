@@ -161,7 +161,7 @@ public final class StatusCommand implements Callable<Integer> {
       } catch (UnauthorisedException denied) {
         problems.skip("bucket '" + reports + "': it needs the read right");
       } catch (NotFoundException noInstances) {
-        continue;
+        // Most buckets hold no configuration.
       }
     }
     return new StoreBuckets(store, List.copyOf(found.values()), false);

@@ -33,7 +33,7 @@ public interface Buckets {
         try {
           jobs.addAll(JobReport.of(bucket.name(), entries(bucket.name(), JobReport.FILTERS), now));
         } catch (UnauthorisedException | NotFoundException unreadable) {
-          continue;
+          // The other buckets are still listed.
         }
       }
     }

@@ -101,6 +101,18 @@ class GroupTest {
   }
 
   @Test
+  void shouldRejoinAfterItsKeyIsDeleted() {
+    var membership = join("a");
+    observe();
+
+    var bucket = world.get(world.store.bucketAsync(Leases.BUCKET));
+    world.get(bucket.deleteAsync("member.web=2Eeu." + membership.member().id()));
+    world.time.advance(TTL.multipliedBy(3));
+
+    assertEquals(List.of("+a", "-a", "+a"), events);
+  }
+
+  @Test
   void shouldNotRejoinAfterLeaving() {
     var membership = join("a");
     alice.link.cut();

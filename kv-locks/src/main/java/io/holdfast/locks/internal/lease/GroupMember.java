@@ -114,6 +114,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
         revision -> {
           if (lease.term().ended() == null) {
             joined();
+            scheduleKeyCheck(lease);
           }
         },
         error -> {
@@ -125,6 +126,26 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
             client.fail(result, error);
           }
         });
+  }
+
+  /** Renewals do not touch the member's key, so they would not notice that it was deleted. */
+  private void scheduleKeyCheck(Lease lease) {
+    session.afterUnlessClosed(session.options.leaseTtl(), () -> checkKey(lease));
+  }
+
+  private void checkKey(Lease lease) {
+    if (lease.term().ended() == null) {
+      session.request(
+          bucket -> bucket.getAsync(key()),
+          found -> {
+            if (found.isPresent()) {
+              scheduleKeyCheck(lease);
+            } else {
+              register(lease);
+            }
+          },
+          error -> scheduleKeyCheck(lease));
+    }
   }
 
   private void joined() {

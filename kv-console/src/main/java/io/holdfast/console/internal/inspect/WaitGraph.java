@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WaitGraph {
   private final LockTable table;
-  private final Map<LockState, List<Edge>> edges = new IdentityHashMap<>();
+  private final IdentityHashMap<LockState, List<Edge>> edges = new IdentityHashMap<>();
   private final Set<LockState> deadlocked = identitySet();
 
   /** A holder of {@code lock} whose thread waits for {@code awaited}. */

@@ -23,7 +23,6 @@ import io.holdfast.raft.storage.PlainReason;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
-import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -59,6 +58,7 @@ import picocli.CommandLine.Command;
       WorkerCommand.class,
       SchedulerCommand.class,
       WarmUpCommand.class,
+      VersionCommand.class,
       HelpCommand.class,
     },
     exitCodeListHeading = "%nExit codes:%n",
@@ -128,15 +128,13 @@ public final class Holdfast implements Runnable {
       return 130;
     }
     int code = ExitCode.of(failure);
+    String text = MissingRight.explain(text(failure), command.getCommandSpec().qualifiedName());
     if (stackTrace) {
       failure.printStackTrace(command.getErr());
-    } else if (code != ExitCode.USAGE && command.getParseResult().hasMatchedOption("--json")) {
-      var fields = new LinkedHashMap<String, Object>();
-      fields.put("error", text(failure));
-      fields.put("exit_code", code);
-      command.getErr().println(Json.line(fields));
+    } else if (command.getParseResult().hasMatchedOption("--json")) {
+      command.getErr().println(Json.error(text, code));
     } else {
-      command.getErr().println("holdfast: " + text(failure));
+      command.getErr().println("holdfast: " + text);
     }
     return code;
   }

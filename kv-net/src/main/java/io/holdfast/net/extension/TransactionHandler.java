@@ -9,6 +9,7 @@ import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.access.internal.AuditLog;
+import io.holdfast.net.access.internal.WriteAudit;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -31,6 +32,7 @@ final class TransactionHandler {
             ApplicationHeaders.check(request.transaction()).operations(),
             request.id(),
             notAfter(request.timeoutMillis()));
+    WriteAudit.record(store, write, client);
     return store
         .submit(write)
         .thenApply(

@@ -112,7 +112,7 @@ public final class Problems {
 
   /** Prepares an application's error message for display: bounded, and without secrets. */
   public static String message(String text) {
-    String masked = SecretKeys.containsSecret(text) ? "(masked secret)" : text;
+    String masked = SecretKeys.mask(text);
     return masked.length() <= MAX_MESSAGE_LENGTH
         ? masked
         : masked.substring(0, MAX_MESSAGE_LENGTH) + "…";

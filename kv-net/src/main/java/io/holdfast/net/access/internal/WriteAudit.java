@@ -1,0 +1,47 @@
+package io.holdfast.net.access.internal;
+
+import io.holdfast.kv.Operation;
+import io.holdfast.kv.Ttl;
+import io.holdfast.kv.command.Command;
+import io.holdfast.kv.store.LocalStore;
+import io.holdfast.kv.watch.BucketView;
+import org.jspecify.annotations.Nullable;
+
+/** Audits single writes that destroy history or can take a lock from its holder. */
+public final class WriteAudit {
+  /** The start of the description that lock clients give their buckets. */
+  private static final String LOCK_BUCKET = "leases, tickets and locks";
+
+  private WriteAudit() {}
+
+  /** Logs the write unless it is routine. Lock clients release with markers that expire. */
+  public static void record(LocalStore store, Command.Write write, String client) {
+    if (write.operations().size() != 1) {
+      return;
+    }
+    Operation operation = write.operations().get(0);
+    if (operation instanceof Operation.Put put && put.rollup() == Operation.Rollup.BUCKET) {
+      AuditLog.purge(client, "requested a rollup of bucket " + write.bucket());
+    } else if (isLastingMarker(operation) && holdsLocks(store.view().bucket(write.bucket()))) {
+      AuditLog.lockRemoval(client, "requested the removal of " + target(write));
+    } else if (isLastingMarker(operation) && operation instanceof Operation.Purge) {
+      AuditLog.purge(client, "requested a purge of " + target(write));
+    }
+  }
+
+  private static boolean isLastingMarker(Operation operation) {
+    return (operation instanceof Operation.Delete delete && delete.ttl().equals(Ttl.NONE))
+        || (operation instanceof Operation.Purge purge && purge.ttl().equals(Ttl.NONE));
+  }
+
+  private static String target(Command.Write write) {
+    return write.operations().get(0).key() + " in bucket " + write.bucket();
+  }
+
+  private static boolean holdsLocks(@Nullable BucketView bucket) {
+    return bucket != null
+        && (bucket.config().description().startsWith(LOCK_BUCKET)
+            || bucket.config().name().equals("locks")
+            || bucket.config().name().equals("elections"));
+  }
+}

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Covers {@code cluster init}, {@code server --check} and the reports of missing rights. */
-@Timeout(120)
+@Timeout(60)
 class SecuredClusterTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 

@@ -155,7 +155,10 @@ class UsageTest {
 
     List<String> said = errors().lines().toList();
     assertEquals(1, said.size(), errors());
-    assertTrue(said.get(0).startsWith("holdfast: ") && said.get(0).contains(wrong), errors());
+    assertTrue(
+        said.get(0).startsWith(line.contains("--json") ? "{\"error\":" : "holdfast: ")
+            && said.get(0).contains(wrong),
+        errors());
   }
 
   @ParameterizedTest

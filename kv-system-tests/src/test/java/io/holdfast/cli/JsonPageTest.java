@@ -73,6 +73,7 @@ class JsonPageTest {
       printed.put("kv update", kv(url, "update", "b", "k", "x", "2"));
       printed.put("kv get", kv(url, "get", "b", "k"));
       assertEquals("x", last().get("value"));
+      printed.put("kv info", kv(url, "info", "b"));
       printed.put("kv ls", kv(url, "ls"));
       printed.put("kv ls BUCKET", kv(url, "ls", "b"));
       node.store().bucket("b").put("k", Bytes.wrap(new byte[] {(byte) 0xff, 0}));
@@ -101,6 +102,7 @@ class JsonPageTest {
         printed.put("elect resign", on(url, "elect", "resign", "e"));
       }
     }
+    printed.put("cluster init", run("cluster", "init", "--dir", directory + "/secure", "--json"));
     printed.putAll(clusterCommands());
     printed.putAll(localClusterCommands());
     printed.put("doctor", run("doctor", "--json", data.toString()));
@@ -162,6 +164,7 @@ class JsonPageTest {
     printed.put("config import", on(url, "config", "import", "app", file.toString()));
     printed.put("config set", on(url, "config", "set", "app", "limits.parallel=9"));
     printed.put("config get", on(url, "config", "get", "app"));
+    printed.put("config history", on(url, "config", "history", "app"));
     printed.put("config diff", on(url, "config", "diff", "app", "1"));
     printed.put("config rollback", on(url, "config", "rollback", "app", "1"));
     printed.put("config stage", on(url, "config", "stage", "app", "limits.parallel=10"));

@@ -1,0 +1,21 @@
+// The console's list of leases.
+import assert from 'node:assert/strict';
+import {test} from 'node:test';
+import {checkLayout, holdfast, open} from './support.js';
+
+test('lists a lease with its owner and keys until it is revoked', async () => {
+  const server = holdfast(['server', '--memory', '--port', '0', '--http', '0']);
+  const [, url] = await server.prints(/listening on (\S+)\n/);
+  const [, pages] = await server.prints(/pages on (http:\S+:\d+)/);
+  const holder = holdfast(['lock', 'deploy', '--bucket', 'leases', '--url', url, '--', 'sleep', '600']);
+  const page = await open(`${pages}/ui`);
+
+  await page.follow('Leases');
+  await page.shows(`pid-${holder.pid}`);
+  await page.shows('lock.deploy');
+  await checkLayout(page, 'leases');
+
+  await holder.stop('SIGTERM');
+  await page.shows('There is no lease');
+  assert.deepEqual(page.problems, []);
+});

@@ -79,7 +79,7 @@ public final class Problems {
                 : "configuration '%s': it needs the read right on it and on '%s'"
                     .formatted(config, name));
       } catch (NotFoundException deleted) {
-        continue;
+        // A deleted bucket has no problems.
       }
     }
   }

@@ -117,7 +117,7 @@ class DefaultQuotaTest {
 
     assertEquals(6, state.machine.capture().form());
     assertInstanceOf(Outcome.Written.class, state.apply(acquire));
-    assertTrue(fill("locks", "k", Bytes.EMPTY) * StateUsage.ENTRY_BYTES <= QUOTA / 32);
+    assertTrue(fill("locks", "k", Bytes.EMPTY) * (long) StateUsage.ENTRY_BYTES <= QUOTA / 32);
   }
 
   /** A log must replay as it was first applied, and older nodes must reach the same state. */

@@ -4,6 +4,7 @@ import io.holdfast.cli.admin.BackupCommand;
 import io.holdfast.cli.admin.QuotaCommand;
 import io.holdfast.cli.admin.RecoverCommand;
 import io.holdfast.cli.admin.RestoreCommand;
+import io.holdfast.cli.agent.AgentCommand;
 import io.holdfast.cli.bench.BenchCommand;
 import io.holdfast.cli.cluster.ClusterCommand;
 import io.holdfast.cli.demo.DemoCommand;
@@ -13,6 +14,7 @@ import io.holdfast.cli.doctor.DoctorCommand;
 import io.holdfast.cli.elect.ElectCommand;
 import io.holdfast.cli.job.JobCommand;
 import io.holdfast.cli.kv.KvCommand;
+import io.holdfast.cli.lease.LeaseCommand;
 import io.holdfast.cli.lock.LockCommand;
 import io.holdfast.cli.server.HashCommand;
 import io.holdfast.cli.server.ServerCommand;
@@ -46,6 +48,8 @@ import picocli.CommandLine.Command;
       ConfigCommand.class,
       ElectCommand.class,
       JobCommand.class,
+      LeaseCommand.class,
+      AgentCommand.class,
       ClusterCommand.class,
       BackupCommand.class,
       RestoreCommand.class,

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
+import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.schedule.Job;
@@ -95,6 +96,10 @@ class JsonPageTest {
       printed.put("backup", on(url, "backup", backup));
       printed.put("restore", run("restore", backup, "--data", restored, "--json"));
       printed.put("recover", run("recover", "--data", restored, "--yes", "--json"));
+      try (var leases = Leases.on(node.store())) {
+        leases.grant(LONG);
+        printed.put("lease ls", on(url, "lease", "ls"));
+      }
       try (var elections = Elections.on(node.store())) {
         elections.election("e").campaign(Bytes.utf8("v"));
         printed.put("elect ls", on(url, "elect", "ls"));

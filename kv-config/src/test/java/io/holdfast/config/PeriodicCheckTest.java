@@ -21,9 +21,10 @@ class PeriodicCheckTest {
   private final ConfigWorld world = new ConfigWorld();
   private Bucket target = world.bucket;
   private Optional<HoldfastException> statusFailure = Optional.empty();
+  private boolean losesEvents = true;
   private int listings;
 
-  private ConfigView open() {
+  private ConfigView open(String... keys) {
     var bucket =
         (Bucket)
             Proxy.newProxyInstance(
@@ -32,7 +33,10 @@ class PeriodicCheckTest {
                 (proxy, method, arguments) ->
                     switch (method.getName()) {
                       case "direct" -> proxy;
-                      case "watch" -> target.watch((WatchOptions) arguments[0], entry -> {});
+                      case "watch" ->
+                          losesEvents
+                              ? target.watch((WatchOptions) arguments[0], entry -> {})
+                              : method.invoke(target, arguments);
                       case "statusAsync" ->
                           statusFailure.isPresent()
                               ? CompletableFuture.failedFuture(statusFailure.get())
@@ -43,7 +47,8 @@ class PeriodicCheckTest {
                       }
                       default -> method.invoke(target, arguments);
                     });
-    return world.ready(ConfigView.on(bucket, world.options()));
+    return world.ready(
+        ConfigView.on(bucket, keys.length == 0 ? world.options() : world.options().keys(keys)));
   }
 
   private void passChecks(int count) {
@@ -58,6 +63,38 @@ class PeriodicCheckTest {
 
     assertEquals(1, listings);
     assertEquals(Optional.of(Duration.ofSeconds(1)), view.age());
+  }
+
+  @Test
+  void shouldNotListAgainWhenOtherKeysChange() {
+    world.putAll("own.a", "1", "own.b", "2");
+    var view = open("own.>");
+
+    long revision = 0;
+    for (int i = 0; i < 10; i++) {
+      revision = world.put("other", "v" + i);
+      passChecks(1);
+    }
+
+    assertEquals(1, listings);
+    assertEquals(revision, view.revision());
+  }
+
+  @Test
+  void shouldNotListAgainAfterChangesThatTheWatchDelivered() {
+    losesEvents = false;
+    world.putAll("a", "1", "b", "2");
+    var view = open();
+    passChecks(1);
+    int atStart = listings;
+
+    for (int i = 0; i < 10; i++) {
+      world.put("a", "v" + i);
+      world.time.advance(world.options().checkInterval());
+    }
+
+    assertEquals(Optional.of("v9"), view.get("a"));
+    assertEquals(atStart, listings);
   }
 
   @Test

@@ -66,7 +66,9 @@ class RestoredBucketTest {
   @Test
   void shouldFollowItOnceItsWatchTellsThatHistoryIsLost() {
     var view = viewOfWhatIsLost();
-    world.put("b", "makes the next check list");
+    // No watch reports this expiry, so the next check lists.
+    world.get(
+        world.bucket.putAsync("b", Bytes.EMPTY, WriteOptions.DEFAULT.ttl(Duration.ofSeconds(5))));
     int asked = listings.given();
     assertTrue(world.time.runUntil(() -> listings.given() > asked, Duration.ofMinutes(1)));
 

@@ -466,6 +466,17 @@ public interface Bucket {
   }
 
   /**
+   * Returns the digest of the entries that {@link #entriesAsync} would list. A Holdfast server
+   * sends only the digest, and a NATS server sends the entries without their values.
+   *
+   * @param filters keys or wildcard patterns; none selects all keys
+   * @return the digest
+   */
+  default CompletionStage<ListingDigest> digestAsync(String... filters) {
+    return entriesAsync(filters).thenApply(ListingDigest::of);
+  }
+
+  /**
    * Reads several ranges at one revision. A Holdfast store answers from an index, so the cost does
    * not depend on the number of keys under a prefix. Other stores list those keys.
    *

@@ -131,7 +131,9 @@ public final class ExtensionService implements RequestService {
           if (authorizer != null) {
             authorizer.checkList(list.filters());
           }
-          yield reads.list(bucket, list, RangeJson.read(fields, list.filters()), reply);
+          yield fields.flag("digest")
+              ? reads.digest(bucket, list.filters(), reply)
+              : reads.list(bucket, list, RangeJson.read(fields, list.filters()), reply);
         }
       };
     } catch (MalformedJsonException | InvalidArgumentException | UnauthorisedException e) {

@@ -33,6 +33,12 @@ public record ListRequest(List<String> filters, boolean values, boolean history)
     return JsonBody.of(body -> RangeJson.write(listing.write(body), ranges));
   }
 
+  /** Encodes a request for the digest of the matching entries. */
+  public static Bytes toDigestBody(List<String> filters) {
+    return JsonBody.of(
+        body -> new ListRequest(filters, false, false).write(body).flag("digest", true));
+  }
+
   private JsonBody write(JsonBody body) {
     return body.number("v", Version.CURRENT)
         .texts("filters", filters)

@@ -5,6 +5,7 @@ import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.ListingDigest;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.UnavailableException;
@@ -90,17 +91,28 @@ final class ReadHandler {
               found -> encode(bucket, RangeJson.union(found), values, found.items(), reply),
               readers);
     }
-    CompletionStage<Listing<Entry>> listing;
-    if (request.history()) {
-      listing = store.keptEntries(bucket, filters);
-    } else if (filters.stream().allMatch(KeyFilter::isLiteral)) {
-      listing = store.liveEntries(bucket, filters);
-    } else {
-      // A wildcard may scan the whole bucket, however small the reply is.
-      listing = reply.scan(() -> store.liveEntries(bucket, filters));
-    }
+    CompletionStage<Listing<Entry>> listing =
+        request.history() ? store.keptEntries(bucket, filters) : live(bucket, filters, reply);
     return listing.thenComposeAsync(
         found -> encode(bucket, found, values, List.of(), reply), readers);
+  }
+
+  CompletionStage<Bytes> digest(String bucket, List<String> filters, Reply reply) {
+    return live(bucket, filters, reply)
+        .thenApplyAsync(ListingDigest::of, readers)
+        .thenApply(
+            digest ->
+                JsonBody.of(
+                    body ->
+                        body.number("revision", digest.revision())
+                            .number("digest", digest.hash())));
+  }
+
+  private CompletionStage<Listing<Entry>> live(String bucket, List<String> filters, Reply reply) {
+    // A wildcard may scan the whole bucket, however small the reply is.
+    return filters.stream().allMatch(KeyFilter::isLiteral)
+        ? store.liveEntries(bucket, filters)
+        : reply.scan(() -> store.liveEntries(bucket, filters));
   }
 
   private CompletionStage<Bytes> encode(

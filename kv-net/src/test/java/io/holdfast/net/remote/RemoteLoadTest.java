@@ -1,6 +1,7 @@
 package io.holdfast.net.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,7 +10,9 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.ListingDigest;
 import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
@@ -40,7 +43,7 @@ class RemoteLoadTest {
   private final KeyValueStore store;
   private final Bucket local;
   private final Bucket remote;
-  private volatile boolean serverKnowsRanges = true;
+  private volatile boolean serverKnowsFields = true;
 
   RemoteLoadTest() throws InterruptedException {
     var options =
@@ -73,7 +76,7 @@ class RemoteLoadTest {
 
   @Test
   void shouldReadRangesFromAServerThatIgnoresThem() throws Exception {
-    serverKnowsRanges = false;
+    serverKnowsFields = false;
 
     assertTrue(readRanges(100) > 5_000, "the server listed everything");
     readRanges(10_000);
@@ -134,6 +137,24 @@ class RemoteLoadTest {
     watch.close();
   }
 
+  @Test
+  void shouldReceiveOnlyTheDigestOfAListing() throws Exception {
+    for (int i = 0; i < 100; i++) {
+      local.put("q." + i, "v".repeat(1000));
+    }
+    local.put("other", "v");
+    ListingDigest expected = ListingDigest.of(local.entries("q.>"));
+
+    replyBytes.set(0);
+    assertEquals(expected, Waiting.on(remote.digestAsync("q.>")));
+    assertTrue(replyBytes.get() < 100, replyBytes + " bytes");
+
+    serverKnowsFields = false;
+    assertEquals(expected, Waiting.on(remote.digestAsync("q.>")));
+    local.put("q.7", "changed");
+    assertNotEquals(expected.hash(), Waiting.on(remote.digestAsync("q.>")).hash());
+  }
+
   /** Grows the queue to {@code length}, checks a range read and returns its size. */
   private long readRanges(int length) throws InterruptedException {
     for (long i = local.status().lastRevision(); i < length; i++) {
@@ -161,11 +182,11 @@ class RemoteLoadTest {
         return publishesPass.thenCompose(pass -> super.request(message));
       }
       Outgoing sent =
-          serverKnowsRanges
+          serverKnowsFields
               ? message
               : new Outgoing(
                   message.subject(),
-                  Bytes.utf8(message.payload().utf8().replace("ranges", "unknown")));
+                  Bytes.utf8(message.payload().utf8().replaceAll("ranges|digest", "unknown")));
       return super.request(sent)
           .thenApply(
               reply -> {

@@ -240,6 +240,9 @@ public final class BucketMirror {
     highestRevision = Math.max(highestRevision, revision);
     Listing<Entry> found = entries.caughtUp(revision);
     if (found != null) {
+      if (cached != null && found.revision() > cached.listing().revision()) {
+        cached = CachedListing.of(found);
+      }
       listener.onListing(found);
       if (awaitingCatchUp || throttled) {
         // Changes must not postpone the periodic listing, which finds what watches miss.
@@ -259,7 +262,8 @@ public final class BucketMirror {
     long minRevision = highestRevision;
     long began = scheduler.clock().nanos();
     int number = generation;
-    CompletionStage<CachedListing> listing = CachedListing.read(from, filters, cached);
+    CompletionStage<CachedListing> listing =
+        CachedListing.read(from, filters, behind ? null : cached);
     listing.whenComplete(
         (found, failure) ->
             post(
@@ -270,14 +274,15 @@ public final class BucketMirror {
                   } else if (found == null) {
                     failed(failure);
                   } else {
-                    cached = found;
-                    handleListing(found.listing(), minRevision, scheduler.clock().nanos() - began);
+                    handleListing(found, minRevision, scheduler.clock().nanos() - began);
                   }
                 }));
   }
 
   /** Handles a listing; {@code minRevision} is the highest revision seen when it was requested. */
-  private void handleListing(Listing<Entry> found, long minRevision, long tookNanos) {
+  private void handleListing(CachedListing read, long minRevision, long tookNanos) {
+    Listing<Entry> found = read.listing();
+    cached = read;
     if (found.revision() < minRevision) {
       if (++outdated < MAX_OUTDATED) {
         // The reply came from a lagging replica.
@@ -291,6 +296,9 @@ public final class BucketMirror {
     backoff = newBackoff();
     listedNanos = scheduler.clock().nanos();
     Listing<Entry> now = entries.rebuild(found);
+    if (now.revision() > found.revision()) {
+      cached = CachedListing.of(now);
+    }
     listener.onListing(now);
     if (now.revision() < highestRevision) {
       throttle(Duration.ofNanos(tookNanos));

@@ -4,6 +4,7 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.ListingDigest;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The validator is the bucket's status. A write changes its revision, a removal that no watch
  * reports changes its counts, and a recreated bucket has another incarnation. A store that was
  * restored and written again can reach the same status, so the newest small entry is compared too.
+ * If the status has changed, the digest of the matching entries decides, so that writes to other
+ * keys cause no transfer.
  */
 public final class CachedListing {
   private static final int MAX_SAMPLE_BYTES = 1024;
@@ -40,7 +43,9 @@ public final class CachedListing {
             .orElse(null);
   }
 
-  /** Returns {@code previous} if the bucket has not changed since, and a new listing otherwise. */
+  /**
+   * Returns {@code previous} if its entries have not changed since, and a new listing otherwise.
+   */
   public static CompletionStage<CachedListing> read(
       Bucket bucket, List<String> filters, @Nullable CachedListing previous) {
     // The status comes first, so that a change during the listing fails the next validation.
@@ -51,24 +56,45 @@ public final class CachedListing {
               if (failure != null && isOutage(Waiting.causeOf(failure))) {
                 return CompletableFuture.<CachedListing>failedStage(failure);
               }
-              // Without a status, as for a user who may not read it, every check lists.
-              if (previous == null || status == null || !status.equals(previous.validator)) {
-                return list(bucket, filters, status);
-              }
-              return previous
-                  .sampleMatches(bucket)
-                  .thenCompose(
-                      same ->
-                          same
-                              ? CompletableFuture.completedStage(previous)
-                              : list(bucket, filters, status));
+              // The status is null for a user who may not read it.
+              return previous == null
+                  ? list(bucket, filters, status)
+                  : previous.revalidate(bucket, filters, status);
             })
         .thenCompose(Function.identity());
+  }
+
+  /** Returns a listing that a watch has kept current. */
+  public static CachedListing of(Listing<Entry> listing) {
+    return new CachedListing(listing, null);
   }
 
   /** Returns the entries. */
   public Listing<Entry> listing() {
     return listing;
+  }
+
+  private CompletionStage<CachedListing> revalidate(
+      Bucket bucket, List<String> filters, @Nullable BucketStatus status) {
+    if (status != null && status.equals(validator)) {
+      return ifSampleMatches(bucket, filters, status);
+    }
+    return bucket
+        .digestAsync(filters.toArray(String[]::new))
+        .thenCompose(
+            digest ->
+                digest.revision() >= listing.revision()
+                        && digest.hash() == ListingDigest.of(listing).hash()
+                    ? new CachedListing(new Listing<>(listing.items(), digest.revision()), status)
+                        .ifSampleMatches(bucket, filters, status)
+                    : list(bucket, filters, status));
+  }
+
+  private CompletionStage<CachedListing> ifSampleMatches(
+      Bucket bucket, List<String> filters, @Nullable BucketStatus status) {
+    return sampleMatches(bucket)
+        .thenCompose(
+            same -> same ? CompletableFuture.completedStage(this) : list(bucket, filters, status));
   }
 
   private static CompletionStage<CachedListing> list(

@@ -4,6 +4,7 @@ import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.ListingDigest;
 import io.holdfast.kv.RangeResult;
 import io.holdfast.net.extension.EntriesReply;
 import io.holdfast.net.extension.ErrorCode;
@@ -92,6 +93,28 @@ public final class HoldfastReads implements Reads {
               JsonFields fields = StreamClient.result(reply, bucket);
               return CompletableFuture.completedFuture(
                   RangeJson.results(fields, listing(fields, bucket), ranges));
+            });
+  }
+
+  @Override
+  public CompletionStage<ListingDigest> digest(String bucket, List<String> filters) {
+    var message =
+        new Outgoing(ExtensionSubject.of(Verb.LIST, bucket), ListRequest.toDigestBody(filters));
+    return requester
+        .send(
+            Call.read(
+                "check " + String.join(",", filters) + " of bucket '" + bucket + "'", message))
+        .thenCompose(
+            reply -> {
+              if (isTooLarge(reply)) {
+                return consumers.list(bucket, filters, false).thenApply(ListingDigest::of);
+              }
+              JsonFields fields = StreamClient.result(reply, bucket);
+              // A server that does not know the field lists the entries.
+              return CompletableFuture.completedFuture(
+                  fields.has("digest")
+                      ? new ListingDigest(fields.number("digest"), fields.number("revision"))
+                      : ListingDigest.of(listing(fields, bucket)));
             });
   }
 

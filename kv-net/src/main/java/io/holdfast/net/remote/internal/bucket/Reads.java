@@ -4,6 +4,7 @@ import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.ListingDigest;
 import io.holdfast.kv.RangeResult;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,11 @@ public interface Reads {
 
   /** Reads a key's retained entries, oldest first. */
   CompletionStage<Listing<Entry>> history(String bucket, String key);
+
+  /** Computes the digest of the matching entries. */
+  default CompletionStage<ListingDigest> digest(String bucket, List<String> filters) {
+    return list(bucket, filters, false).thenApply(ListingDigest::of);
+  }
 
   /** Reads ranges. A server without an index lists all matching keys. */
   default CompletionStage<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges) {

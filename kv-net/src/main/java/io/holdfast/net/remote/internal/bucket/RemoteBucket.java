@@ -8,6 +8,7 @@ import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.ListingDigest;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.RangeResult;
@@ -107,6 +108,11 @@ public final class RemoteBucket implements Bucket {
   @Override
   public CompletionStage<Listing<Entry>> entriesAsync(String... filters) {
     return ApiFutures.of(reads.list(name, checked(filters), true));
+  }
+
+  @Override
+  public CompletionStage<ListingDigest> digestAsync(String... filters) {
+    return ApiFutures.of(reads.digest(name, checked(filters)));
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Capabilities.TtlPrecision;
@@ -13,11 +14,15 @@ import io.holdfast.kv.LimitExceededException;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -108,6 +113,44 @@ class PlainMutexTest {
     get(held.releaseAsync());
 
     turns.forEach(turn -> assertEquals(ReleaseOutcome.RELEASED, get(turn)));
+  }
+
+  /** A listing on NATS reads every marker of the last TTL, so it would slow down a busy lock. */
+  @Test
+  void shouldHandOverABusyLockWithoutListingItsQueue() {
+    var listings = new AtomicInteger();
+    var turns = new ArrayList<CompletionStage<ReleaseOutcome>>();
+    for (int client = 0; client < 4; client++) {
+      var store =
+          countingListings(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), listings);
+      var mutex = locksOn(store).mutex("a");
+      for (int i = 0; i < 50; i++) {
+        turns.add(mutex.acquireAsync(LONG).thenCompose(MutexHandle::releaseAsync));
+      }
+    }
+
+    turns.forEach(turn -> assertEquals(ReleaseOutcome.RELEASED, get(turn)));
+
+    assertEquals(0, listings.get());
+  }
+
+  private static <T> T countingListings(Class<T> type, T target, AtomicInteger listings) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("entriesAsync")) {
+            listings.incrementAndGet();
+          }
+          UnaryOperator<Object> wrap =
+              value ->
+                  value instanceof Bucket bucket
+                      ? countingListings(Bucket.class, bucket, listings)
+                      : value;
+          Object result = method.invoke(target, arguments);
+          return result instanceof CompletionStage<?> stage
+              ? stage.thenApply(wrap)
+              : wrap.apply(result);
+        };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   private <T> T get(CompletionStage<T> stage) {

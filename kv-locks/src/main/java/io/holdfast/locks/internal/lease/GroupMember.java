@@ -76,7 +76,8 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     boolean plain = session.isPlain();
     LeasedKey record =
         plain
-            ? new PlainRecord(key(), session.newId(), member.value(), session.options)
+            ? new PlainRecord(
+                key(), session.newId(), member.value(), session.options, session.marksExpiry())
             : client.newRecord(session.options.leaseTtl());
     Lease lease = session.lease(record);
     current = lease;

@@ -14,6 +14,7 @@ final class ExpiryKeyWatcher extends KeyWatcher {
   private static final int POLLS_PER_TTL = 10;
 
   private boolean renewalOverdue;
+  private String awaited = "";
 
   ExpiryKeyWatcher(Session session, Consumer<Entry> onChange, Runnable onPoll) {
     super(session, onChange, onPoll, onPoll);
@@ -26,11 +27,28 @@ final class ExpiryKeyWatcher extends KeyWatcher {
    *     already be about to expire and nothing else keeps the lock from being granted
    */
   void waitFor(String key, long revision, boolean urgent) {
-    var keys = List.of(key);
-    if (!isWatching(keys)) {
+    await(key, urgent);
+    waitFor(List.of(key), revision);
+  }
+
+  /** Like {@link #waitFor(String, long, boolean)}, but the events come through {@link #offer}. */
+  void follow(String key, long revision, boolean urgent) {
+    await(key, urgent);
+    pollOnly(revision);
+  }
+
+  /** Handles an event of a shared watch if it concerns the awaited key. */
+  void offer(Entry entry) {
+    if (entry.key().equals(awaited)) {
+      onEntry(entry);
+    }
+  }
+
+  private void await(String key, boolean urgent) {
+    if (!key.equals(awaited)) {
+      awaited = key;
       renewalOverdue = urgent;
     }
-    waitFor(keys, revision);
   }
 
   @Override

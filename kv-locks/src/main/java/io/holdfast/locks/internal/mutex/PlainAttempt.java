@@ -21,6 +21,7 @@ import io.holdfast.locks.internal.protocol.PlainRecord;
 import io.holdfast.locks.internal.protocol.QueueSnapshot;
 import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.LeaseListener;
+import io.holdfast.locks.internal.session.PlainQueue;
 import io.holdfast.locks.internal.session.Session;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * One attempt to acquire a mutex without transactions or owned keys; see "On a plain NATS server"
  * in {@code docs/lock-protocol.md}. Confined to the session's mailbox.
  */
-final class PlainAttempt implements AcquireAttempt, LeaseListener {
+final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Waiter {
   /** On average, the client queues after this many grants that bypassed the queue. */
   private static final int GRANTS_PER_TICKET = 8;
 
@@ -44,6 +45,9 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener {
   private FairLimiter.@Nullable Permit slot;
   private @Nullable Lease ticket;
   private @Nullable Lease lock;
+
+  /** The shared copy of the queue, while this waiter follows it. */
+  private @Nullable PlainQueue copy;
 
   /** Whether a create request for the lock is in flight. */
   private boolean taking;
@@ -106,7 +110,12 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener {
     next = () -> {};
     var record =
         new PlainRecord(
-            keys.lock(), session.newId(request.requester()), request.value(), session.options);
+            keys.lock(),
+            session.newId(request.requester()),
+            request.value(),
+            session.options,
+            session.marksExpiry());
+    record.replacing(copy == null ? 0 : copy.lockMarker());
     var lease = session.lease(record);
     lock = lease;
     var taken = new Taken(session, keys, record, lease);
@@ -181,24 +190,82 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener {
   private void queue() {
     var record =
         new PlainRecord(
-            ticketKey, session.newId(request.requester()), Bytes.EMPTY, session.options);
+            ticketKey,
+            session.newId(request.requester()),
+            Bytes.EMPTY,
+            session.options,
+            session.marksExpiry());
     var lease = session.lease(record);
     ticket = lease;
     lease.whenReady(
         () -> {
           lease.add(this);
-          refresh();
+          follow();
         },
         listener::retrying,
         this::failed);
   }
 
+  /** Decides from the shared copy of the queue. */
+  private void follow() {
+    if (taking) {
+      next = this::follow;
+    } else if (!over) {
+      if (copy == null) {
+        copy = PlainQueue.join(session, keys, this);
+      }
+      Listing<Entry> found = copy.listing();
+      if (found == null || found.revision() < ready(ticket).ref().revision()) {
+        watcher.follow(ticketKey, 0, true);
+      } else {
+        decide(found);
+      }
+    }
+  }
+
+  @Override
+  public void onSynced() {
+    follow();
+  }
+
+  @Override
+  public void onEntry(Entry entry) {
+    if (!over) {
+      watcher.offer(entry);
+    }
+  }
+
+  @Override
+  public void onClosed() {
+    copy = null;
+    refresh();
+  }
+
+  /** Decides from a new listing, which also shows keys that expired without a marker. */
   private void refresh() {
+    if (copy != null) {
+      PlainQueue outdated = copy;
+      stopFollowing();
+      outdated.close();
+    }
     if (taking) {
       next = this::refresh;
     } else if (!over) {
       session.request(
-          bucket -> bucket.entriesAsync(keys.lock(), keys.tickets()), this::decide, this::again);
+          bucket -> bucket.entriesAsync(keys.lock(), keys.tickets()),
+          found -> {
+            // The listing may be older than the copy, whose events in between would be missed.
+            stopFollowing();
+            decide(found);
+          },
+          this::again);
+    }
+  }
+
+  private void stopFollowing() {
+    if (copy != null) {
+      copy.leave(this);
+      copy = null;
     }
   }
 
@@ -218,10 +285,10 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener {
       listener.queued();
     }
     if (before != null) {
-      watcher.waitFor(before.key(), line.revision(), line.lock() == null);
+      await(before.key(), line.revision(), line.lock() == null);
       return;
     }
-    watcher.waitFor(keys.lock(), line.revision(), true);
+    await(keys.lock(), line.revision(), true);
     if (line.lock() == null) {
       if (found.items().size() == 1) {
         session.busy.remove(keys);
@@ -230,11 +297,19 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener {
     }
   }
 
+  private void await(String key, long revision, boolean urgent) {
+    if (copy == null) {
+      watcher.waitFor(key, revision, urgent);
+    } else {
+      watcher.follow(key, revision, urgent);
+    }
+  }
+
   /** Handles a change of the watched key. */
   private void event(Entry entry) {
     if (!entry.key().equals(keys.lock())) {
-      if (entry.isMarker()) {
-        refresh();
+      if (entry.isMarker() || entry.key().equals(ticketKey)) {
+        follow();
       }
     } else if (taking) {
       next = entry.isMarker() ? this::take : () -> {};
@@ -306,6 +381,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener {
     over = true;
     pause.cancel();
     watcher.end();
+    stopFollowing();
     if (slot != null) {
       session.run(slot::release);
     }

@@ -30,6 +30,11 @@ public interface LeasedKey {
    */
   default void refused(Bytes sent, Throwable error) {}
 
+  /** Creates the key if it has no value, and completes with its revision. */
+  default CompletionStage<Long> create(Bucket bucket) {
+    return bucket.createAsync(key(), value(), options(0, 0));
+  }
+
   /** Returns whether this lease wrote the live entry {@code found}. */
   boolean wrote(Entry found);
 

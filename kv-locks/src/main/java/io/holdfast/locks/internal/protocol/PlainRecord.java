@@ -24,7 +24,9 @@ public final class PlainRecord implements LeasedKey {
   private final String id;
   private final String owner;
   private final Duration ttl;
+  private final boolean purge;
   private Bytes value;
+  private long marker;
 
   /** The last value that the store accepted. */
   private Bytes accepted;
@@ -39,14 +41,40 @@ public final class PlainRecord implements LeasedKey {
    *
    * @param id a unique ID that distinguishes a retry of this write from an older record, which
    *     expires sooner
+   * @param purge whether to end with a purge instead of a delete. From NATS 2.11 a delete marker
+   *     leaves another marker when it expires. NATS 2.9.10 drops events from wildcard watches on a
+   *     purge.
    */
-  public PlainRecord(String key, String id, Bytes value, LocksOptions options) {
+  public PlainRecord(String key, String id, Bytes value, LocksOptions options, boolean purge) {
+    this.purge = purge;
     this.key = key;
     this.id = id;
     this.owner = options.owner();
     this.ttl = options.leaseTtl();
     this.value = value;
     this.accepted = value;
+  }
+
+  /** Lets the first create replace a known marker, which saves two round trips. */
+  public void replacing(long markerRevision) {
+    marker = markerRevision;
+  }
+
+  @Override
+  public CompletionStage<Long> create(Bucket bucket) {
+    long expected = marker;
+    marker = 0;
+    if (expected == 0) {
+      return LeasedKey.super.create(bucket);
+    }
+    Bytes initial = value;
+    return bucket
+        .updateAsync(key, initial, expected, options(0, 0))
+        .exceptionallyCompose(
+            error ->
+                Waiting.causeOf(error) instanceof WrongRevisionException
+                    ? bucket.createAsync(key, initial, options(0, 0))
+                    : CompletableFuture.failedStage(error));
   }
 
   public String id() {
@@ -117,9 +145,8 @@ public final class PlainRecord implements LeasedKey {
   /** Retries on a conflict, because a renewal in flight may change the revision. */
   @Override
   public CompletionStage<Boolean> end(Bucket bucket, LeaseRef instance, long revision) {
-    return bucket
-        .purgeAsync(key, revision)
-        .thenApply(purged -> true)
+    return (purge ? bucket.purgeAsync(key, revision) : bucket.deleteAsync(key, revision))
+        .thenApply(ended -> true)
         .exceptionallyCompose(
             error ->
                 Waiting.causeOf(error) instanceof WrongRevisionException

@@ -56,6 +56,13 @@ public class KeyWatcher {
     schedulePoll();
   }
 
+  /** Only polls, for a waiter that receives the events after {@code revision} in another way. */
+  protected final void pollOnly(long revision) {
+    readRevision = revision;
+    closeWatch();
+    schedulePoll();
+  }
+
   /** Stops watching and polling until the next {@link #waitFor}. */
   public void end() {
     cancelTimer();

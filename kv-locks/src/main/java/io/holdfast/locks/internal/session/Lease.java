@@ -179,7 +179,7 @@ public final class Lease {
     if (record instanceof LeaseRecord) {
       session.requireTransactions("multi-locks, read-write locks, semaphores and barriers");
     }
-    return bucket.createAsync(record.key(), record.value(), record.options(0, 0));
+    return record.create(bucket);
   }
 
   private void createFailed(Throwable error) {

@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.session;
 
 import io.holdfast.kv.Bucket;
+import io.holdfast.kv.Capabilities;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
@@ -26,8 +27,10 @@ import io.holdfast.locks.internal.protocol.RequesterId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +64,7 @@ public final class Session {
   public final LocalQueues latchWaiters = new LocalQueues();
   public final RequestWindows windows = new RequestWindows();
 
+  final Map<String, PlainQueue> plainQueues = new LinkedHashMap<>();
   private final KeyValueStore store;
 
   private final Mailbox mailbox;
@@ -102,6 +106,11 @@ public final class Session {
   public boolean isPlain() {
     // Not cached: a store that connects in the background learns its capabilities later.
     return LockBucket.isPlain(store.capabilities());
+  }
+
+  /** Returns whether the store writes markers for expired keys, as NATS does from 2.11. */
+  public boolean marksExpiry() {
+    return store.capabilities().perKeyTtl() != Capabilities.TtlPrecision.NONE;
   }
 
   /** Rejects a feature, named in the plural, if the store is {@link #isPlain}. */
@@ -229,6 +238,7 @@ public final class Session {
     closed = true;
     untilClosed.forEach(Scheduler.Cancellation::cancel);
     untilClosed.clear();
+    List.copyOf(plainQueues.values()).forEach(PlainQueue::close);
     var ending = new ArrayList<CompletableFuture<?>>();
     for (var each : List.copyOf(leases)) {
       boolean lost = each.isLost();

@@ -55,11 +55,14 @@ final class HoldStream {
 
   void start() {
     exchange.onClose(this::release);
-    var unused = call.whenCompleteAsync(this::completed, exchange.executor());
+    var unused =
+        call.whenCompleteAsync(
+            (result, error) -> completed(error == null ? result.orElse(null) : null, error),
+            exchange.executor());
   }
 
-  private void completed(@Nullable Optional<? extends Hold> result, @Nullable Throwable error) {
-    hold = result == null ? null : result.orElse(null);
+  private void completed(@Nullable Hold granted, @Nullable Throwable error) {
+    hold = granted;
     if (state != State.WAITING) {
       release();
     } else if (hold != null) {

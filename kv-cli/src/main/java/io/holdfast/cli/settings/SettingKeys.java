@@ -5,6 +5,7 @@ import io.holdfast.kv.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -72,7 +73,7 @@ final class SettingKeys {
     lists.forEach(
         (key, elements) -> {
           if (canJoin(elements, settings.subMap(key + ".", key + "/").size())) {
-            Assignment last = elements.get(elements.size() - 1);
+            Assignment last = Objects.requireNonNull(elements.get(elements.size() - 1));
             String joined =
                 elements.values().stream().map(Assignment::value).collect(Collectors.joining(", "));
             settings.subMap(key + ".", key + "/").clear();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,20 +23,32 @@ public final class ProcessWorkspace implements AutoCloseable {
   private static final int MAX_DELETE_ATTEMPTS = 5;
 
   private final Path directory;
+  private final Network network;
   private final Deque<Process> processes = new ArrayDeque<>();
   private final Thread atShutdown = new Thread(this::stop, "holdfast-workplace-shutdown");
   private int folders;
   private boolean closed;
   private boolean kept;
 
-  private ProcessWorkspace(Path directory) {
+  private ProcessWorkspace(Path directory, Duration delay) {
+    this.network = new Network(delay);
     this.directory = directory;
     Runtime.getRuntime().addShutdownHook(atShutdown);
   }
 
   /** Creates a directory under {@code parent} whose name starts with {@code name}. */
   public static ProcessWorkspace in(Path parent, String name) throws IOException {
-    return new ProcessWorkspace(Files.createTempDirectory(parent, name));
+    return in(parent, name, Duration.ZERO);
+  }
+
+  /** Creates a workspace whose {@link #network} has a one-way delay. */
+  public static ProcessWorkspace in(Path parent, String name, Duration delay) throws IOException {
+    return new ProcessWorkspace(Files.createTempDirectory(parent, name), delay);
+  }
+
+  /** Returns the path between the processes. */
+  public Network network() {
+    return network;
   }
 
   /** Returns the temporary directory. */
@@ -101,6 +114,7 @@ public final class ProcessWorkspace implements AutoCloseable {
     List<Process> left = closeAndList();
     left.forEach(Process::destroy);
     left.forEach(this::stop);
+    network.close();
     remove();
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.bench.peers;
 
 import io.holdfast.bench.process.FreePorts;
+import io.holdfast.bench.process.Network;
 import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.bench.target.BenchTarget;
 import io.holdfast.bench.target.Durability;
@@ -42,9 +43,10 @@ public final class EtcdServer implements ServerKind {
   @Override
   public BenchTarget start(ProcessWorkspace place, Path data, int nodes) throws Exception {
     List<Integer> ports = FreePorts.find(2 * nodes);
+    Network network = place.network();
     String cluster =
         IntStream.range(0, nodes)
-            .mapToObj(i -> "n" + i + "=" + url(ports.get(nodes + i)))
+            .mapToObj(i -> "n" + i + "=http://" + network.route(ports.get(nodes + i)))
             .collect(Collectors.joining(","));
     var processes = new ArrayList<Process>();
     for (int i = 0; i < nodes; i++) {
@@ -54,12 +56,15 @@ public final class EtcdServer implements ServerKind {
               place,
               own,
               PROGRAM.command(
-                  arguments("n" + i, own, url(ports.get(i)), url(ports.get(nodes + i)), cluster))));
+                  arguments("n" + i, own, network, ports.get(i), ports.get(nodes + i), cluster))));
     }
     for (int i = 0; i < nodes; i++) {
       Executable.await(place, data.resolve("n" + i), ports.get(i), processes.get(i));
     }
-    String[] clients = ports.subList(0, nodes).stream().map(EtcdServer::url).toArray(String[]::new);
+    String[] clients =
+        ports.subList(0, nodes).stream()
+            .map(port -> "http://" + network.route(port))
+            .toArray(String[]::new);
     return new StartedPeer(
         this,
         place,
@@ -76,20 +81,20 @@ public final class EtcdServer implements ServerKind {
   }
 
   private static List<String> arguments(
-      String name, Path data, String clients, String peers, String cluster) {
+      String name, Path data, Network network, int clients, int peers, String cluster) {
     return List.of(
         "--name",
         name,
         "--data-dir",
         data.resolve("etcd").toString(),
         "--listen-client-urls",
-        clients,
+        url(clients),
         "--advertise-client-urls",
-        clients,
+        "http://" + network.route(clients),
         "--listen-peer-urls",
-        peers,
+        url(peers),
         "--initial-advertise-peer-urls",
-        peers,
+        "http://" + network.route(peers),
         "--initial-cluster",
         cluster,
         // etcd keeps every revision until compacted, and its default quota is 2 GiB.

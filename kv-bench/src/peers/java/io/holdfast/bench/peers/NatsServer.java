@@ -42,7 +42,7 @@ public class NatsServer implements ServerKind {
     List<Integer> ports = FreePorts.find(2 * nodes);
     String routes =
         ports.subList(nodes, 2 * nodes).stream()
-            .map(NatsServer::url)
+            .map(port -> "nats://" + place.network().route(port))
             .collect(Collectors.joining(","));
     var processes = new ArrayList<Process>();
     for (int i = 0; i < nodes; i++) {
@@ -71,13 +71,19 @@ public class NatsServer implements ServerKind {
                 "bench",
                 "--cluster",
                 url(ports.get(nodes + i)),
+                "--cluster_advertise",
+                place.network().route(ports.get(nodes + i)),
+                "--client_advertise",
+                place.network().route(ports.get(i)),
                 "--routes",
                 routes));
       }
       processes.add(PROGRAM.start(place, own, ports.get(i), arguments));
     }
     String clients =
-        ports.subList(0, nodes).stream().map(NatsServer::url).collect(Collectors.joining(","));
+        ports.subList(0, nodes).stream()
+            .map(port -> "nats://" + place.network().route(port))
+            .collect(Collectors.joining(","));
     return NatsTarget.started(name(), durability(), clients, place, processes);
   }
 

@@ -11,6 +11,7 @@ import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.codec.RedisCodec;
 import io.lettuce.core.codec.StringCodec;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -32,20 +33,20 @@ final class RedisClient implements BenchClient {
       "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2]) return 1 "
           + "else return 0 end";
 
-  private final int port;
+  private final URI address;
   private final io.lettuce.core.RedisClient client;
   private final StatefulRedisConnection<String, byte[]> connection;
   private final RedisCommands<String, byte[]> commands;
   private final String compareAndSet;
   private @Nullable RedissonClient locks;
 
-  RedisClient(int port) {
-    this.port = port;
+  RedisClient(URI address) {
+    this.address = address;
     client =
         io.lettuce.core.RedisClient.create(
             RedisURI.builder()
-                .withHost("127.0.0.1")
-                .withPort(port)
+                .withHost(address.getHost())
+                .withPort(address.getPort())
                 .withTimeout(Duration.ofSeconds(MAX_WAIT_SECONDS))
                 .build());
     try {
@@ -109,7 +110,7 @@ final class RedisClient implements BenchClient {
       var config = new Config();
       config
           .useSingleServer()
-          .setAddress("redis://127.0.0.1:" + port)
+          .setAddress(address.toString())
           .setConnectionPoolSize(1)
           .setConnectionMinimumIdleSize(1);
       locks = Redisson.create(config);

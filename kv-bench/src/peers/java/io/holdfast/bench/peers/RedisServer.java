@@ -5,6 +5,7 @@ import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.bench.target.BenchTarget;
 import io.holdfast.bench.target.Durability;
 import io.holdfast.bench.target.ServerKind;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,13 @@ public final class RedisServer implements ServerKind {
                 "always",
                 "--save",
                 ""));
+    String address = place.network().route(port);
     return new StartedPeer(
-        this, place, Executable.log(data), List.of(process), false, () -> new RedisClient(port));
+        this,
+        place,
+        Executable.log(data),
+        List.of(process),
+        false,
+        () -> new RedisClient(URI.create("redis://" + address)));
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.bench.peers;
 
 import io.holdfast.bench.process.FreePorts;
+import io.holdfast.bench.process.Network;
 import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.bench.target.BenchTarget;
 import io.holdfast.bench.target.Durability;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Starts ZooKeeper from its published jar, with its start script's heap size. It syncs its log
@@ -53,18 +53,14 @@ public final class ZooKeeperServer implements ServerKind {
   @Override
   public BenchTarget start(ProcessWorkspace place, Path data, int nodes) throws Exception {
     List<Integer> ports = FreePorts.find(3 * nodes);
-    String members =
-        IntStream.rangeClosed(1, nodes)
-            .mapToObj(
-                i ->
-                    "server.%d=127.0.0.1:%d:%d"
-                        .formatted(i, ports.get(nodes + i - 1), ports.get(2 * nodes + i - 1)))
-            .collect(Collectors.joining("\n"));
     var processes = new ArrayList<Process>();
     for (int i = 1; i <= nodes; i++) {
       Path own = Files.createDirectories(data.resolve("n" + i));
       Path config = own.resolve("zoo.cfg");
-      Files.writeString(config, configuration(own, ports.get(i - 1), nodes > 1 ? members : ""));
+      Files.writeString(
+          config,
+          configuration(
+              own, ports.get(i - 1), nodes > 1 ? members(place.network(), ports, i, nodes) : ""));
       Files.createDirectories(own.resolve("zookeeper"));
       Files.writeString(own.resolve("zookeeper").resolve("myid"), i + "\n");
       processes.add(Executable.launch(place, own, command(config, nodes)));
@@ -75,7 +71,7 @@ public final class ZooKeeperServer implements ServerKind {
     }
     String clients =
         ports.subList(0, nodes).stream()
-            .map(port -> "127.0.0.1:" + port)
+            .map(place.network()::route)
             .collect(Collectors.joining(","));
     return new StartedPeer(
         this,
@@ -86,6 +82,19 @@ public final class ZooKeeperServer implements ServerKind {
         () -> new ZooKeeperClient(clients),
         Set.of(QueueClient.Kind.values()),
         queue -> new ZooKeeperQueueClient(queue, clients));
+  }
+
+  /** A node listens on its own address in the list, and connects to the others. */
+  private static String members(Network network, List<Integer> ports, int self, int nodes) {
+    var lines = new ArrayList<String>();
+    for (int i = 1; i <= nodes; i++) {
+      int quorum = ports.get(nodes + i - 1);
+      int election = ports.get(2 * nodes + i - 1);
+      network.route(election);
+      String address = i == self ? Network.DIRECT + ":" + quorum : network.route(quorum);
+      lines.add("server.%d=%s:%d".formatted(i, address, election));
+    }
+    return String.join("\n", lines);
   }
 
   private static String configuration(Path data, int port, String members) {

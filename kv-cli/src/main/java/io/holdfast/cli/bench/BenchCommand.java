@@ -14,11 +14,15 @@ import io.holdfast.bench.report.RunConditions;
 import io.holdfast.bench.report.TextReport;
 import io.holdfast.bench.target.ServerKind;
 import io.holdfast.cli.DirectoryConverter;
+import io.holdfast.cli.DurationConverter;
 import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.Limits;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.time.DurationText;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -70,6 +74,14 @@ public final class BenchCommand implements Callable<Integer> {
   private int nodes = 1;
 
   @Option(
+      names = "--delay",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description =
+          "One-way network delay between all clients and servers, up to 100ms (default: none).")
+  private Duration delay = Duration.ZERO;
+
+  @Option(
       names = "--data",
       paramLabel = "DIR",
       converter = DirectoryConverter.class,
@@ -90,7 +102,7 @@ public final class BenchCommand implements Callable<Integer> {
     check();
     BenchPlan plan = options.plan(url == null && nodes == 1);
     List<Contender> contenders = new ArrayList<>();
-    try (var place = ProcessWorkspace.in(data, "holdfast-bench");
+    try (var place = ProcessWorkspace.in(data, "holdfast-bench", delay);
         var disk = new DiskBaseline(place.directory())) {
       try {
         contenders.addAll(contenders(place));
@@ -125,6 +137,11 @@ public final class BenchCommand implements Callable<Integer> {
     if (nodes > 1 && url != null) {
       throw new InvalidArgumentException(
           "--nodes starts a new cluster and --url uses a running server: choose one");
+    }
+    Limits.check("--delay in milliseconds", delay.toMillis(), 0, 100);
+    if (!delay.isZero() && url != null) {
+      throw new InvalidArgumentException(
+          "--delay applies to servers that the benchmark starts: omit --url");
     }
     if (serverPid != null && url == null) {
       throw new InvalidArgumentException("--server-pid requires --url");
@@ -186,7 +203,8 @@ public final class BenchCommand implements Callable<Integer> {
 
   private RunConditions setting(BenchPlan plan, List<Contender> contenders, DiskBaseline disk) {
     return new RunConditions(
-        RunConditions.thisMachine(),
+        RunConditions.thisMachine()
+            + (delay.isZero() ? "" : ", one-way delay " + DurationText.display(delay)),
         disk.fileSystem(),
         contenders.stream().map(one -> one.name() + " (" + one.durability().label() + ")").toList(),
         plan.warmUp(),

@@ -2,6 +2,7 @@ package io.holdfast.cli.bench;
 
 import io.holdfast.bench.jnats.NatsTarget;
 import io.holdfast.bench.process.FreePorts;
+import io.holdfast.bench.process.Network;
 import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.bench.target.BenchTarget;
 import io.holdfast.bench.target.Durability;
@@ -16,6 +17,7 @@ import io.holdfast.net.remote.RemoteOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,10 +54,11 @@ public final class HoldfastServer implements ServerKind {
 
   @Override
   public BenchTarget start(ProcessWorkspace place, Path data, int nodes) throws Exception {
-    List<Integer> ports = FreePorts.find(nodes);
+    List<Integer> ports = FreePorts.find(2 * nodes);
+    Network network = place.network();
     String list =
         IntStream.range(0, nodes)
-            .mapToObj(i -> "n" + (i + 1) + "=127.0.0.1:" + ports.get(i))
+            .mapToObj(i -> "n" + (i + 1) + "=" + host(network, i + 1) + ":" + ports.get(i))
             .collect(Collectors.joining(","));
     var processes = new ArrayList<Process>();
     var urls = new ArrayList<String>();
@@ -63,14 +66,23 @@ public final class HoldfastServer implements ServerKind {
       for (int i = 1; i <= nodes; i++) {
         Path directory = nodes == 1 ? data.resolve("node") : data.resolve("n" + i);
         Path log = directory.resolveSibling(directory.getFileName() + ".log");
-        var arguments = new ArrayList<>(List.of("--data", directory.toString(), "--port", "0"));
+        int port = ports.get(nodes + i - 1);
+        var arguments =
+            new ArrayList<>(
+                List.of("--data", directory.toString(), "--port", String.valueOf(port)));
         if (nodes > 1) {
           arguments.addAll(List.of("--node", "n" + i, "--cluster", list, "--new-cluster"));
+          arguments.addAll(List.of("--client-advertise", network.route(port)));
         }
-        Process process = place.launch(CliProcess.server(log, arguments));
+        ProcessBuilder command = CliProcess.server(log, arguments);
+        if (network.isDelayed()) {
+          network.route(ports.get(i - 1));
+          command.command().add(1, "-Djdk.net.hosts.file=" + writeHosts(data, i, nodes));
+        }
+        Process process = place.launch(command);
         processes.add(process);
-        urls.add(
-            CliProcess.url(new BufferedReader(process.inputReader(StandardCharsets.UTF_8)), log));
+        CliProcess.url(new BufferedReader(process.inputReader(StandardCharsets.UTF_8)), log);
+        urls.add("nats://" + network.route(port));
       }
       if (nodes > 1) {
         awaitLeader(urls);
@@ -80,6 +92,19 @@ public final class HoldfastServer implements ServerKind {
       processes.forEach(place::stop);
       throw e;
     }
+  }
+
+  private static String host(Network network, int node) {
+    return network.isDelayed() ? "n" + node + ".test" : Network.DIRECT;
+  }
+
+  /** Every node has the same peer list, so only name resolution can send it through the proxies. */
+  private static Path writeHosts(Path data, int self, int nodes) throws IOException {
+    var lines = new ArrayList<>(List.of(Network.DIRECT + " localhost"));
+    for (int i = 1; i <= nodes; i++) {
+      lines.add((i == self ? Network.DIRECT : Network.DELAYED) + " n" + i + ".test");
+    }
+    return Files.write(data.resolve("n" + self + ".hosts"), lines);
   }
 
   private static void awaitLeader(List<String> urls) throws InterruptedException {

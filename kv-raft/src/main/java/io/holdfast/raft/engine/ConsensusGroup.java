@@ -1,6 +1,7 @@
 package io.holdfast.raft.engine;
 
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.raft.engine.internal.jraft.SoleVoter;
 import io.holdfast.raft.internal.jraft.JRaftProtobuf;
 import io.holdfast.raft.link.PeerLink;
 import java.time.Duration;

@@ -14,6 +14,24 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.raft.engine.internal.PeerIds;
+import io.holdfast.raft.engine.internal.jraft.JRaftErrors;
+import io.holdfast.raft.engine.internal.jraft.JRaftExecutor;
+import io.holdfast.raft.engine.internal.jraft.JRaftLogStorage;
+import io.holdfast.raft.engine.internal.jraft.JRaftMetaStorage;
+import io.holdfast.raft.engine.internal.jraft.JRaftOptions;
+import io.holdfast.raft.engine.internal.jraft.JRaftRequestHandler;
+import io.holdfast.raft.engine.internal.jraft.JRaftServices;
+import io.holdfast.raft.engine.internal.jraft.JRaftSnapshotStorage;
+import io.holdfast.raft.engine.internal.jraft.JRaftStateMachine;
+import io.holdfast.raft.engine.internal.jraft.JRaftVoters;
+import io.holdfast.raft.engine.internal.jraft.LeaderMonitor;
+import io.holdfast.raft.engine.internal.jraft.PreVotes;
+import io.holdfast.raft.engine.internal.jraft.ProposalClosure;
+import io.holdfast.raft.engine.internal.jraft.ReadIndexGuard;
+import io.holdfast.raft.engine.internal.jraft.SignalGuard;
+import io.holdfast.raft.engine.internal.jraft.SnapshotChunks;
+import io.holdfast.raft.engine.internal.jraft.SoleVoter;
 import io.holdfast.raft.internal.jraft.JRaftProtobuf;
 import io.holdfast.raft.link.PeerLink;
 import io.holdfast.raft.storage.SnapshotFolder;
@@ -77,7 +95,7 @@ public final class EngineGroup implements ConsensusGroup {
     JRaftProtobuf.quiet();
     storage.snapshots().requireCovers(storage.log().firstIndex());
     var start = new FailureRecordingReplica(replica);
-    PeerId self = settings.self().peer();
+    PeerId self = PeerIds.of(settings.self());
     var sole = SoleVoter.of(settings, storage, start::voting);
     var log = new JRaftLogStorage(storage.log(), start, sole);
     var snapshots = new JRaftSnapshotStorage(storage.snapshots(), sole, settings.self());
@@ -154,7 +172,7 @@ public final class EngineGroup implements ConsensusGroup {
     var heartbeat =
         RpcRequests.AppendEntriesRequest.newBuilder()
             .setGroupId(node.getGroupId())
-            .setServerId(leader.peer().toString())
+            .setServerId(PeerIds.of(leader).toString())
             .setPeerId(self.toString())
             .setTerm(term)
             .setPrevLogIndex(Math.min(committed, last))

@@ -1,6 +1,5 @@
 package io.holdfast.raft.engine;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 /**
@@ -32,11 +31,7 @@ public record Member(int number, int incarnation) {
 
   /** Returns the logical endpoint used by the transport. */
   public Endpoint endpoint() {
-    return peer().getEndpoint();
-  }
-
-  PeerId peer() {
-    return new PeerId(HOST + number, incarnation);
+    return new Endpoint(HOST + number, incarnation);
   }
 
   @Override

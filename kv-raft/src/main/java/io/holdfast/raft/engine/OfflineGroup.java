@@ -5,6 +5,8 @@ import io.holdfast.kv.command.CommandBatch;
 import io.holdfast.kv.command.CommandCodec;
 import io.holdfast.kv.command.EntryHeader;
 import io.holdfast.kv.log.AppliedState;
+import io.holdfast.raft.engine.internal.LogEntryCodec;
+import io.holdfast.raft.engine.internal.PeerIds;
 import io.holdfast.raft.internal.jraft.JRaftProtobuf;
 import io.holdfast.raft.storage.DirectoryReader;
 import io.holdfast.raft.storage.LogRecord;
@@ -52,7 +54,7 @@ public final class OfflineGroup {
    */
   public static SnapshotFolder.Draft create(GroupStorage storage, long index) {
     JRaftProtobuf.quiet();
-    String self = new Member(1, 0).peer().toString();
+    String self = PeerIds.of(new Member(1, 0)).toString();
     storage.vote().write(new VoteFile.Vote(FIRST_TERM, self));
     storage.log().reset(index + 1);
     var meta =

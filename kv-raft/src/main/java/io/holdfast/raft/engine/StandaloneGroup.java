@@ -5,6 +5,9 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.raft.engine.internal.GuardedLog;
+import io.holdfast.raft.engine.internal.LogEntryCodec;
+import io.holdfast.raft.engine.internal.PeerIds;
 import io.holdfast.raft.storage.LogRecord;
 import io.holdfast.raft.storage.VoteFile.Vote;
 import java.io.IOException;
@@ -106,9 +109,9 @@ final class StandaloneGroup implements ConsensusGroup {
     restore();
     // Persist the term before its entries, so that a stale vote file is detectable (guarantee G13).
     long next = storage.vote().read().term() + 1;
-    storage.vote().write(new Vote(next, self.peer().toString()));
+    storage.vote().write(new Vote(next, PeerIds.of(self).toString()));
     replay();
-    if (log.append(() -> List.of(LogEntryCodec.configuration(last + 1, next, self.peer())))) {
+    if (log.append(() -> List.of(LogEntryCodec.configuration(last + 1, next, PeerIds.of(self))))) {
       last++;
       term = next;
       replica.leading(next);

@@ -2,6 +2,9 @@ package io.holdfast.raft.engine;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.holdfast.kv.log.AppliedState;
+import io.holdfast.raft.engine.internal.GuardedLog;
+import io.holdfast.raft.engine.internal.PeerIds;
+import io.holdfast.raft.engine.internal.SnapshotSaver;
 import io.holdfast.raft.storage.DiskFullException;
 import java.io.IOException;
 import java.time.Duration;
@@ -84,7 +87,7 @@ final class StandaloneSnapshots {
           SnapshotMeta.newBuilder()
               .setLastIncludedIndex(at.last())
               .setLastIncludedTerm(storage.log().termAt(at.last()))
-              .addPeers(self.peer().toString())
+              .addPeers(PeerIds.of(self).toString())
               .build();
       background.execute(() -> save(meta, state, saved, done));
     } catch (RuntimeException | Error e) {

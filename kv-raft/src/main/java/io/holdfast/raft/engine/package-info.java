@@ -1,8 +1,8 @@
 /**
  * Adapters between Holdfast and SOFAJRaft, and a standalone group that runs without it.
  *
- * <p>JRaft types stay in this package and {@code io.holdfast.raft.link}, except for {@code
- * Endpoint}, which the cluster package uses to identify peers.
+ * <p>JRaft types stay in this package, its subpackages and {@code io.holdfast.raft.link}, except
+ * for {@code Endpoint}, which the cluster package uses to identify peers.
  */
 @Internal
 @NullMarked

@@ -1,6 +1,7 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.raft.storage.internal.FileScrub;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

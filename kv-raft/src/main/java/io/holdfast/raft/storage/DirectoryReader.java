@@ -1,5 +1,7 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.raft.storage.internal.segment.LogIndex;
+import io.holdfast.raft.storage.internal.segment.LogRecovery;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

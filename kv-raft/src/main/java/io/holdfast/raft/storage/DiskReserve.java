@@ -1,6 +1,7 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.raft.storage.Disk.NoSpaceException;
+import io.holdfast.raft.storage.internal.FaultLatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -3,6 +3,8 @@ package io.holdfast.raft.storage;
 import io.holdfast.raft.storage.DirectoryReport.LogRange;
 import io.holdfast.raft.storage.DirectoryReport.SnapshotReport;
 import io.holdfast.raft.storage.VoteFile.Vote;
+import io.holdfast.raft.storage.internal.AtomicFile;
+import io.holdfast.raft.storage.internal.segment.LogVerifier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -183,7 +185,7 @@ public final class Examination {
   private void reportTemporaryFiles(Path folder) throws IOException {
     if (disk.exists(folder)) {
       for (var name : disk.list(folder)) {
-        if (name.endsWith(SegmentAllocator.TEMPORARY)) {
+        if (name.endsWith(AtomicFile.TEMPORARY)) {
           findings.add(temporaryFile(folder.resolve(name)));
         }
       }

@@ -20,19 +20,23 @@ public record Finding(Severity severity, Path file, long offset, String what) {
     DAMAGE
   }
 
-  static Finding harmless(Path file, long offset, String what) {
+  /** Returns a finding that the next start repairs. */
+  public static Finding harmless(Path file, long offset, String what) {
     return new Finding(Severity.HARMLESS, file, offset, what);
   }
 
-  static Finding refused(Path file, String what) {
+  /** Returns a finding for a file that this release cannot open. */
+  public static Finding refused(Path file, String what) {
     return new Finding(Severity.REFUSED, file, 0, what);
   }
 
-  static Finding damage(Path file, long offset, String what) {
+  /** Returns a finding for corrupt or missing data. */
+  public static Finding damage(Path file, long offset, String what) {
     return new Finding(Severity.DAMAGE, file, offset, what);
   }
 
-  static Finding damage(DamagedFileException found) {
+  /** Returns a finding that describes the exception. */
+  public static Finding damage(DamagedFileException found) {
     return damage(found.file(), found.offset(), found.found());
   }
 }

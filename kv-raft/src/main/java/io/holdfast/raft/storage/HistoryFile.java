@@ -1,5 +1,7 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.raft.storage.internal.AtomicFile;
+import io.holdfast.raft.storage.internal.FaultLatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;

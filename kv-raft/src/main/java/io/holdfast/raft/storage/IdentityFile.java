@@ -1,6 +1,8 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.raft.storage.DataDirectory.Identity;
+import io.holdfast.raft.storage.internal.AtomicFile;
+import io.holdfast.raft.storage.internal.FaultLatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -11,7 +13,7 @@ import java.security.SecureRandom;
 /** Reads and writes the identity file of a data directory. */
 final class IdentityFile {
   static final String NAME = "identity";
-  static final String TEMPORARY = NAME + SegmentAllocator.TEMPORARY;
+  static final String TEMPORARY = NAME + AtomicFile.TEMPORARY;
 
   private static final long MAGIC = 0x686F6C64_6E6F6465L; // "holdnode"
   private static final int VERSION = 1;

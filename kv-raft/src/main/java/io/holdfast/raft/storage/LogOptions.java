@@ -2,6 +2,7 @@ package io.holdfast.raft.storage;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.raft.storage.internal.segment.Sector;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 

@@ -1,5 +1,7 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.raft.storage.internal.AtomicFile;
+import io.holdfast.raft.storage.internal.FaultLatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeersFile {
   static final String NAME = "peers";
-  static final String TEMPORARY = NAME + SegmentAllocator.TEMPORARY;
+  static final String TEMPORARY = NAME + AtomicFile.TEMPORARY;
 
   private static final Logger logger = LoggerFactory.getLogger(PeersFile.class);
   private static final long MAGIC = 0x686F6C64_70656572L; // "holdpeer"

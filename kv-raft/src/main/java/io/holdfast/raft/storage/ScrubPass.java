@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.raft.storage.internal.FileScrub;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,7 +1,17 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.raft.storage.LogRecovery.Recovered;
+import io.holdfast.raft.storage.internal.FaultLatch;
+import io.holdfast.raft.storage.internal.FileScrub;
+import io.holdfast.raft.storage.internal.segment.FrameEncoder;
+import io.holdfast.raft.storage.internal.segment.FrameKind;
+import io.holdfast.raft.storage.internal.segment.LogIndex;
+import io.holdfast.raft.storage.internal.segment.LogRecovery;
+import io.holdfast.raft.storage.internal.segment.LogRecovery.Recovered;
+import io.holdfast.raft.storage.internal.segment.LogScrub;
+import io.holdfast.raft.storage.internal.segment.PositionFile;
+import io.holdfast.raft.storage.internal.segment.SegmentAllocator;
+import io.holdfast.raft.storage.internal.segment.SegmentChain;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

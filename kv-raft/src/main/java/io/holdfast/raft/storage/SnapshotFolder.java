@@ -2,6 +2,9 @@ package io.holdfast.raft.storage;
 
 import io.holdfast.raft.storage.Disk.DiskFile;
 import io.holdfast.raft.storage.Disk.NoSpaceException;
+import io.holdfast.raft.storage.internal.AtomicFile;
+import io.holdfast.raft.storage.internal.FaultLatch;
+import io.holdfast.raft.storage.internal.FileScrub;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotFolder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFolder.class);
-  private static final String DRAFT = "draft" + SegmentAllocator.TEMPORARY;
+  private static final String DRAFT = "draft" + AtomicFile.TEMPORARY;
 
   private final Path folder;
   private final StorageScope scope;
@@ -84,7 +87,7 @@ public final class SnapshotFolder implements AutoCloseable {
     disk.syncFolder(folder); // persist any rename before deleting older files
     for (var name : names) {
       boolean outdated = SnapshotFormat.isSnapshot(name) && !name.equals(newest);
-      if (outdated || name.endsWith(SegmentAllocator.TEMPORARY)) {
+      if (outdated || name.endsWith(AtomicFile.TEMPORARY)) {
         disk.delete(folder.resolve(name));
       }
     }

@@ -1,6 +1,7 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.raft.storage.SnapshotFolder.Meta;
+import io.holdfast.raft.storage.internal.AtomicFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
@@ -26,7 +27,7 @@ final class SnapshotFormat {
   }
 
   static boolean isSnapshot(String name) {
-    return name.startsWith(PREFIX) && !name.endsWith(SegmentAllocator.TEMPORARY);
+    return name.startsWith(PREFIX) && !name.endsWith(AtomicFile.TEMPORARY);
   }
 
   static ByteBuffer header(Meta meta, long cluster) {

@@ -1,6 +1,7 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.raft.storage.Disk.DiskFile;
+import io.holdfast.raft.storage.internal.FileScrub;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,6 +1,9 @@
 package io.holdfast.raft.storage;
 
 import io.holdfast.kv.StoreClosedException;
+import io.holdfast.raft.storage.internal.AtomicFile;
+import io.holdfast.raft.storage.internal.FaultLatch;
+import io.holdfast.raft.storage.internal.FileScrub;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

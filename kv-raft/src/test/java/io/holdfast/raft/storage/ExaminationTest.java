@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.raft.storage.Finding.Severity;
 import io.holdfast.raft.storage.VoteFile.Vote;
+import io.holdfast.raft.storage.internal.segment.Sector;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.holdfast.raft.storage;
 
+import io.holdfast.raft.storage.internal.segment.SegmentHeader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,17 +8,17 @@ import java.util.List;
 import java.util.Random;
 
 /** Logs on a simulated disk, in segments of 8 KiB and without a thread of their own. */
-final class LogFixture {
-  static final Path FOLDER = Path.of("/node/log");
-  static final int SEGMENT_BYTES = 8 << 10;
+public final class LogFixture {
+  public static final Path FOLDER = Path.of("/node/log");
+  public static final int SEGMENT_BYTES = 8 << 10;
 
   private LogFixture() {}
 
-  static StorageScope scope(Disk disk) {
+  public static StorageScope scope(Disk disk) {
     return StorageScope.standalone().over(disk);
   }
 
-  static LogOptions options(StorageScope scope) {
+  public static LogOptions options(StorageScope scope) {
     return new LogOptions(SEGMENT_BYTES, Fsync.SYNC, Duration.ZERO, () -> 0, scope);
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.raft.storage.internal.segment.Sector;
 import io.holdfast.testkit.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;

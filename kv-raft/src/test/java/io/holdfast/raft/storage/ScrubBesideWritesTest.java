@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.raft.storage.SnapshotFolder.Meta;
 import io.holdfast.raft.storage.VoteFile.Vote;
+import io.holdfast.raft.storage.internal.FileScrub;
+import io.holdfast.raft.storage.internal.segment.Sector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

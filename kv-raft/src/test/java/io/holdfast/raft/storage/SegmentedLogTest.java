@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.raft.storage.internal.segment.FrameKind;
+import io.holdfast.raft.storage.internal.segment.Sector;
+import io.holdfast.raft.storage.internal.segment.SegmentHeader;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,160 @@
+package io.holdfast.raft.engine.internal.jraft;
+
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.rpc.Connection;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+import com.google.protobuf.Message;
+import io.holdfast.raft.engine.Replica;
+import io.holdfast.raft.link.PeerRequests;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Dispatches peer requests to JRaft or the replica. Thread-safe. */
+public final class JRaftRequestHandler implements PeerRequests {
+  private static final int MAX_QUICK_BYTES = 64 << 10;
+  private final RaftServerService node;
+  private final PreVotes preVotes;
+  private final ReadIndexGuard reads;
+  private final SnapshotChunks snapshots;
+  private final Replica replica;
+  private final LeaderMonitor monitor;
+
+  /**
+   * The term of the last append. Only a hint: a new term must be synced to disk, which is not
+   * quick.
+   */
+  private volatile long lastTerm;
+
+  public JRaftRequestHandler(
+      RaftServerService node,
+      PreVotes preVotes,
+      ReadIndexGuard reads,
+      SnapshotChunks snapshots,
+      Replica replica,
+      LeaderMonitor monitor) {
+    this.monitor = monitor;
+    this.node = node;
+    this.preVotes = preVotes;
+    this.reads = reads;
+    this.snapshots = snapshots;
+    this.replica = replica;
+  }
+
+  @Override
+  public boolean takesLong(Message request) {
+    return request instanceof RpcRequests.InstallSnapshotRequest
+        || request instanceof RpcRequests.GetFileRequest;
+  }
+
+  @Override
+  public boolean isQuick(Message request) {
+    if (request instanceof RpcRequests.AppendEntriesRequest append) {
+      return append.getTerm() == lastTerm && append.getData().size() <= MAX_QUICK_BYTES;
+    }
+    if (request instanceof BytesValue question) {
+      ByteString bytes = question.getValue();
+      return !bytes.isEmpty()
+          && bytes.size() <= MAX_QUICK_BYTES
+          && replica.answersQuickly(bytes.byteAt(0));
+    }
+    return request instanceof RpcRequests.ReadIndexRequest;
+  }
+
+  @Override
+  public void handle(Message request, Consumer<Message> answer) {
+    Message reply = begin(request, answer);
+    if (request instanceof RpcRequests.AppendEntriesRequest append) {
+      lastTerm = append.getTerm();
+      if (reply == null) {
+        replica.received(append.getTerm(), append.getPrevLogIndex() + append.getEntriesCount());
+      }
+    }
+    monitor.observe(request, reply);
+    if (reply != null) {
+      answer.accept(reply);
+    }
+  }
+
+  /** Returns the response, or null if it will be sent asynchronously. */
+  private @Nullable Message begin(Message request, Consumer<Message> answer) {
+    if (request instanceof RpcRequests.AppendEntriesRequest append) {
+      return node.handleAppendEntriesRequest(
+          append, later(answer, RpcRequests.AppendEntriesResponse.getDefaultInstance()));
+    }
+    if (request instanceof RpcRequests.RequestVoteRequest vote) {
+      return vote.getPreVote() ? preVotes.answer(vote) : node.handleRequestVoteRequest(vote);
+    }
+    if (request instanceof RpcRequests.ReadIndexRequest read) {
+      node.handleReadIndexRequest(read, new ReadAnswer(answer));
+      return null;
+    }
+    if (request instanceof RpcRequests.TimeoutNowRequest now) {
+      return node.handleTimeoutNowRequest(
+          now, later(answer, RpcRequests.TimeoutNowResponse.getDefaultInstance()));
+    }
+    if (request instanceof RpcRequests.InstallSnapshotRequest install) {
+      return node.handleInstallSnapshot(
+          install, later(answer, RpcRequests.InstallSnapshotResponse.getDefaultInstance()));
+    }
+    if (request instanceof RpcRequests.GetFileRequest file) {
+      return snapshots.answer(file);
+    }
+    if (request instanceof BytesValue question) {
+      replica.asked(
+          question.getValue().toByteArray(),
+          reply -> answer.accept(BytesValue.of(ByteString.copyFrom(reply))));
+      return null;
+    }
+    throw new IllegalArgumentException(
+        request.getClass().getSimpleName() + " is not a supported peer request");
+  }
+
+  private static RpcRequestClosure later(Consumer<Message> answer, Message kind) {
+    return new RpcRequestClosure(new AnswerContext(answer), kind);
+  }
+
+  /** Lets JRaft send a response without access to the connection. */
+  private record AnswerContext(Consumer<Message> answer) implements RpcContext {
+    @Override
+    public void sendResponse(Object response) {
+      answer.accept((Message) response);
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // these handlers never use the connection
+    public Connection getConnection() {
+      return null;
+    }
+
+    @Override
+    public String getRemoteAddress() {
+      return "peer";
+    }
+  }
+
+  private final class ReadAnswer extends RpcResponseClosureAdapter<RpcRequests.ReadIndexResponse> {
+    private final Consumer<Message> answer;
+    private final long before = reads.before();
+
+    ReadAnswer(Consumer<Message> answer) {
+      this.answer = answer;
+    }
+
+    @Override
+    public void run(Status result) {
+      Status status = reads.after(before, result);
+      answer.accept(
+          status.isOk() && getResponse() != null
+              ? getResponse()
+              : RpcFactoryHelper.responseFactory()
+                  .newResponse(RpcRequests.ReadIndexResponse.getDefaultInstance(), status));
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.holdfast.raft.engine.internal.jraft;
+
+import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
+import com.alipay.sofa.jraft.storage.SnapshotStorage;
+import com.alipay.sofa.jraft.storage.SnapshotThrottle;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import io.holdfast.kv.internal.DaemonThreads;
+import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.storage.SnapshotFolder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Adapts {@link SnapshotFolder} to JRaft. Thread-safe. */
+public final class JRaftSnapshotStorage implements SnapshotStorage {
+  private static final Logger logger = LoggerFactory.getLogger(JRaftSnapshotStorage.class);
+
+  private final SnapshotFolder folder;
+  private final SoleVoter sole;
+  private final Member self;
+  private final SnapshotChunks chunks;
+
+  public JRaftSnapshotStorage(SnapshotFolder folder, SoleVoter sole, Member self) {
+    this.folder = folder;
+    this.sole = sole;
+    this.self = self;
+    this.chunks = new SnapshotChunks(folder);
+  }
+
+  public SnapshotChunks chunks() {
+    return chunks;
+  }
+
+  @Override
+  public boolean init(Void options) {
+    return true;
+  }
+
+  @Override
+  public void shutdown() {
+    // The folder is closed by its owner.
+  }
+
+  @Override
+  public boolean setFilterBeforeCopyRemote() {
+    return false;
+  }
+
+  @Override
+  public void setSnapshotThrottle(SnapshotThrottle throttle) {
+    // The transport paces snapshot transfers.
+  }
+
+  @Override
+  public SnapshotWriter create() {
+    return new JRaftSnapshotWriter(folder);
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // JRaft uses null for no snapshot
+  public SnapshotReader open() {
+    return folder
+        .latest()
+        .map(found -> new JRaftSnapshotReader(found, sole, self, chunks))
+        .orElse(null);
+  }
+
+  @Override
+  public SnapshotReader copyFrom(String source, SnapshotCopierOptions options) {
+    throw new UnsupportedOperationException(
+        "synchronous snapshot copy is not supported; use startToCopyFrom");
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // JRaft uses null for a failed copy
+  public SnapshotCopier startToCopyFrom(String source, SnapshotCopierOptions options) {
+    SnapshotSource wanted;
+    try {
+      wanted = SnapshotSource.of(source);
+    } catch (IllegalArgumentException e) {
+      logger.error("The leader sent an invalid snapshot URI: {}", source, e);
+      return null;
+    }
+    var copy =
+        new SnapshotCopy(
+            folder,
+            wanted,
+            options.getRaftClientService(),
+            this,
+            DaemonThreads.named("holdfast-raft-snapshot-copy"));
+    copy.start();
+    return copy;
+  }
+}

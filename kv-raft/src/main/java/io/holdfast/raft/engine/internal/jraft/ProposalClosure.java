@@ -1,0 +1,22 @@
+package io.holdfast.raft.engine.internal.jraft;
+
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.closure.TaskClosure;
+import io.holdfast.raft.engine.Proposal;
+
+/** Passes JRaft's commit and failure callbacks to a proposal. Success is reported on apply. */
+public record ProposalClosure(Proposal proposal) implements TaskClosure {
+  @Override
+  public void onCommitted() {
+    proposal.committed();
+  }
+
+  @Override
+  public void run(Status status) {
+    if (JRaftErrors.isNotLeader(status)) {
+      proposal.notLed(() -> JRaftErrors.ofProposal(status));
+    } else if (!status.isOk()) {
+      proposal.failed(() -> JRaftErrors.ofProposal(status));
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.holdfast.raft.engine.internal.jraft;
+
+import io.holdfast.raft.storage.LogRecord;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last records of the log. JRaft reads a whole entry to learn its term, once per append and
+ * heartbeat, so these would otherwise come from disk. Immutable.
+ *
+ * @param records the records, oldest first
+ */
+record RecentRecords(List<LogRecord> records) {
+  static final RecentRecords NONE = new RecentRecords(List.of());
+  private static final int MAX_RECORDS = 4;
+  private static final int MAX_RECORD_BYTES = 1 << 20;
+
+  RecentRecords plus(List<LogRecord> appended) {
+    var kept = new ArrayList<>(records);
+    for (LogRecord record : appended) {
+      if (record.data().length <= MAX_RECORD_BYTES) {
+        kept.add(record);
+      }
+    }
+    return new RecentRecords(
+        List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_RECORDS), kept.size())));
+  }
+
+  @Nullable LogRecord find(long index) {
+    for (LogRecord record : records) {
+      if (record.index() == index) {
+        return record;
+      }
+    }
+    return null;
+  }
+}

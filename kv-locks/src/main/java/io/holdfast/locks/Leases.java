@@ -1,7 +1,6 @@
 package io.holdfast.locks;
 
 import io.holdfast.kv.KeyValueStore;
-import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.locks.internal.lease.LeaseClient;
 import java.time.Duration;
@@ -57,7 +56,7 @@ public interface Leases extends AutoCloseable {
 
   /**
    * Grants a lease. It is not renewed until you call {@link Lease#keepAlive} or {@link
-   * Lease#renew}.
+   * Lease#renew}. Cancelling the future revokes it.
    *
    * @param ttl how long the lease lasts after the grant and after each renewal, 100 ms to one day
    * @return a future with the lease; fails if the store stays unreachable for about {@code ttl} or
@@ -72,11 +71,9 @@ public interface Leases extends AutoCloseable {
    *
    * @param ttl how long the lease lasts after the grant and after each renewal
    * @return the lease
-   * @throws InterruptedException if interrupted while waiting
+   * @throws InterruptedException if interrupted while waiting; the lease is revoked
    */
-  default Lease grant(Duration ttl) throws InterruptedException {
-    return Waiting.on(grantAsync(ttl));
-  }
+  Lease grant(Duration ttl) throws InterruptedException;
 
   /**
    * Returns a group, without contacting the store.

@@ -89,6 +89,17 @@ class LeasesTest {
   }
 
   @Test
+  void shouldRevokeALeaseWhoseGrantWasCancelledOrInterrupted() {
+    assertTrue(leases.grantAsync(Duration.ofDays(1)).cancel(false));
+    Thread.currentThread().interrupt();
+    assertThrows(InterruptedException.class, () -> leases.grant(Duration.ofDays(1)));
+
+    world.time.advance(TTL);
+
+    assertEquals(List.of(), world.get(bucket().keysAsync("lease.>")).items());
+  }
+
+  @Test
   void shouldCompleteConcurrentRenewals() {
     Lease lease = grant(TTL);
     var renewals = Stream.generate(lease::renewAsync).limit(20).toList();

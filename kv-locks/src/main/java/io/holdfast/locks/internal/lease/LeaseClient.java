@@ -9,6 +9,7 @@ import io.holdfast.locks.Group;
 import io.holdfast.locks.Lease;
 import io.holdfast.locks.Leases;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.locks.internal.hold.Acquirer;
 import io.holdfast.locks.internal.protocol.GroupKeys;
 import io.holdfast.locks.internal.protocol.LeaseRecord;
 import io.holdfast.locks.internal.protocol.LockKeys;
@@ -63,7 +64,26 @@ public final class LeaseClient implements Leases {
     session.requireTransactions("leases");
     CompletableFuture<Lease> result = session.futures.create();
     session.post(() -> grant(ttl, result));
-    return session.context.around(result);
+    CompletableFuture<Lease> visible = session.context.around(result);
+    var unused =
+        visible.whenComplete(
+            (lease, error) -> {
+              if (error != null) {
+                // Withdraws the grant, or revokes it if it arrived while the caller gave up.
+                result.cancel(false);
+                var ignored = result.thenAccept(LeaseClient::revokeUnclaimed);
+              }
+            });
+    return visible;
+  }
+
+  @Override
+  public Lease grant(Duration ttl) throws InterruptedException {
+    return Acquirer.await(grantAsync(ttl), LeaseClient::revokeUnclaimed);
+  }
+
+  private static void revokeUnclaimed(Lease lease) {
+    var unused = lease.revokeAsync();
   }
 
   private void grant(Duration ttl, CompletableFuture<Lease> result) {
@@ -76,7 +96,12 @@ public final class LeaseClient implements Leases {
         () -> {
           var granted = new GrantedLease(this, lease);
           granted.start();
-          session.runOutside(() -> result.complete(granted));
+          session.runOutside(
+              () -> {
+                if (!result.complete(granted)) {
+                  revokeUnclaimed(granted);
+                }
+              });
         },
         retried -> {},
         error -> fail(result, error));

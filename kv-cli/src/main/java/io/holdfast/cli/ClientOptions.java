@@ -6,6 +6,7 @@ import io.holdfast.net.remote.RemoteCluster;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -46,6 +47,11 @@ public final class ClientOptions {
   /** Returns the server's URL. */
   public String url() {
     return url;
+  }
+
+  /** Returns the user's name, unless the login is by other means. */
+  public Optional<String> user() {
+    return Optional.ofNullable(login.user());
   }
 
   /** Connects to the store; callbacks run on {@code scheduler}. */

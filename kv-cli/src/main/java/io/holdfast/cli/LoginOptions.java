@@ -100,10 +100,18 @@ final class LoginOptions {
     Optional.ofNullable(or(domain, "HOLDFAST_JS_DOMAIN")).ifPresent(options::jetStreamDomain);
   }
 
+  /** Returns the name of the user who logs in, or null for another login method. */
+  @Nullable String user() {
+    return hasOtherLoginFlag() ? user : or(user, "HOLDFAST_USER");
+  }
+
+  private boolean hasOtherLoginFlag() {
+    return Stream.of(tokenFile, nkey, credentials).anyMatch(Objects::nonNull);
+  }
+
   private void login(RemoteOptions.Builder options) {
-    boolean other = Stream.of(tokenFile, nkey, credentials).anyMatch(Objects::nonNull);
-    boolean byFlag = other || user != null;
-    String name = other ? user : or(user, "HOLDFAST_USER");
+    boolean byFlag = hasOtherLoginFlag() || user != null;
+    String name = user();
     String token =
         tokenFile == null ? environmentUnless(byFlag, "HOLDFAST_TOKEN") : firstLine(tokenFile);
     Path seed = nkey == null ? path(environmentUnless(byFlag, "HOLDFAST_NKEY")) : nkey;

@@ -13,6 +13,7 @@ import io.holdfast.election.Elections;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.Locks;
+import io.holdfast.locks.LocksOptions;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
 import io.holdfast.node.HoldfastNode;
@@ -124,6 +125,28 @@ class SecuredClusterTest {
   }
 
   @Test
+  void shouldShowTheApplicationItsOwnJobsAndSettings() throws Exception {
+    run(0, "cluster init --dir DIR 127.0.0.1");
+    Files.writeString(directory.resolve("password"), password());
+    try (var node = start("n1/users.conf")) {
+      String login = " -s " + node.url().orElseThrow() + " --user app --password-file DIR/password";
+      assertTrue(run(0, "status" + login).contains("no problems in the parts"));
+
+      try (var jobs = Jobs.on(node.store(), (LocksOptions options) -> options.bucket("jobs-app"))) {
+        var ran = new CountDownLatch(1);
+        jobs.start(Job.every("report", Duration.ofSeconds(1), run -> ran.countDown()));
+        ran.await();
+      }
+      node.store().createBucket(BucketConfig.of("settings"));
+
+      assertTrue(run(0, "job ls" + login).contains("report"));
+      String printed = run(ExitCode.REFUSED, "status" + login);
+      assertTrue(printed.contains("(bucket jobs-app)"), printed);
+      assertTrue(printed.contains("other than jobs-app, settings"), printed);
+    }
+  }
+
+  @Test
   void shouldEndAndNameTheMissingRight() throws Exception {
     Files.writeString(directory.resolve("password"), "pw");
     Files.writeString(
@@ -151,6 +174,9 @@ class SecuredClusterTest {
       config watch other% | 'other: read'
       config history other% | 'other: read'
       cluster status% | 'monitor: true'
+      status% | cannot check anything
+      status --bucket other% | 'other: read'
+      job ls% | 'jobs: read'
       """
           .lines()
           .map(line -> line.split(" \\| ", 2))

@@ -1,5 +1,6 @@
 package io.holdfast.cli.held;
 
+import io.holdfast.cli.ClientOptions;
 import io.holdfast.console.internal.inspect.Buckets;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketStatus;
@@ -7,6 +8,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.schedule.Jobs;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,26 +16,46 @@ import java.util.List;
  * Reads the buckets of a server. Immutable.
  *
  * @param list the buckets to examine
- * @param complete whether those are all buckets
+ * @param coverage how many of the server's buckets those are
  */
-public record StoreBuckets(KeyValueStore store, List<BucketConfig> list, boolean complete)
+public record StoreBuckets(KeyValueStore store, List<BucketConfig> list, Coverage coverage)
     implements Buckets {
+  /** Which buckets the user could select. */
+  public enum Coverage {
+    ALL,
+    /** The user may read some names, which need not exist yet. */
+    SOME,
+    /** The user may read none of the names that were tried. */
+    NONE
+  }
+
+  /** Returns the default job bucket, and the one that {@code cluster init} gives this user. */
+  public static List<String> usualJobBuckets(ClientOptions client) {
+    var own = client.user().filter(name -> name.matches("[\\w-]{1,64}"));
+    return own.map(name -> List.of(Jobs.BUCKET, Jobs.BUCKET + "-" + name))
+        .orElse(List.of(Jobs.BUCKET));
+  }
+
   /** Selects all buckets or, if the user may not list them, the readable ones of {@code usual}. */
   public static StoreBuckets all(KeyValueStore store, List<String> usual)
       throws InterruptedException {
     try {
       return new StoreBuckets(
-          store, store.buckets().stream().map(BucketStatus::config).toList(), true);
+          store, store.buckets().stream().map(BucketStatus::config).toList(), Coverage.ALL);
     } catch (UnauthorisedException mayNotList) {
       var found = new ArrayList<BucketConfig>();
+      int denied = 0;
       for (String name : usual) {
         try {
           found.add(store.bucket(name).status().config());
-        } catch (UnauthorisedException | NotFoundException unreadable) {
+        } catch (UnauthorisedException unreadable) {
+          denied++;
+        } catch (NotFoundException unused) {
           // The name was only a guess.
         }
       }
-      return new StoreBuckets(store, List.copyOf(found), false);
+      return new StoreBuckets(
+          store, List.copyOf(found), denied < usual.size() ? Coverage.SOME : Coverage.NONE);
     }
   }
 

@@ -4,6 +4,7 @@ import io.holdfast.cli.ClientOptions;
 import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.Json;
 import io.holdfast.cli.held.StoreBuckets;
+import io.holdfast.cli.held.StoreBuckets.Coverage;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.schedule.Jobs;
@@ -51,11 +52,16 @@ abstract class FleetCommand implements Callable<Integer> {
   /** Reads the jobs of the named bucket, or else of all. */
   final List<JobReport> allJobs(KeyValueStore store) throws InterruptedException {
     if (bucket == null) {
-      var buckets = StoreBuckets.all(store, List.of());
-      if (buckets.complete()) {
+      List<String> usual = StoreBuckets.usualJobBuckets(client);
+      var buckets = StoreBuckets.all(store, usual);
+      if (buckets.coverage() != Coverage.ALL) {
+        warn(
+            "this user may not list buckets; name any other than '%s' with --bucket"
+                .formatted(String.join("' and '", usual)));
+      }
+      if (buckets.coverage() != Coverage.NONE) {
         return buckets.jobs(Instant.now());
       }
-      warn("this user may not list buckets; name any other than 'jobs' with --bucket");
     }
     return jobsInBucket(store);
   }

@@ -6,6 +6,7 @@ import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.Json;
 import io.holdfast.cli.TerminalText;
 import io.holdfast.cli.held.StoreBuckets;
+import io.holdfast.cli.held.StoreBuckets.Coverage;
 import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.console.internal.inspect.Buckets;
 import io.holdfast.console.internal.inspect.Problem;
@@ -21,10 +22,10 @@ import io.holdfast.kv.cluster.QuotaStatus;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.net.remote.RemoteCluster;
-import io.holdfast.schedule.Jobs;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,11 +125,9 @@ public final class StatusCommand implements Callable<Integer> {
   private void checkBuckets(KeyValueStore store, Problems problems, boolean mayMonitor)
       throws InterruptedException {
     StoreBuckets selected =
-        buckets.isEmpty()
-            ? StoreBuckets.all(store, List.of(Locks.BUCKET, Elections.BUCKET, Jobs.BUCKET))
-            : named(store, problems);
-    if (buckets.isEmpty() && !selected.complete()) {
-      if (selected.list().isEmpty() && !mayMonitor) {
+        buckets.isEmpty() ? StoreBuckets.all(store, usualBuckets()) : named(store, problems);
+    if (buckets.isEmpty() && selected.coverage() != Coverage.ALL) {
+      if (selected.coverage() == Coverage.NONE && !mayMonitor) {
         throw new UnauthorisedException(
             "cannot check anything: this user has neither 'monitor: true' nor the right to list"
                 + " buckets; name readable ones with --bucket");
@@ -140,6 +139,14 @@ public final class StatusCommand implements Callable<Integer> {
               + ": this user may not list them; name them with --bucket");
     }
     problems.checkBuckets(selected, Instant.now(), threshold);
+  }
+
+  /** Returns the buckets that {@code cluster init} grants an application. */
+  private List<String> usualBuckets() {
+    var names = new ArrayList<>(List.of(Locks.BUCKET, Elections.BUCKET));
+    names.addAll(StoreBuckets.usualJobBuckets(client));
+    names.addAll(List.of("settings", InstanceReports.bucketName("settings")));
+    return names;
   }
 
   /** Selects the named buckets with their instance reports. Fails if one cannot be opened. */
@@ -164,7 +171,7 @@ public final class StatusCommand implements Callable<Integer> {
         // Most buckets hold no configuration.
       }
     }
-    return new StoreBuckets(store, List.copyOf(found.values()), false);
+    return new StoreBuckets(store, List.copyOf(found.values()), Coverage.SOME);
   }
 
   private void print(Problems problems, PrintWriter out) {

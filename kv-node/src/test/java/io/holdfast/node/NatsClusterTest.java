@@ -160,6 +160,34 @@ class NatsClusterTest {
   }
 
   @Test
+  @Tag("G40")
+  void shouldHideExtensionRepliesFromRestrictedUsersOnEveryNode() throws Exception {
+    bucket("P", "", 1);
+    var others = new ArrayList<Subscription>();
+    for (int node = 0; node < 3; node++) {
+      Connection limited = connect(node, "limited");
+      others.add(limited.subscribe("_INBOX.>"));
+      others.add(limited.subscribe("_INBOX.>", "g" + node));
+    }
+    awaitRoutes();
+
+    for (Connection admin : clients.subList(0, 3)) {
+      assertTrue(request(admin, "$HOLDFAST.API.ADMIN.BACKUP", "{'v':1}").has("id"));
+      assertTrue(
+          request(admin, "$HOLDFAST.API.LIST.P", "{'v':1,'filters':['>'],'digest':true}")
+              .has("digest"));
+      assertTrue(request(admin, "$HOLDFAST.API.CLUSTER.STATUS", "{'v':1}").has("nodes"));
+    }
+    awaitRoutes();
+    assertEquals(0, received(others));
+
+    // A standard reply shows that these subscriptions would have received the others.
+    request(clients.get(0), "$JS.API.STREAM.INFO.KV_P", "");
+    awaitRoutes();
+    assertEquals(others.size(), received(others));
+  }
+
+  @Test
   void shouldGiveAQueueGroupEachRepublishedChangeOnce() throws Exception {
     List<Subscription> members =
         clients.stream().map(each -> each.subscribe("changes.>", "g")).toList();

@@ -27,7 +27,7 @@ public record Audience(int percent, SortedMap<String, String> labels, int mostRe
       throw new InvalidArgumentException("percent must be 0 to 100, got " + percent);
     }
     if (mostRefusals < 0) {
-      throw new InvalidArgumentException("mostRefusals must be 0 or more, got " + mostRefusals);
+      throw new InvalidArgumentException("maxRejections must be 0 or more, got " + mostRefusals);
     }
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
   }
@@ -60,8 +60,38 @@ public record Audience(int percent, SortedMap<String, String> labels, int mostRe
    * @return a copy with this setting
    * @throws InvalidArgumentException if {@code max} is negative
    */
-  public Audience mostRefusals(int max) {
+  public Audience maxRejections(int max) {
     return new Audience(percent, labels, max);
+  }
+
+  /**
+   * Does the same as {@link #maxRejections(int)}.
+   *
+   * @param max the number of rejections to tolerate
+   * @return a copy with this setting
+   * @deprecated Use {@link #maxRejections(int)}.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
+  public Audience mostRefusals(int max) {
+    return maxRejections(max);
+  }
+
+  /** {@return how many instances may reject the change before it is withdrawn} */
+  public int maxRejections() {
+    return mostRefusals;
+  }
+
+  /**
+   * Does the same as {@link #maxRejections()}.
+   *
+   * @return the number of rejections to tolerate
+   * @deprecated Use {@link #maxRejections()}.
+   */
+  @Deprecated
+  @Override
+  public int mostRefusals() {
+    return mostRefusals;
   }
 
   /**

@@ -112,7 +112,7 @@ public final class ConfigEdit {
    */
   public CompletionStage<ConfigDiff> previewAsync() {
     return ConfigWriter.on(bucket)
-        .nowAsync()
+        .snapshotAsync()
         .thenApply(now -> ConfigDiff.between(now, now.after(operations.values())));
   }
 

@@ -61,10 +61,22 @@ public interface ConfigValue<T> {
    * Passes the current value and each later value to a consumer, asynchronously. Use it to keep a
    * setting such as a pool size up to date.
    *
-   * @param user receives each value
+   * @param consumer receives each value
    * @return a subscription that removes the consumer when closed
    */
-  Subscription use(Consumer<? super T> user);
+  default Subscription subscribe(Consumer<? super T> consumer) {
+    return use(consumer);
+  }
+
+  /**
+   * Does the same as {@link #subscribe}.
+   *
+   * @param consumer receives each value
+   * @return a subscription that removes the consumer when closed
+   * @deprecated Use {@link #subscribe}.
+   */
+  @Deprecated
+  Subscription use(Consumer<? super T> consumer);
 
   /**
    * Registers a listener for future rejections; {@link #rejection} returns the current one. A slow

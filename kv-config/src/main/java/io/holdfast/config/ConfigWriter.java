@@ -58,7 +58,7 @@ public final class ConfigWriter {
    *
    * @return a stage with a snapshot of the latest revision
    */
-  public CompletionStage<ConfigSnapshot> nowAsync() {
+  public CompletionStage<ConfigSnapshot> snapshotAsync() {
     return bucket
         .entriesAsync()
         .thenApply(
@@ -68,13 +68,38 @@ public final class ConfigWriter {
   }
 
   /**
+   * Does the same as {@link #snapshotAsync}.
+   *
+   * @return a stage with a snapshot of the latest revision
+   * @deprecated Use {@link #snapshotAsync}.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
+  public CompletionStage<ConfigSnapshot> nowAsync() {
+    return snapshotAsync();
+  }
+
+  /**
    * Reads the current values.
    *
    * @return a snapshot of the latest revision
    * @throws InterruptedException if interrupted while waiting
    */
+  public ConfigSnapshot snapshot() throws InterruptedException {
+    return Waiting.on(snapshotAsync());
+  }
+
+  /**
+   * Does the same as {@link #snapshot}.
+   *
+   * @return a snapshot of the latest revision
+   * @throws InterruptedException if interrupted while waiting
+   * @deprecated Use {@link #snapshot}.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   public ConfigSnapshot now() throws InterruptedException {
-    return Waiting.on(nowAsync());
+    return snapshot();
   }
 
   /**

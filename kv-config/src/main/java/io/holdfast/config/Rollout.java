@@ -127,7 +127,7 @@ public final class Rollout {
    * @param audience the new audience
    * @return a stage with the updated change
    */
-  public CompletionStage<StagedChange> showAsync(Audience audience) {
+  public CompletionStage<StagedChange> updateAudienceAsync(Audience audience) {
     return change(
         (entry, staged) ->
             StagedChanges.update(
@@ -135,14 +135,41 @@ public final class Rollout {
   }
 
   /**
-   * Replaces the audience of the staged change; see {@link #showAsync}.
+   * Does the same as {@link #updateAudienceAsync}.
+   *
+   * @param audience the new audience
+   * @return a stage with the updated change
+   * @deprecated Use {@link #updateAudienceAsync}.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
+  public CompletionStage<StagedChange> showAsync(Audience audience) {
+    return updateAudienceAsync(audience);
+  }
+
+  /**
+   * Replaces the audience of the staged change; see {@link #updateAudienceAsync}.
    *
    * @param audience the new audience
    * @return the updated change
    * @throws InterruptedException if interrupted while waiting
    */
+  public StagedChange updateAudience(Audience audience) throws InterruptedException {
+    return Waiting.on(updateAudienceAsync(audience));
+  }
+
+  /**
+   * Does the same as {@link #updateAudience}.
+   *
+   * @param audience the new audience
+   * @return the updated change
+   * @throws InterruptedException if interrupted while waiting
+   * @deprecated Use {@link #updateAudience}.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   public StagedChange show(Audience audience) throws InterruptedException {
-    return Waiting.on(showAsync(audience));
+    return updateAudience(audience);
   }
 
   /**

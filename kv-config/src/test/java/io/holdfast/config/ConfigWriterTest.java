@@ -86,7 +86,7 @@ class ConfigWriterTest {
     var listings = new SlowAnswers(world.bucket, "entriesAsync", Duration.ZERO, world.time);
     var present = ConfigWriter.on(listings.bucket());
 
-    assertEquals(first, world.get(present.nowAsync()).revision());
+    assertEquals(first, world.get(present.snapshotAsync()).revision());
     assertEquals(1, world.get(present.edit().put("a", 2).previewAsync()).changes().size());
 
     assertEquals(2, listings.given(), "the history was read");
@@ -100,7 +100,7 @@ class ConfigWriterTest {
   @Test
   void shouldRefuseAnEditWhereSomebodyWroteSince() {
     world.put("a", "1");
-    long seen = world.get(writer.nowAsync()).revision();
+    long seen = world.get(writer.snapshotAsync()).revision();
     world.put("b", "1");
 
     var late = writer.edit().put("a", 2).onlyAt(seen).commitAsync().toCompletableFuture();
@@ -112,7 +112,7 @@ class ConfigWriterTest {
         "bucket '%s' is at revision 2, expected 1: review the newer changes and try again"
             .formatted(world.bucket.name()),
         why.getMessage());
-    assertEquals(Optional.of("1"), world.get(writer.nowAsync()).get("a"));
+    assertEquals(Optional.of("1"), world.get(writer.snapshotAsync()).get("a"));
     assertEquals(3, world.get(writer.edit().put("a", 2).onlyAt(2).commitAsync()));
   }
 
@@ -190,7 +190,7 @@ class ConfigWriterTest {
           refused.getMessage());
       assertInstanceOf(InvalidArgumentException.class, failure(writer.diffAsync(part, 5)));
     }
-    assertEquals(5, world.get(writer.nowAsync()).revision(), "nothing was written");
+    assertEquals(5, world.get(writer.snapshotAsync()).revision(), "nothing was written");
     assertEquals(6, world.get(writer.rollBackAsync(2, "host")));
   }
 

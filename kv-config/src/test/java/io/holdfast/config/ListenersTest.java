@@ -47,7 +47,7 @@ class ListenersTest {
     var keys = view.onChange(">", diff -> heard.add("keys"));
     var value = view.value("a", 0);
     var changes = value.onChange((before, after) -> heard.add("change"));
-    var use = value.use(now -> heard.add("use " + now));
+    var use = value.subscribe(now -> heard.add("use " + now));
     world.settle();
     world.put("a", "1");
     var before = List.copyOf(heard);

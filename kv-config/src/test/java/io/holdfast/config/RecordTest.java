@@ -209,7 +209,7 @@ class RecordTest {
     var changes = new ArrayList<String>();
     pool.onChange((before, after) -> changes.add(before.size() + ">" + after.size()));
     var seen = new ArrayList<Pool>();
-    pool.use(seen::add);
+    pool.subscribe(seen::add);
     world.settle();
 
     world.putAll("pool.size", "2", "pool.idle", "2s");

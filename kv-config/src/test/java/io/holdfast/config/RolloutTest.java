@@ -61,7 +61,7 @@ class RolloutTest {
     assertEquals(staged, canary.snapshot().staged());
     assertEquals(staged, canary.revision());
     for (var untouched :
-        List.of(other.snapshot(), nameless.snapshot(), world.get(writer.nowAsync()))) {
+        List.of(other.snapshot(), nameless.snapshot(), world.get(writer.snapshotAsync()))) {
       assertEquals("a=1 b=1 c=1", text(untouched));
       assertEquals(0, untouched.staged());
     }
@@ -133,7 +133,7 @@ class RolloutTest {
     canary.onChange(">", diff -> changes.add(diff.toString()));
     long staged = stage(writer.edit().put("a", 2), zone("eu"));
 
-    world.get(rollout.showAsync(Audience.percent(100)));
+    world.get(rollout.updateAudienceAsync(Audience.percent(100)));
     world.settle();
 
     assertEquals("a=2", text(other.snapshot()));
@@ -149,7 +149,7 @@ class RolloutTest {
             .mapToObj(i -> view("web-" + i, i < 2 ? "eu" : "us").value("port", 0))
             .toList();
 
-    stage(writer.edit().put("port", "many"), zone("eu").mostRefusals(1));
+    stage(writer.edit().put("port", "many"), zone("eu").maxRejections(1));
     assertTrue(values.get(0).rejection().isPresent());
     assertTrue(values.get(2).rejection().isEmpty());
     world.time.advance(REPORTED);
@@ -163,7 +163,7 @@ class RolloutTest {
     assertTrue(values.stream().allMatch(value -> value.rejection().isEmpty() && value.get() == 25));
     assertInstanceOf(NotFoundException.class, failure(rollout.promoteAsync()));
 
-    world.get(rollout.showAsync(zone("eu").mostRefusals(2)));
+    world.get(rollout.updateAudienceAsync(zone("eu").maxRejections(2)));
     world.time.advance(REPORTED);
     assertEquals("", world.get(rollout.stagedAsync()).orElseThrow().withdrawn());
     assertTrue(values.get(0).rejection().isPresent());
@@ -172,7 +172,7 @@ class RolloutTest {
   @Test
   void shouldWithdrawADeletionThatIsRefusedByWhoStartsAfterIt() {
     world.putAll("pair.left", "1", "pair.right", "1");
-    stage(writer.edit().delete("pair.right"), zone("eu").mostRefusals(0));
+    stage(writer.edit().delete("pair.right"), zone("eu").maxRejections(0));
 
     var pair = view("web-1", "eu").bind("pair", Pair.class);
     assertTrue(pair.rejection().isPresent());
@@ -193,7 +193,7 @@ class RolloutTest {
     canary.value("other", 0);
     world.put("other", "many");
 
-    stage(writer.edit().put("port", 25), zone("eu").mostRefusals(0));
+    stage(writer.edit().put("port", 25), zone("eu").maxRejections(0));
     world.time.advance(REPORTED);
 
     assertEquals("", world.get(rollout.stagedAsync()).orElseThrow().withdrawn());

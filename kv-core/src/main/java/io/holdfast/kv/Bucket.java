@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
  * <p>A write can also fail with:
  *
  * <ul>
- *   <li>{@link IndeterminateException} if it may have been applied or may still be (guarantee G6);
+ *   <li>{@link IndeterminateException} if it may have been applied or may still be;
  *   <li>{@link LimitExceededException} if it exceeds a bucket, store or message size limit;
  *   <li>{@link LeaseGoneException} if the owning lease has ended.
  * </ul>
@@ -34,8 +34,8 @@ import java.util.concurrent.CompletionStage;
  * filter, {@code *} matches one token and a final {@code >} matches one or more. A key is
  * <em>live</em> if its newest entry is a value rather than a delete or purge marker.
  *
- * <p>Revisions start at 1 and increase by one for each entry in the bucket (guarantee G2). A
- * rejected write changes nothing and consumes no revision.
+ * <p>Revisions start at 1 and increase by one for each entry in the bucket. A rejected write
+ * changes nothing and consumes no revision.
  */
 public interface Bucket {
   /** Returns the bucket name. */
@@ -80,7 +80,7 @@ public interface Bucket {
   CompletionStage<Optional<Entry>> getRevisionAsync(String key, long revision);
 
   /**
-   * Lists live keys asynchronously, at a single revision (guarantee G4).
+   * Lists live keys asynchronously, at a single revision.
    *
    * @param filters keys or wildcard patterns; none selects all keys
    * @return the matching keys in sorted order
@@ -447,7 +447,7 @@ public interface Bucket {
   }
 
   /**
-   * Lists live entries asynchronously, at a single revision (guarantee G4).
+   * Lists live entries asynchronously, at a single revision.
    *
    * @param filters keys or wildcard patterns; none selects all keys
    * @return the matching entries in revision order

@@ -73,7 +73,7 @@ public record Capabilities(
     MEMORY,
     /** Written to the operating system, but not yet synced to disk. */
     RELAXED,
-    /** Synced to disk on a quorum (guarantee G8). */
+    /** Synced to disk on a quorum. */
     SYNCED,
     /** Depends on the configuration of a third-party server. */
     UNKNOWN

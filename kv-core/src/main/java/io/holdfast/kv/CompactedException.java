@@ -1,6 +1,6 @@
 package io.holdfast.kv;
 
-/** Thrown when a read or watch needs history that is no longer retained (guarantee G22). */
+/** Thrown when a read or watch needs history that is no longer retained. */
 public final class CompactedException extends HoldfastException {
   private static final long serialVersionUID = 1;
 

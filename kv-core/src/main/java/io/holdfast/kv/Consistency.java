@@ -2,10 +2,7 @@ package io.holdfast.kv;
 
 /** The consistency level of a read. */
 public sealed interface Consistency {
-  /**
-   * Observes every write acknowledged to any client before the read began (guarantee G1). This is
-   * the default.
-   */
+  /** Observes every write acknowledged to any client before the read began. This is the default. */
   Consistency LINEARIZABLE = new Linearizable();
 
   /** Reads local state without contacting other nodes. The result may be arbitrarily stale. */
@@ -13,7 +10,7 @@ public sealed interface Consistency {
 
   /**
    * Requires a minimum bucket revision. The read fails with {@link UnavailableException} if that
-   * revision is not reached in time (guarantee G3).
+   * revision is not reached in time.
    *
    * @param revision the minimum revision
    * @return the consistency level

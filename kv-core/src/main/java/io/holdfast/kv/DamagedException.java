@@ -1,6 +1,6 @@
 package io.holdfast.kv;
 
-/** Thrown when stored data fails validation. Corrupt data is never served (guarantee G12). */
+/** Thrown when stored data fails validation. Corrupt data is never served. */
 public class DamagedException extends HoldfastException {
   private static final long serialVersionUID = 1;
 

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One revision of a key: either a value or a deletion marker (tombstone). Immutable.
  *
- * <p>{@link #revision} orders all entries in a bucket and is never reused (guarantee G2). {@link
- * #created} is informational and does not affect ordering or expiry.
+ * <p>{@link #revision} orders all entries in a bucket and is never reused. {@link #created} is
+ * informational and does not affect ordering or expiry.
  */
 public sealed class Entry permits StoredEntry {
   private final Traits traits;

@@ -4,9 +4,9 @@ import java.io.Serializable;
 import java.util.Locale;
 
 /**
- * A token that increases with every grant of a lock or leadership (guarantee G28). Tokens are
- * ordered by incarnation, then revision. Pass the token to the protected resource, which must
- * reject tokens lower than the highest it has seen. Immutable.
+ * A token that increases with every grant of a lock or leadership. Tokens are ordered by
+ * incarnation, then revision. Pass the token to the protected resource, which must reject tokens
+ * lower than the highest it has seen. Immutable.
  *
  * @param incarnation the bucket incarnation, which increases on each creation, restore or forced
  *     recovery

@@ -2,7 +2,7 @@ package io.holdfast.kv;
 
 /**
  * Thrown when the outcome of a write is unknown: it may have been applied, or may still be. Read
- * the key before deciding whether to retry (guarantee G6).
+ * the key before deciding whether to retry.
  */
 public class IndeterminateException extends HoldfastException {
   private static final long serialVersionUID = 1;

@@ -3,7 +3,7 @@ package io.holdfast.kv;
 import java.util.List;
 
 /**
- * A list read at a single bucket revision (guarantee G4).
+ * A list read at a single bucket revision.
  *
  * @param <T> the item type
  * @param items the items, in the order specified by the method that returned them

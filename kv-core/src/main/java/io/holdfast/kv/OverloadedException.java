@@ -2,7 +2,7 @@ package io.holdfast.kv;
 
 /**
  * Thrown when too many requests are in flight. The call had no effect and can be retried after a
- * backoff (guarantee G35).
+ * backoff.
  */
 public class OverloadedException extends HoldfastException {
   private static final long serialVersionUID = 1;

@@ -4,8 +4,7 @@ import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 
 /**
- * The time to live of an entry, measured on the store's logical lease clock (guarantee G25).
- * Immutable.
+ * The time to live of an entry, measured on the store's logical lease clock. Immutable.
  *
  * @param nanos the TTL in nanoseconds, 0 to use the bucket's TTL, or -1 to never expire
  */

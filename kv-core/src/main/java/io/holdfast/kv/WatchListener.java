@@ -12,7 +12,7 @@ import org.slf4j.event.Level;
 public interface WatchListener {
   /**
    * Receives a matching entry. Entries arrive in revision order, at most once each. An entry is
-   * skipped only if a later entry of the same key is delivered (guarantee G20).
+   * skipped only if a later entry of the same key is delivered.
    *
    * @param entry the value or marker
    */
@@ -35,8 +35,8 @@ public interface WatchListener {
   default void onCaughtUp(long revision) {}
 
   /**
-   * Signals that undelivered history was compacted (guarantee G22). Discard any state derived from
-   * this watch. The newest entry of each matching key follows, then {@link #onSynced}.
+   * Signals that undelivered history was compacted. Discard any state derived from this watch. The
+   * newest entry of each matching key follows, then {@link #onSynced}.
    *
    * @param reason describes the missing history
    */

@@ -30,7 +30,7 @@ public class TermEndsOnceTest {
               InMemoryStore.open(threads),
               LocksOptions.on(threads).bucket(Elections.BUCKET).random(new SplittableRandom(1)))
           .election("office")
-          .stand(
+          .startCandidacy(
               Bytes.EMPTY,
               new TermListener() {
                 @Override

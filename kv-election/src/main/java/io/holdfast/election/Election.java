@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A named leader election. Thread-safe.
  *
- * <p>The store records at most one leader at any revision, and epochs only grow (guarantee G31). A
- * leader that is paused or disconnected for longer than its lease TTL may still be working after it
- * has been replaced. Resources must check the epoch to reject such a leader.
+ * <p>The store records at most one leader at any revision, and epochs only grow. A leader that is
+ * paused or disconnected for longer than its lease TTL may still be working after it has been
+ * replaced. Resources must check the epoch to reject such a leader.
  */
 public interface Election {
   /** {@return the name of the election} */
@@ -64,11 +64,24 @@ public interface Election {
    * @return the candidacy, which the caller must close
    * @throws io.holdfast.kv.UnavailableException if the client is closed
    */
+  default Candidacy startCandidacy(Bytes value, TermListener listener) {
+    return stand(value, listener);
+  }
+
+  /**
+   * Does the same as {@link #startCandidacy}.
+   *
+   * @param value the value to publish while leading, such as an address
+   * @param listener notified on the scheduler's threads when each term starts and ends
+   * @return the candidacy, which the caller must close
+   * @deprecated Use {@link #startCandidacy}.
+   */
+  @Deprecated
   Candidacy stand(Bytes value, TermListener listener);
 
   /**
-   * Campaigns like {@link #stand} and runs a task in each term. The task is interrupted when the
-   * term ends. Unless leadership was lost, no successor is elected until the task returns.
+   * Campaigns like {@link #startCandidacy} and runs a task in each term. The task is interrupted
+   * when the term ends. Unless leadership was lost, no successor is elected until the task returns.
    *
    * @param value the value to publish while leading, such as an address
    * @param task the leader's work

@@ -62,8 +62,8 @@ class CandidacyTest {
       this.election = elections.election("office");
     }
 
-    Candidacy stand() {
-      var candidacy = election.stand(Bytes.utf8(name), this);
+    Candidacy startCandidacy() {
+      var candidacy = election.startCandidacy(Bytes.utf8(name), this);
       time.advance(Duration.ofMillis(1));
       return candidacy;
     }
@@ -98,8 +98,8 @@ class CandidacyTest {
 
   @Test
   void shouldStandAgainBehindTheOthersAfterAResignation() {
-    var first = alice.stand();
-    bob.stand();
+    var first = alice.startCandidacy();
+    bob.startCandidacy();
 
     get(first.resignAsync());
     pass(Duration.ofSeconds(1));
@@ -113,7 +113,7 @@ class CandidacyTest {
 
   @Test
   void shouldStandAgainAfterALoss() {
-    var first = alice.stand();
+    var first = alice.startCandidacy();
     alice.scheduler.pause();
     pass(TTL.multipliedBy(2));
     alice.scheduler.resume();
@@ -125,7 +125,7 @@ class CandidacyTest {
 
   @Test
   void shouldStandAgainAfterTheTermItselfWasResigned() {
-    var first = alice.stand();
+    var first = alice.startCandidacy();
 
     get(first.term().orElseThrow().resignAsync());
     pass(Duration.ofSeconds(1));
@@ -135,8 +135,8 @@ class CandidacyTest {
 
   @Test
   void shouldKeepTheOfficeUntilTheListenerHasStopped() {
-    var first = alice.stand();
-    bob.stand();
+    var first = alice.startCandidacy();
+    bob.startCandidacy();
     var term = first.term().orElseThrow();
     alice.whenRevoked =
         () -> {
@@ -153,10 +153,10 @@ class CandidacyTest {
 
   @Test
   void shouldHandOverToTheCandidateThatIsNamed() {
-    var first = alice.stand();
-    bob.stand();
+    var first = alice.startCandidacy();
+    bob.startCandidacy();
     var carol = new Candidate("carol");
-    carol.stand();
+    carol.startCandidacy();
 
     assertTrue(get(first.resignToAsync("carol")));
     assertEquals(Optional.of("carol"), leader());
@@ -168,7 +168,7 @@ class CandidacyTest {
 
   @Test
   void shouldGoOnLeadingWhenTheCandidateThatIsNamedDoesNotWait() {
-    var first = alice.stand();
+    var first = alice.startCandidacy();
 
     assertFalse(get(first.resignToAsync("carol")));
 
@@ -178,7 +178,7 @@ class CandidacyTest {
 
   @Test
   void shouldStandBackWhilePausedAndStandAgainWhenResumed() {
-    var first = alice.stand();
+    var first = alice.startCandidacy();
 
     get(first.pauseAsync());
     pass(TTL);
@@ -193,8 +193,8 @@ class CandidacyTest {
 
   @Test
   void shouldLeaveTheQueueWhenPausedBeforeItIsElected() {
-    var first = alice.stand();
-    var second = bob.stand();
+    var first = alice.startCandidacy();
+    var second = bob.startCandidacy();
 
     get(second.pauseAsync());
     get(first.closeAsync());
@@ -206,7 +206,7 @@ class CandidacyTest {
 
   @Test
   void shouldNotStandAgainOnceClosed() {
-    var first = alice.stand();
+    var first = alice.startCandidacy();
 
     get(first.closeAsync());
     first.resume();
@@ -220,16 +220,16 @@ class CandidacyTest {
 
   @Test
   void shouldEndWithTheElections() {
-    alice.stand();
+    alice.startCandidacy();
     get(alice.elections.drainAsync(TTL));
 
     assertEquals(List.of("alice leads", "alice Closed"), heard);
-    assertThrows(UnavailableException.class, alice::stand);
+    assertThrows(UnavailableException.class, alice::startCandidacy);
   }
 
   @Test
   void shouldGoOnLeadingWhenTheTimeToEndInIsRefused() {
-    var first = alice.stand();
+    var first = alice.startCandidacy();
 
     assertThrows(
         InvalidArgumentException.class, () -> alice.elections.drainAsync(Duration.ofMillis(-1)));
@@ -244,7 +244,7 @@ class CandidacyTest {
         () -> {
           throw new IllegalStateException("the listener's own");
         };
-    var first = alice.stand();
+    var first = alice.startCandidacy();
 
     get(first.resignAsync());
     pass(Duration.ofSeconds(1));
@@ -259,7 +259,7 @@ class CandidacyTest {
   @Test
   void shouldRefuseToWaitForTheListenerThatCalls() {
     var refused = new ArrayList<IllegalStateException>();
-    var first = alice.stand();
+    var first = alice.startCandidacy();
     alice.whenRevoked =
         () -> {
           refused.add(assertThrows(IllegalStateException.class, first::pause));
@@ -279,7 +279,7 @@ class CandidacyTest {
     get(
         store.createBucketAsync(
             BucketConfig.builder(Elections.BUCKET).ttl(Duration.ofSeconds(2)).build()));
-    var first = alice.stand();
+    var first = alice.startCandidacy();
     pass(Duration.ofMinutes(10));
 
     var hindered = assertInstanceOf(CandidacyState.Hindered.class, first.state());
@@ -298,8 +298,8 @@ class CandidacyTest {
 
   @Test
   void shouldLeadAgainWhenAnOperatorRemovedTheBucket() {
-    alice.stand();
-    bob.stand();
+    alice.startCandidacy();
+    bob.startCandidacy();
 
     get(store.deleteBucketAsync(Elections.BUCKET));
     pass(TTL.multipliedBy(3));

@@ -53,8 +53,8 @@ class KnownTroublesTest {
               .election("office");
     }
 
-    Candidacy stand() {
-      var candidacy = election.stand(Bytes.EMPTY, this);
+    Candidacy startCandidacy() {
+      var candidacy = election.startCandidacy(Bytes.EMPTY, this);
       pass(Duration.ofSeconds(1));
       return candidacy;
     }
@@ -78,8 +78,8 @@ class KnownTroublesTest {
 
   @Test
   void shouldNotHaveTwoLeadersAfterReconnecting() {
-    var first = alice.stand();
-    var second = bob.stand();
+    var first = alice.startCandidacy();
+    var second = bob.startCandidacy();
     for (int cut = 0; cut < 10; cut++) {
       alice.process.disconnect();
       pass(TTL.multipliedBy(cut % 3).plusSeconds(1));
@@ -96,8 +96,8 @@ class KnownTroublesTest {
 
   @Test
   void shouldNotHaveTwoLeadersWhenAWallClockJumps() {
-    var first = alice.stand();
-    var second = bob.stand();
+    var first = alice.startCandidacy();
+    var second = bob.startCandidacy();
     for (int hours : new int[] {5, -5, 0}) {
       alice.process.scheduler().wallError(Duration.ofHours(hours));
       for (int look = 0; look < 10; look++) {
@@ -129,11 +129,11 @@ class KnownTroublesTest {
 
   @Test
   void shouldNotWaitAFullLeaseForALeaderThatDiedLongBefore() {
-    alice.stand();
+    alice.startCandidacy();
     alice.process.scheduler().kill();
     pass(Duration.ofSeconds(8));
 
-    var second = bob.stand();
+    var second = bob.startCandidacy();
     pass(Duration.ofMillis(1500));
 
     assertTrue(leads(second));
@@ -141,7 +141,7 @@ class KnownTroublesTest {
 
   @Test
   void shouldNotEndATermBecauseTheStoreIsSlow() {
-    var first = alice.stand();
+    var first = alice.startCandidacy();
     var term = first.term().orElseThrow();
 
     alice.process.disconnect();
@@ -166,7 +166,7 @@ class KnownTroublesTest {
     pass(Duration.ofMinutes(10));
     assertTrue(tries.size() > 40 && tries.size() < 140, "tried " + tries.size() + " times");
 
-    var second = bob.stand();
+    var second = bob.startCandidacy();
     pass(TTL.multipliedBy(2));
 
     assertTrue(leads(second));
@@ -174,8 +174,8 @@ class KnownTroublesTest {
 
   @Test
   void shouldSayThatACandidateWaitsForTheStoreAndNotForItsTurn() {
-    alice.stand();
-    var second = bob.stand();
+    alice.startCandidacy();
+    var second = bob.startCandidacy();
     assertInstanceOf(CandidacyState.Campaigning.class, second.state());
 
     bob.process.disconnect();
@@ -189,8 +189,8 @@ class KnownTroublesTest {
 
   @Test
   void shouldElectALeaderAfterTheStoreWasDownForLong() {
-    var first = alice.stand();
-    var second = bob.stand();
+    var first = alice.startCandidacy();
+    var second = bob.startCandidacy();
 
     // Messages take a moment, or clients would ask without end in no time.
     world.faults(FaultPlan.HARSH.withoutLosses());
@@ -204,7 +204,7 @@ class KnownTroublesTest {
 
   @Test
   void shouldKnowTheEndOfItsTermWithoutACallback() {
-    var term = alice.stand().term().orElseThrow();
+    var term = alice.startCandidacy().term().orElseThrow();
 
     alice.process.scheduler().pause();
     pass(TTL.multipliedBy(2));

@@ -187,7 +187,7 @@ public final class HoldfastCluster implements AutoCloseable {
 
   /**
    * Halts the leader as if its process were killed, with no leadership transfer and no replies to
-   * its clients. The other nodes start an election after the 300 ms election timeout.
+   * its clients. The other nodes start an election after the election timeout of 1.5 s.
    *
    * @return the name of the killed node, which {@link #start(String)} can restart
    */

@@ -244,9 +244,9 @@ abstract class LocksContract {
 
   @Test
   void shouldShowWhoHoldsItAndWhoWaits() throws Exception {
-    var held = alice.mutex(name).showing(Bytes.utf8("old")).acquire(LONG);
+    var held = alice.mutex(name).withValue(Bytes.utf8("old")).acquire(LONG);
     var unused = queue(bob, 1);
-    held.show(Bytes.utf8("new"));
+    held.updateValue(Bytes.utf8("new"));
 
     var status = carol.status(name);
 
@@ -269,9 +269,9 @@ abstract class LocksContract {
                 return alice.mutex(name + "2").acquire(LONG);
               });
 
-      Eventually.until(LONG, "a holder who waits", () -> carol.why(name).links().size() == 2);
+      Eventually.until(LONG, "a holder who waits", () -> carol.waitChain(name).links().size() == 2);
 
-      var why = carol.why(name);
+      var why = carol.waitChain(name);
       assertEquals(
           List.of("alice", "bob"),
           why.links().stream().map(link -> link.holder().orElseThrow().owner()).toList());

@@ -25,14 +25,14 @@ public interface Hold extends AutoCloseable {
    * Returns the fencing token. Send it with every request to the protected resource; {@link
    * io.holdfast.locks.fencing} has helpers that reject stale tokens.
    *
-   * @return a token greater than that of every earlier grant of this lock (guarantee G28)
+   * @return a token greater than that of every earlier grant of this lock
    */
   FencingToken token();
 
   /**
    * Checks locally whether the lock is still held. This reads the clock, so it returns false after
-   * the lease deadline even if no timer has run (guarantee G29). After a machine suspend, it
-   * returns false until a renewal is confirmed.
+   * the lease deadline even if no timer has run. After a machine suspend, it returns false until a
+   * renewal is confirmed.
    *
    * @return whether the lock is held, as far as this process knows
    */
@@ -61,6 +61,19 @@ public interface Hold extends AutoCloseable {
    * @throws LockLostException if less than a millisecond remains
    * @throws InvalidArgumentException if {@code timeout} is not positive
    */
+  default Duration limitTimeout(Duration timeout) {
+    return clamp(timeout);
+  }
+
+  /**
+   * Does the same as {@link #limitTimeout}.
+   *
+   * @param timeout the desired timeout, positive
+   * @return the lesser of {@code timeout} and {@link #safeFor}, the latter truncated to
+   *     milliseconds
+   * @deprecated Use {@link #limitTimeout}.
+   */
+  @Deprecated
   default Duration clamp(Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new InvalidArgumentException(
@@ -77,21 +90,51 @@ public interface Hold extends AutoCloseable {
    * Waits until the lock is safely held for the given time, renewing the lease immediately if
    * necessary. Returns or throws by the local lease deadline.
    *
-   * @param least the required remaining time
+   * @param duration the required remaining time
    * @throws LockLostException if the lock is not held
-   * @throws InvalidArgumentException if {@code least} exceeds half of the time that a renewal
+   * @throws InvalidArgumentException if {@code duration} exceeds half of the time that a renewal
    *     provides, or the remaining maximum hold time
    * @throws InterruptedException if interrupted while waiting
    */
-  void ensure(Duration least) throws InterruptedException;
+  default void ensureHeldFor(Duration duration) throws InterruptedException {
+    ensure(duration);
+  }
+
+  /**
+   * Does the same as {@link #ensureHeldFor}.
+   *
+   * @param duration the required remaining time
+   * @throws InterruptedException if interrupted while waiting
+   * @deprecated Use {@link #ensureHeldFor}.
+   */
+  @Deprecated
+  void ensure(Duration duration) throws InterruptedException;
 
   /**
    * Ensures asynchronously that the lock is held for the given time.
    *
-   * @param least the required remaining time
-   * @return a future that completes or fails as {@link #ensure} does
+   * @param duration the required remaining time
+   * @return a future that fails with {@link LockLostException} if the lock is not held, or with
+   *     {@link InvalidArgumentException} if {@code duration} exceeds the remaining maximum hold
+   *     time
+   * @throws InvalidArgumentException if {@code duration} exceeds half of the time that a renewal
+   *     provides
    */
-  CompletableFuture<Void> ensureAsync(Duration least);
+  default CompletableFuture<Void> ensureHeldForAsync(Duration duration) {
+    return ensureAsync(duration);
+  }
+
+  /**
+   * Does the same as {@link #ensureHeldForAsync}.
+   *
+   * @param duration the required remaining time
+   * @return a future that fails with {@link LockLostException} if the lock is not held, or with
+   *     {@link InvalidArgumentException} if {@code duration} exceeds the remaining maximum hold
+   *     time
+   * @deprecated Use {@link #ensureHeldForAsync}.
+   */
+  @Deprecated
+  CompletableFuture<Void> ensureAsync(Duration duration);
 
   /** {@return the current state: held, at risk, released or lost} */
   HoldState state();

@@ -128,11 +128,17 @@ final class LockClient implements Locks {
   }
 
   @Override
-  public CompletableFuture<WaitChain> whyAsync(String name) {
+  public CompletableFuture<WaitChain> waitChainAsync(String name) {
     var keys = LockKeys.of(name);
     return session.requestAsync(
         bucket -> bucket.entriesAsync(LockKeys.allFilters()),
         found -> new LockListing(found).chain(keys));
+  }
+
+  @Deprecated
+  @Override
+  public CompletableFuture<WaitChain> whyAsync(String name) {
+    return waitChainAsync(name);
   }
 
   @Override
@@ -146,8 +152,14 @@ final class LockClient implements Locks {
   }
 
   @Override
-  public Optional<Throwable> silence() {
+  public Optional<Throwable> storeFailure() {
     return session.reachability();
+  }
+
+  @Deprecated
+  @Override
+  public Optional<Throwable> silence() {
+    return storeFailure();
   }
 
   @Override

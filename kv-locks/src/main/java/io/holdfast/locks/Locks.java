@@ -189,15 +189,40 @@ public interface Locks extends AutoCloseable {
    * @param name the mutex name
    * @return a future with the chain; fails as {@link #statusAsync} does
    */
+  default CompletableFuture<WaitChain> waitChainAsync(String name) {
+    return whyAsync(name);
+  }
+
+  /**
+   * Does the same as {@link #waitChainAsync}.
+   *
+   * @param name the mutex name
+   * @return a future with the chain; fails as {@link #statusAsync} does
+   * @deprecated Use {@link #waitChainAsync}.
+   */
+  @Deprecated
   CompletableFuture<WaitChain> whyAsync(String name);
 
   /**
-   * Calls {@link #whyAsync} and waits for the result.
+   * Calls {@link #waitChainAsync} and waits for the result.
    *
    * @param name the mutex name
    * @return the chain of holders
    * @throws InterruptedException if interrupted while waiting
    */
+  default WaitChain waitChain(String name) throws InterruptedException {
+    return why(name);
+  }
+
+  /**
+   * Does the same as {@link #waitChain}.
+   *
+   * @param name the mutex name
+   * @return the chain of holders
+   * @throws InterruptedException if interrupted while waiting
+   * @deprecated Use {@link #waitChain}.
+   */
+  @Deprecated
   default WaitChain why(String name) throws InterruptedException {
     return Waiting.on(whyAsync(name));
   }
@@ -225,6 +250,17 @@ public interface Locks extends AutoCloseable {
    *
    * @return the error if the store is unreachable, overloaded or closed; otherwise empty
    */
+  default Optional<Throwable> storeFailure() {
+    return silence();
+  }
+
+  /**
+   * Does the same as {@link #storeFailure}.
+   *
+   * @return the error if the store is unreachable, overloaded or closed; otherwise empty
+   * @deprecated Use {@link #storeFailure}.
+   */
+  @Deprecated
   Optional<Throwable> silence();
 
   /**

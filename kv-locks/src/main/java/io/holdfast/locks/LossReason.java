@@ -50,7 +50,7 @@ public sealed interface LossReason extends Serializable {
 
   /**
    * No renewal was confirmed before the local deadline, so the store may soon grant the lock to
-   * another client (guarantee G29).
+   * another client.
    *
    * @param silence the time from sending the last confirmed renewal to the deadline
    */

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A distributed mutual exclusion lock. Thread-safe.
  *
- * <p>The store records at most one holder at any revision, and grants the lock only to a live lease
- * (guarantee G27). A holder that is paused or disconnected for longer than its lease TTL may still
- * be working after it has lost the lock. Only the {@linkplain Hold#token fencing token} protects
- * the resource against such a holder.
+ * <p>The store records at most one holder at any revision, and grants the lock only to a live
+ * lease. A holder that is paused or disconnected for longer than its lease TTL may still be working
+ * after it has lost the lock. Only the {@linkplain Hold#token fencing token} protects the resource
+ * against such a holder.
  *
- * <p>Waiters are served in FIFO order (guarantee G30), unless the holder {@linkplain
- * MutexHandle#releaseToAsync chooses a successor}. On plain NATS, a new caller can overtake waiters
- * at the moment of a release. A waiter that loses its lease rejoins the end of the queue.
+ * <p>Waiters are served in FIFO order, unless the holder {@linkplain MutexHandle#releaseToAsync
+ * chooses a successor}. On plain NATS, a new caller can overtake waiters at the moment of a
+ * release. A waiter that loses its lease rejoins the end of the queue.
  *
  * <p>A hold belongs to its handle, so any thread may release it. It is not reentrant: if the holder
  * calls {@link #acquire} again, the call blocks until the lock is released or the timeout expires.
@@ -82,6 +82,7 @@ public interface Mutex {
    *
    * @param timeout the maximum time to wait, positive
    * @return a future with the result or exception of {@link #acquire}
+   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
    */
   CompletableFuture<MutexHandle> acquireAsync(Duration timeout);
 
@@ -97,6 +98,7 @@ public interface Mutex {
    *
    * @param timeout the maximum time to wait, positive
    * @return a cancellable future with the result or exception of {@link #tryAcquire(Duration)}
+   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
    */
   CompletableFuture<Optional<MutexHandle>> tryAcquireAsync(Duration timeout);
 
@@ -106,6 +108,18 @@ public interface Mutex {
    * @param value the value that other clients see in {@link LockStatus.Holder#value}
    * @return the view
    */
+  default Mutex withValue(Bytes value) {
+    return showing(value);
+  }
+
+  /**
+   * Does the same as {@link #withValue}.
+   *
+   * @param value the value that other clients see in {@link LockStatus.Holder#value}
+   * @return the view
+   * @deprecated Use {@link #withValue}.
+   */
+  @Deprecated
   Mutex showing(Bytes value);
 
   /**

@@ -13,14 +13,39 @@ public interface MutexHandle extends Hold {
    * @return a future that completes when it is stored; fails with {@link LockLostException} if the
    *     lock is not held
    */
+  default CompletableFuture<Void> updateValueAsync(Bytes value) {
+    return showAsync(value);
+  }
+
+  /**
+   * Does the same as {@link #updateValueAsync}.
+   *
+   * @param value the new value
+   * @return a future that completes when it is stored; fails with {@link LockLostException} if the
+   *     lock is not held
+   * @deprecated Use {@link #updateValueAsync}.
+   */
+  @Deprecated
   CompletableFuture<Void> showAsync(Bytes value);
 
   /**
-   * Calls {@link #showAsync} and waits for the result.
+   * Calls {@link #updateValueAsync} and waits for the result.
    *
    * @param value the new value
    * @throws InterruptedException if interrupted while waiting
    */
+  default void updateValue(Bytes value) throws InterruptedException {
+    show(value);
+  }
+
+  /**
+   * Does the same as {@link #updateValue}.
+   *
+   * @param value the new value
+   * @throws InterruptedException if interrupted while waiting
+   * @deprecated Use {@link #updateValue}.
+   */
+  @Deprecated
   default void show(Bytes value) throws InterruptedException {
     Waiting.on(showAsync(value));
   }

@@ -77,8 +77,8 @@ class BlockingListenerTest {
             answer(
                 done,
                 () -> {
-                  held.ensure(Duration.ofSeconds(1));
-                  get(held.showAsync(Bytes.utf8("shown")));
+                  held.ensureHeldFor(Duration.ofSeconds(1));
+                  get(held.updateValueAsync(Bytes.utf8("shown")));
                   return true;
                 });
           }

@@ -67,8 +67,9 @@ class CallerContextTest {
         locks
             .mutex("a")
             .acquireAsync(LONG)
-            .thenCompose(held -> held.ensureAsync(TTL.dividedBy(4)).thenApply(ensured -> held))
-            .thenCompose(held -> held.showAsync(Bytes.utf8("busy")).thenApply(shown -> held))
+            .thenCompose(
+                held -> held.ensureHeldForAsync(TTL.dividedBy(4)).thenApply(ensured -> held))
+            .thenCompose(held -> held.updateValueAsync(Bytes.utf8("busy")).thenApply(shown -> held))
             .thenCompose(Hold::releaseAsync)
             .thenCompose(released -> locks.statusAsync("a"))
             .thenRun(this::note);

@@ -44,7 +44,7 @@ class ClosedClientTest {
     var held = world.get(locks.mutex("a").acquireAsync(TTL));
     alice.link.cut();
     var released = held.releaseAsync();
-    world.time.runUntil(() -> locks.silence().isPresent(), TTL);
+    world.time.runUntil(() -> locks.storeFailure().isPresent(), TTL);
     alice.link.heal();
 
     var closed = locks.closeAsync();
@@ -59,8 +59,8 @@ class ClosedClientTest {
     var held = world.get(locks.mutex("a").acquireAsync(TTL));
     world.get(locks.closeAsync());
 
-    assertFails(LockLostException.class, held.ensureAsync(Duration.ofMillis(1)));
-    assertFails(LockLostException.class, held.showAsync(Bytes.EMPTY));
+    assertFails(LockLostException.class, held.ensureHeldForAsync(Duration.ofMillis(1)));
+    assertFails(LockLostException.class, held.updateValueAsync(Bytes.EMPTY));
   }
 
   private <X extends Exception> void assertFails(Class<X> type, CompletableFuture<?> asked) {

@@ -95,8 +95,8 @@ class GuardedBucketTest {
   @Test
   void shouldWriteThoughTheHolderChangesWhatItShows() {
     var held = alice.acquire("a");
-    world.get(held.showAsync(Bytes.utf8("first")));
-    var bucket = before(world.bucket(), () -> held.showAsync(Bytes.utf8("second")));
+    world.get(held.updateValueAsync(Bytes.utf8("first")));
+    var bucket = before(world.bucket(), () -> held.updateValueAsync(Bytes.utf8("second")));
 
     assertInstanceOf(Result.Committed.class, commit(bucket, held));
   }
@@ -110,7 +110,7 @@ class GuardedBucketTest {
         before(
             world.bucket(),
             Integer.MAX_VALUE,
-            () -> held.showAsync(Bytes.utf8("change " + shown.incrementAndGet())));
+            () -> held.updateValueAsync(Bytes.utf8("change " + shown.incrementAndGet())));
 
     var failure = assertThrows(CompletionException.class, () -> commit(bucket, held));
 

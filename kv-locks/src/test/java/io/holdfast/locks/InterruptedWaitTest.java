@@ -104,7 +104,7 @@ class InterruptedWaitTest {
 
     interruptWhileItWaits(
         unused -> {
-          held.ensure(TTL.multipliedBy(44).dividedBy(100));
+          held.ensureHeldFor(TTL.multipliedBy(44).dividedBy(100));
           return "ensured";
         });
 

@@ -375,10 +375,10 @@ class LockLossTest {
     var held = alice.acquire("a");
     world.time.advance(Duration.ofSeconds(3));
 
-    world.get(held.ensureAsync(TTL.multipliedBy(45).dividedBy(100)));
+    world.get(held.ensureHeldForAsync(TTL.multipliedBy(45).dividedBy(100)));
 
     assertTrue(held.safeFor().compareTo(TTL.multipliedBy(45).dividedBy(100)) >= 0);
-    assertThrows(InvalidArgumentException.class, () -> held.ensureAsync(TTL));
+    assertThrows(InvalidArgumentException.class, () -> held.ensureHeldForAsync(TTL));
   }
 
   @Test
@@ -386,7 +386,7 @@ class LockLossTest {
     var held = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL.dividedBy(2));
-    var ensured = held.ensureAsync(TTL.multipliedBy(45).dividedBy(100));
+    var ensured = held.ensureHeldForAsync(TTL.multipliedBy(45).dividedBy(100));
     world.settle();
     assertFalse(ensured.isDone(), "no renewal has confirmed it");
 
@@ -428,14 +428,16 @@ class LockLossTest {
     world.time.advance(TTL.dividedBy(2));
     var left = held.safeFor();
 
-    assertEquals(Duration.ofMillis(left.toMillis()), held.clamp(Duration.ofMinutes(1)));
-    assertEquals(Duration.ofMillis(3), held.clamp(Duration.ofMillis(3)));
-    assertThrows(InvalidArgumentException.class, () -> held.clamp(Duration.ZERO));
+    assertEquals(Duration.ofMillis(left.toMillis()), held.limitTimeout(Duration.ofMinutes(1)));
+    assertEquals(Duration.ofMillis(3), held.limitTimeout(Duration.ofMillis(3)));
+    assertThrows(InvalidArgumentException.class, () -> held.limitTimeout(Duration.ZERO));
 
     world.time.advance(left.minusNanos(999_999));
     assertTrue(held.held());
     assertThrows(
-        LockLostException.class, () -> held.clamp(TTL), "zero would be taken for 'without limit'");
+        LockLostException.class,
+        () -> held.limitTimeout(TTL),
+        "zero would be taken for 'without limit'");
   }
 
   @Test
@@ -494,7 +496,7 @@ class LockLossTest {
     var held = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL.dividedBy(2));
-    var ensured = held.ensureAsync(TTL.multipliedBy(45).dividedBy(100));
+    var ensured = held.ensureHeldForAsync(TTL.multipliedBy(45).dividedBy(100));
 
     var failure = assertThrows(CompletionException.class, () -> world.get(ensured));
 

@@ -129,7 +129,7 @@ class LostAnswerTest {
     var held = alice.acquire("a");
     alice.link.plan(TAKE, fault);
 
-    world.get(held.showAsync(io.holdfast.kv.Bytes.utf8("new")));
+    world.get(held.updateValueAsync(io.holdfast.kv.Bytes.utf8("new")));
 
     var holder = world.get(bob.locks.statusAsync("a")).holder().orElseThrow();
     assertEquals("new", holder.value().utf8());

@@ -407,12 +407,12 @@ class MutexTest {
 
   @Test
   void shouldShowHolderAndWaiters() {
-    var held = world.get(alice.locks.mutex("a b").showing(Bytes.utf8("one")).acquireAsync(TTL));
+    var held = world.get(alice.locks.mutex("a b").withValue(Bytes.utf8("one")).acquireAsync(TTL));
     var bobs = bob.queue("a b");
     var carols = carol.queue("a b");
     assertFalse(bobs.isDone() || carols.isDone());
 
-    world.get(held.showAsync(Bytes.utf8("two")));
+    world.get(held.updateValueAsync(Bytes.utf8("two")));
     var status = world.get(carol.locks.statusAsync("a b"));
 
     var holder = status.holder().orElseThrow();
@@ -432,11 +432,11 @@ class MutexTest {
         var locks = Locks.on(store)) {
       var held = locks.mutex("a").acquire(TTL);
 
-      held.show(Bytes.utf8("one"));
+      held.updateValue(Bytes.utf8("one"));
       assertEquals(Bytes.utf8("one"), locks.status("a").holder().orElseThrow().value());
 
       held.release();
-      assertThrows(LockLostException.class, () -> held.show(Bytes.utf8("two")));
+      assertThrows(LockLostException.class, () -> held.updateValue(Bytes.utf8("two")));
     }
   }
 
@@ -447,9 +447,9 @@ class MutexTest {
     assertEquals(HostLabel.HERE, granted.host());
     world.time.advance(Duration.ofSeconds(5));
 
-    world.get(held.showAsync(Bytes.utf8("one")));
+    world.get(held.updateValueAsync(Bytes.utf8("one")));
     world.time.advance(Duration.ofSeconds(5));
-    world.get(held.showAsync(Bytes.utf8("two")));
+    world.get(held.updateValueAsync(Bytes.utf8("two")));
 
     var now = world.get(bob.locks.statusAsync("a")).holder().orElseThrow();
     assertEquals(Bytes.utf8("two"), now.value());
@@ -460,7 +460,7 @@ class MutexTest {
   @Test
   void shouldCarryTheWaitersValueThroughHandOver() {
     var held = alice.acquire("a");
-    var waiting = bob.locks.mutex("a").showing(Bytes.utf8("bob's")).acquireAsync(LockWorld.LONG);
+    var waiting = bob.locks.mutex("a").withValue(Bytes.utf8("bob's")).acquireAsync(LockWorld.LONG);
     world.settle();
 
     world.get(held.releaseAsync());

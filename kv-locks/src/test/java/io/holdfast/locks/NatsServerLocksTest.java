@@ -110,13 +110,13 @@ class NatsServerLocksTest {
               one.submit(() -> alice.locks.mutex("y").acquire(LONG)),
               other.submit(() -> bob.locks.mutex("x").acquire(LONG)));
       Eventually.until(
-          LONG, "a deadlock", () -> alice.locks.why("x").deadlock().equals(Optional.of("x")));
+          LONG, "a deadlock", () -> alice.locks.waitChain("x").deadlock().equals(Optional.of("x")));
 
       long before = bob.locks.status("x").revision();
       Eventually.until(
           LONG, "renewals of all four", () -> bob.locks.status("x").revision() >= before + 8);
 
-      assertEquals(Optional.of("y"), bob.locks.why("y").deadlock());
+      assertEquals(Optional.of("y"), bob.locks.waitChain("y").deadlock());
     } finally {
       one.shutdownNow();
       other.shutdownNow();

@@ -60,9 +60,9 @@ class PlainMutexTest {
     get(server.createBucketAsync(limited));
     var held = get(locksOn(bob.plainStore(TtlPrecision.NONE)).mutex("a").acquireAsync(LONG));
 
-    var tooLong = held.showAsync(Bytes.utf8("x".repeat(4097)));
-    var shown = held.showAsync(Bytes.utf8("y"));
-    var tooLongAgain = held.showAsync(Bytes.utf8("z".repeat(4097)));
+    var tooLong = held.updateValueAsync(Bytes.utf8("x".repeat(4097)));
+    var shown = held.updateValueAsync(Bytes.utf8("y"));
+    var tooLongAgain = held.updateValueAsync(Bytes.utf8("z".repeat(4097)));
     world.time().advance(TTL.multipliedBy(3));
 
     assertTrue(held.held());
@@ -81,7 +81,7 @@ class PlainMutexTest {
     world.faults(FaultPlan.HARSH);
 
     for (int i = 0; i < 50; i++) {
-      get(held.showAsync(Bytes.utf8(Integer.toString(i))));
+      get(held.updateValueAsync(Bytes.utf8(Integer.toString(i))));
     }
 
     assertTrue(held.held());

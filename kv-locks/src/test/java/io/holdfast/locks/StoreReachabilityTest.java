@@ -55,15 +55,15 @@ class StoreReachabilityTest {
 
   @Test
   void shouldSayWhyTheStoreDoesNotAnswerUntilItDoes() {
-    assertEquals(Optional.empty(), alice.locks.silence());
+    assertEquals(Optional.empty(), alice.locks.storeFailure());
     alice.acquire("door");
 
     alice.link.cut();
     world.time.advance(LockWorld.TTL);
-    assertInstanceOf(IndeterminateException.class, alice.locks.silence().orElseThrow());
+    assertInstanceOf(IndeterminateException.class, alice.locks.storeFailure().orElseThrow());
 
     alice.link.heal();
     world.time.advance(LockWorld.TTL);
-    assertEquals(Optional.empty(), alice.locks.silence());
+    assertEquals(Optional.empty(), alice.locks.storeFailure());
   }
 }

@@ -68,17 +68,17 @@ class WaitChainTest {
     var unused = on(second, () -> two.mutex("stock").tryAcquire().orElseThrow());
     queued.add(queue(second, two, "orders"));
 
-    assertEquals(Optional.empty(), one.why("stock").deadlock());
-    assertEquals(List.of("stock", "orders"), names(one.why("stock")));
+    assertEquals(Optional.empty(), one.waitChain("stock").deadlock());
+    assertEquals(List.of("stock", "orders"), names(one.waitChain("stock")));
 
     Future<MutexHandle> third = queue(first, one, "stock");
 
-    assertEquals(Optional.of("orders"), one.why("orders").deadlock());
-    assertEquals(List.of("orders", "stock"), names(two.why("orders")));
+    assertEquals(Optional.of("orders"), one.waitChain("orders").deadlock());
+    assertEquals(List.of("orders", "stock"), names(two.waitChain("orders")));
 
     assertTrue(two.evict("orders", two.status("orders").holder().orElseThrow()));
     orders.lost().toCompletableFuture().get();
-    assertEquals(Optional.empty(), two.why("stock").deadlock());
+    assertEquals(Optional.empty(), two.waitChain("stock").deadlock());
     third.cancel(true);
   }
 
@@ -89,7 +89,7 @@ class WaitChainTest {
     queued.add(queue(second, two, "b"));
     queued.add(queue(first, one, "b"));
 
-    WaitChain chain = one.why("a");
+    WaitChain chain = one.waitChain("a");
 
     assertEquals(List.of("a", "b"), names(chain));
     assertEquals(Optional.of("b"), chain.deadlock());
@@ -104,19 +104,19 @@ class WaitChainTest {
     queued.add(queue(others, one, "b"));
     queued.add(queue(others, two, "a"));
 
-    assertEquals(List.of("a"), names(one.why("a")));
-    assertEquals(List.of("b"), names(one.why("b")));
-    assertEquals(Optional.empty(), one.why("b").deadlock());
+    assertEquals(List.of("a"), names(one.waitChain("a")));
+    assertEquals(List.of("b"), names(one.waitChain("b")));
+    assertEquals(Optional.empty(), one.waitChain("b").deadlock());
     assertTrue(own.held() && other.held());
   }
 
   @Test
   void shouldTellOfAFreeLock() throws Exception {
-    WaitChain chain = one.why("nobody's");
+    WaitChain chain = one.waitChain("nobody's");
 
     assertEquals(List.of("nobody's"), names(chain));
     assertEquals(Optional.empty(), chain.links().get(0).holder());
     assertEquals(Optional.empty(), chain.deadlock());
-    assertThrows(InvalidArgumentException.class, () -> one.why(""));
+    assertThrows(InvalidArgumentException.class, () -> one.waitChain(""));
   }
 }

@@ -300,7 +300,7 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
-     * Allows non-loopback addresses without authentication or TLS (guarantee G41).
+     * Allows non-loopback addresses without authentication or TLS.
      *
      * @return this builder
      */
@@ -323,7 +323,7 @@ public final class HoldfastNode implements AutoCloseable {
 
     /**
      * Enables the read-only HTTP endpoints {@code /metrics}, {@code /healthz}, {@code /readyz} and
-     * {@code /status} on the loopback address (guarantee G44).
+     * {@code /status} on the loopback address.
      *
      * @param httpPort the port, or 0 for a free one
      * @return this builder
@@ -368,7 +368,7 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
-     * Sets the delay between background checks for file corruption (guarantee G12).
+     * Sets the delay between background checks for file corruption.
      *
      * @param period the delay; 1 hour by default
      * @return this builder
@@ -384,8 +384,8 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
-     * Sets how long a disk operation may take before the node stops (guarantee G17). Operations are
-     * logged after 1 s or half this limit, whichever is shorter.
+     * Sets how long a disk operation may take before the node stops. Operations are logged after 1
+     * s or half this limit, whichever is shorter.
      *
      * @param limit the limit; 20 s by default
      * @return this builder
@@ -511,8 +511,8 @@ public final class HoldfastNode implements AutoCloseable {
     }
 
     /**
-     * Sets the handler for fatal storage failures, after which all calls fail (guarantee G16). A
-     * server typically exits here. The default does nothing.
+     * Sets the handler for fatal storage failures, after which all calls fail. A server typically
+     * exits here. The default does nothing.
      *
      * @param listener receives the failure
      * @return this builder

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * The cluster settings of one node. Immutable.
  *
  * <p>A node that has lost its data must not rejoin under its old identity, because it could vote
- * twice in one Raft term (guarantee G13). An empty directory is therefore accepted only with {@link
- * #begins} or a {@link #token}.
+ * twice in one Raft term. An empty directory is therefore accepted only with {@link #begins} or a
+ * {@link #token}.
  *
  * @param self this node's name
  * @param nodes the initial or current peer addresses by node name. A single entry turns a

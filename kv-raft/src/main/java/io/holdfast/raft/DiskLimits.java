@@ -5,7 +5,7 @@ import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 
 /**
- * Time limits for disk operations (guarantee G17).
+ * Time limits for disk operations.
  *
  * @param slow the duration after which an operation is logged, at least 1 ms
  * @param hung the duration after which the store stops; must exceed {@code slow}

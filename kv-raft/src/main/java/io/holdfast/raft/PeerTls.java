@@ -4,8 +4,8 @@ import java.nio.file.Path;
 
 /**
  * Mutual TLS settings for peer connections. Each certificate must be signed by a trusted CA and
- * contain the node's name as a DNS subject alternative name (guarantees G41, G42). A stolen
- * certificate can therefore impersonate only its own node.
+ * contain the node's name as a DNS subject alternative name. A stolen certificate can therefore
+ * impersonate only its own node.
  *
  * <p>Either all nodes use TLS or none. Changed files are reloaded before the next connection; if
  * they are invalid, the previous ones stay in use.

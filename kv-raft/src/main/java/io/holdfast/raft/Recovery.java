@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Creates a new store from a backup or from one node's data directory (guarantee G46). The result
- * starts standalone or as the first node of a new cluster. Stop all nodes of the old store first.
+ * Creates a new store from a backup or from one node's data directory. The result starts standalone
+ * or as the first node of a new cluster. Stop all nodes of the old store first.
  *
  * <p>New fencing tokens and revisions exceed all earlier ones, including those that the source does
  * not contain, provided that this machine's clock is not behind the old store's. Otherwise, set

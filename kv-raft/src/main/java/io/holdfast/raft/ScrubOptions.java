@@ -5,7 +5,7 @@ import io.holdfast.kv.time.DurationText;
 import java.time.Duration;
 
 /**
- * The schedule for verifying a running node's file checksums (guarantee G12).
+ * The schedule for verifying a running node's file checksums.
  *
  * @param period the delay before the first pass and between passes, at least 1 ms
  * @param bytesPerSecond the maximum average read rate, at least 4096

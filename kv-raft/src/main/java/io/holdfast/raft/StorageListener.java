@@ -105,8 +105,7 @@ public interface StorageListener {
   default void stalled(StalledCall call) {}
 
   /**
-   * Called on the leader after all voters have reported a state hash (guarantee G7). Must not
-   * block.
+   * Called on the leader after all voters have reported a state hash. Must not block.
    *
    * @param index the log index compared
    * @param equal whether all hashes match

@@ -93,10 +93,7 @@ public final class StorageView {
     return writes.waiting();
   }
 
-  /**
-   * Returns whether writes that need space are being rejected. Reads are unaffected (guarantee
-   * G15).
-   */
+  /** Returns whether writes that need space are being rejected. Reads are unaffected. */
   public boolean isFull() {
     return !storage.log().hasRoomAhead();
   }

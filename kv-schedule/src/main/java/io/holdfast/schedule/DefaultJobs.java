@@ -104,7 +104,7 @@ final class DefaultJobs implements Jobs {
     for (Job job : jobs) {
       dispatcher.add(job.name(), new JobRunner(job.spec(), options, mailbox, listener(job)));
     }
-    candidacy = election.stand(Successors.RESPECTS_DRAIN_LOCKS, dispatcher);
+    candidacy = election.startCandidacy(Successors.RESPECTS_DRAIN_LOCKS, dispatcher);
   }
 
   private JobListener listener(Job job) {

@@ -104,7 +104,7 @@ final class HttpCounter implements AutoCloseable {
         while (System.nanoTime() - start < Duration.ofMinutes(5).toNanos()) {
           try (var held = locks.mutex("counter").acquire(Duration.ofSeconds(30))) {
             int value = call(args[1] + "/read/java/" + held.token());
-            held.ensure(Duration.ofSeconds(1));
+            held.ensureHeldFor(Duration.ofSeconds(1));
             call(args[1] + "/write/java/" + held.token() + "/" + (value + 1));
           } catch (HoldfastException | IOException e) {
             System.err.println(e);

@@ -47,7 +47,7 @@ class RecipesOnNatsTest {
         var tasks = HoldfastLockProvider.on(store)) {
       var mutex = locks.mutex("a").acquireAsync(LONG);
       var reader = locks.readWriteLock("b").readLock().acquireAsync(LONG);
-      Eventually.until(LONG, "the first attempt", () -> locks.silence().isPresent());
+      Eventually.until(LONG, "the first attempt", () -> locks.storeFailure().isPresent());
       try (var server = NatsServerProcess.startByFileOrSkip(file, address)) {
         try (var held = mutex.get()) {
           assertTrue(held.held());

@@ -32,7 +32,7 @@ public final class ConfigSample {
     ConfigValue<Integer> limit = follow(config, pool);
     // This listener runs after the pool's, so the pool is resized when take() returns.
     var sizes = new LinkedBlockingQueue<Integer>();
-    limit.use(sizes::add);
+    limit.subscribe(sizes::add);
     sizes.take();
     System.out.println("nothing is set: the default gives " + pool.getCorePoolSize() + " threads");
 
@@ -55,7 +55,7 @@ public final class ConfigSample {
 
   static ConfigValue<Integer> follow(ConfigView config, ThreadPoolExecutor pool) {
     ConfigValue<Integer> limit = config.value("limits.parallel", 8);
-    limit.use(pool::setCorePoolSize);
+    limit.subscribe(pool::setCorePoolSize);
     return limit;
   }
 }

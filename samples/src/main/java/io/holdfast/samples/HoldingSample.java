@@ -33,7 +33,7 @@ public final class HoldingSample {
     Mutex nightly =
         locks
             .mutex("backup")
-            .showing(Bytes.utf8(TABLES.size() + " tables"))
+            .withValue(Bytes.utf8(TABLES.size() + " tables"))
             .atLeast(Duration.ofMinutes(1))
             .atMost(Duration.ofHours(1));
     nightly.whileHeld(
@@ -41,8 +41,8 @@ public final class HoldingSample {
         held -> {
           held.onLost(reason -> held.loss().ifPresent(System.err::println));
           for (String table : TABLES) {
-            held.ensure(Duration.ofSeconds(2));
-            archive.copy(table, held.token(), held.clamp(Duration.ofSeconds(30)));
+            held.ensureHeldFor(Duration.ofSeconds(2));
+            archive.copy(table, held.token(), held.limitTimeout(Duration.ofSeconds(30)));
           }
           return "done";
         });

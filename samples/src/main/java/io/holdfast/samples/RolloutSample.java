@@ -37,7 +37,7 @@ public final class RolloutSample {
       var rollout = Rollout.on(settings);
       rollout.stage(
           ConfigWriter.on(settings).edit().put("limits.parallel", 16),
-          Audience.percent(100).labels(Map.of("ring", "canary")).mostRefusals(0));
+          Audience.percent(100).labels(Map.of("ring", "canary")).maxRejections(0));
       System.out.println("staged: seen by " + changes.take() + " only");
 
       rollout.promote();

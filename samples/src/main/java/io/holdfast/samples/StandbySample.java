@@ -63,7 +63,7 @@ public final class StandbySample {
         };
     said.clear();
     try (Candidacy candidacy =
-        elections.election("scheduler").stand(Bytes.utf8("host-1:8080"), listener)) {
+        elections.election("scheduler").startCandidacy(Bytes.utf8("host-1:8080"), listener)) {
       String leads = said.take();
       candidacy.resign();
       return leads + ", " + said.take();

@@ -140,7 +140,7 @@ final class Agent implements StreamService, AutoCloseable {
 
   private void acquireMutex(Exchange exchange, Mutex named) {
     var parameters = Parameters.check(exchange, "wait", "value");
-    Mutex mutex = named.showing(parameters.value());
+    Mutex mutex = named.withValue(parameters.value());
     Duration wait = parameters.waitTime();
     stream(
         exchange,

@@ -42,7 +42,7 @@ final class DemoService implements AutoCloseable {
         ConfigView.on(
             store.bucket("settings"), localCopy == null ? options : options.localCopy(localCopy));
     this.number = view.value(key, 0);
-    number.use(this::onValue);
+    number.subscribe(this::onValue);
     number.onRejection(rejection -> signal());
     view.ready(MAX_WAIT);
   }

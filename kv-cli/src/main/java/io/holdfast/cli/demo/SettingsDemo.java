@@ -152,7 +152,7 @@ final class SettingsDemo {
             () -> connect(threads), "settings", options -> options.localCopy(copy))) {
       var limit = late.value(KEY, 1);
       var caughtUp = new CountDownLatch(1);
-      limit.use(
+      limit.subscribe(
           value -> {
             if (value == AFTERWARDS) {
               caughtUp.countDown();

@@ -31,7 +31,7 @@ final class DiffCommand extends BucketCommand {
   @Override
   protected int with(Bucket bucket) throws Exception {
     var writer = ConfigWriter.on(bucket);
-    var after = to == null ? writer.now() : writer.at(to);
+    var after = to == null ? writer.snapshot() : writer.at(to);
     var change = ConfigDiff.between(writer.at(from), after);
     difference.print(out(), json(), change, after.revision());
     return ExitCode.DONE;

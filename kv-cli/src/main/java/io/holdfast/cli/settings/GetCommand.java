@@ -58,7 +58,7 @@ final class GetCommand extends BucketCommand {
   @Override
   protected int with(Bucket bucket) throws Exception {
     var reader = ConfigWriter.on(bucket);
-    ConfigSnapshot found = revision == null ? reader.now() : reader.at(revision);
+    ConfigSnapshot found = revision == null ? reader.snapshot() : reader.at(revision);
     SortedMap<String, String> settings = text(found, KeyFilter.of(filters));
     if (settings.isEmpty()) {
       throw new NotFoundException(

@@ -102,7 +102,7 @@ final class ImportCommand extends BucketCommand {
   @Override
   protected int with(Bucket bucket) throws Exception {
     var writer = ConfigWriter.on(bucket);
-    ConfigSnapshot now = writer.now();
+    ConfigSnapshot now = writer.snapshot();
     ConfigEdit edit = edit(writer, now);
     ConfigDiff change = edit.preview();
     if (!change.isEmpty()) {

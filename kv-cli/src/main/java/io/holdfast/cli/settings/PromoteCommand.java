@@ -46,7 +46,7 @@ final class PromoteCommand implements Callable<Integer> {
     var settings = store.bucket(bucket);
     var rollout = Rollout.on(settings);
     var staged = rollout.staged();
-    var now = ConfigWriter.on(settings).now();
+    var now = ConfigWriter.on(settings).snapshot();
     long revision = force ? rollout.promote() : rollout.promote(Fleet.of(store, bucket));
     ConfigDiff change = staged.orElseThrow().changes(now);
     difference.print(spec.commandLine().getOut(), json, change, revision);

@@ -46,7 +46,7 @@ final class RollBackCommand extends BucketCommand {
   @Override
   protected int with(Bucket bucket) throws Exception {
     var writer = ConfigWriter.on(bucket);
-    var now = writer.now();
+    var now = writer.snapshot();
     var change = ConfigDiff.between(now, writer.at(revision)).only(KeyFilter.of(filters));
     long done = dryRun ? now.revision() : writer.rollBack(revision, filters.toArray(String[]::new));
     difference.print(out(), json(), change, done);

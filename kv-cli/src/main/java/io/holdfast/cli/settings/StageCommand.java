@@ -47,7 +47,7 @@ final class StageCommand extends ChangeCommand {
       names = "--most-refusals",
       paramLabel = "N",
       description = "Withdraw the change if more than this many instances reject it.")
-  private @Nullable Integer mostRefusals;
+  private @Nullable Integer maxRejections;
 
   @Override
   protected void check() {
@@ -60,7 +60,7 @@ final class StageCommand extends ChangeCommand {
     return new Audience(
         percent == null ? before.percent() : percent,
         labels == null ? before.labels() : new TreeMap<>(labels),
-        mostRefusals == null ? before.mostRefusals() : mostRefusals);
+        maxRejections == null ? before.maxRejections() : maxRejections);
   }
 
   @Override
@@ -68,8 +68,8 @@ final class StageCommand extends ChangeCommand {
     var rollout = Rollout.on(bucket);
     if (isEmpty()) {
       Audience before = rollout.staged().map(StagedChange::audience).orElse(EVERYONE);
-      StagedChange shown = rollout.show(audience(before));
-      print(shown.changes(ConfigWriter.on(bucket).now()), shown.revision(), shown.audience());
+      StagedChange shown = rollout.updateAudience(audience(before));
+      print(shown.changes(ConfigWriter.on(bucket).snapshot()), shown.revision(), shown.audience());
     } else {
       ConfigEdit edit = edit(bucket);
       ConfigDiff change = edit.preview();

@@ -59,7 +59,7 @@ final class PropagationBench {
       var store = RemoteStore.connect(RemoteOptions.to(url).scheduler(threads).build());
       var view = ConfigView.on(store.bucket(bucket.name()), ConfigOptions.on(threads));
       view.ready(Duration.ofSeconds(10));
-      view.value(KEY, 0).use(value -> heard(value, times));
+      view.value(KEY, 0).subscribe(value -> heard(value, times));
     }
     int value = 0;
     for (int round = 1; round <= ROUNDS; round++) {

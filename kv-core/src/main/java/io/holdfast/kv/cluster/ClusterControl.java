@@ -3,7 +3,7 @@ package io.holdfast.kv.cluster;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Inspects and changes cluster membership through any node (guarantee G32). Thread-safe.
+ * Inspects and changes cluster membership through any node. Thread-safe.
  *
  * <p>A change is first written to the replicated member list. The leader then applies it one step
  * at a time, and a new leader continues after a failover. An added node catches up before it can
@@ -52,7 +52,7 @@ public interface ClusterControl {
 
   /**
    * Replaces a node whose data directory is lost or corrupt, keeping its name and address. The old
-   * instance can never vote again (guarantee G13).
+   * instance can never vote again.
    *
    * @param name the node to replace
    * @return the join token for the replacement, as for {@link #add}

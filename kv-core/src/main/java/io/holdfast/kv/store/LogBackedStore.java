@@ -237,8 +237,8 @@ public final class LogBackedStore implements LocalStore {
   }
 
   /**
-   * Submits a command and converts its outcome. A timeout is indeterminate (guarantee G6). Invalid
-   * commands throw immediately.
+   * Submits a command and converts its outcome. A timeout is indeterminate. Invalid commands throw
+   * immediately.
    */
   <T> CompletableFuture<T> write(Command command, Function<Outcome, T> translation) {
     long startNanos = events.begin();

@@ -24,16 +24,16 @@ final class Candidacies {
     this.options = options;
   }
 
-  Candidacy stand(MutexElection election, Bytes value, TermListener listener) {
-    return stand(
+  Candidacy start(MutexElection election, Bytes value, TermListener listener) {
+    return start(
         election, value, new TermCallbacks(election.name(), listener, options.scheduler()));
   }
 
-  Candidacy stand(MutexElection election, Bytes value, LeaderTask task, RunPolicy policy) {
-    return stand(election, value, new TermTask(task, policy, options));
+  Candidacy start(MutexElection election, Bytes value, LeaderTask task, RunPolicy policy) {
+    return start(election, value, new TermTask(task, policy, options));
   }
 
-  private Candidacy stand(MutexElection election, Bytes value, TermHandler terms) {
+  private Candidacy start(MutexElection election, Bytes value, TermHandler terms) {
     var candidacy = new CandidacyHandle(election, value, terms, options, open::remove);
     open.add(candidacy);
     if (closed) {

@@ -47,13 +47,19 @@ final class MutexElection implements Election {
   }
 
   @Override
+  public Candidacy startCandidacy(Bytes value, TermListener listener) {
+    return candidacies.start(this, value, listener);
+  }
+
+  @Deprecated
+  @Override
   public Candidacy stand(Bytes value, TermListener listener) {
-    return candidacies.stand(this, value, listener);
+    return startCandidacy(value, listener);
   }
 
   @Override
   public Candidacy runWhileLeader(Bytes value, LeaderTask task, RunPolicy policy) {
-    return candidacies.stand(this, value, task, policy);
+    return candidacies.start(this, value, task, policy);
   }
 
   @Override
@@ -68,7 +74,7 @@ final class MutexElection implements Election {
 
   private <T> CompletableFuture<T> elect(Bytes value, Function<MutexHandle, T> term) {
     var campaign = events.campaigning();
-    var granted = mutex.showing(value).acquireAsync(UNTIL_ELECTED);
+    var granted = mutex.withValue(value).acquireAsync(UNTIL_ELECTED);
     var elected = new CompletableFuture<T>();
     var unused =
         granted.whenComplete(
@@ -93,7 +99,7 @@ final class MutexElection implements Election {
   public Optional<Leadership> campaign(Bytes value, Duration longest) throws InterruptedException {
     var campaign = events.campaigning();
     try {
-      var granted = mutex.showing(value).tryAcquire(longest);
+      var granted = mutex.withValue(value).tryAcquire(longest);
       campaign.ended(granted.orElse(null), null);
       return granted.map(MutexLeadership::new);
     } catch (RuntimeException | InterruptedException e) {
@@ -112,8 +118,8 @@ final class MutexElection implements Election {
   }
 
   /** Returns why the store is unreachable, or empty if it responds. */
-  Optional<Throwable> silence() {
-    return locks.silence();
+  Optional<Throwable> storeFailure() {
+    return locks.storeFailure();
   }
 
   @Override

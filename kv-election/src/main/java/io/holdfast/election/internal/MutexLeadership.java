@@ -83,7 +83,7 @@ final class MutexLeadership implements Leadership {
 
   @Override
   public CompletableFuture<Void> proclaimAsync(Bytes value) {
-    return held.showAsync(value);
+    return held.updateValueAsync(value);
   }
 
   @Override

@@ -71,7 +71,7 @@ final class TermLoop {
     CandidacyState now = state;
     return now instanceof CandidacyState.Campaigning
         ? election
-            .silence()
+            .storeFailure()
             .<CandidacyState>map(error -> new CandidacyState.Hindered(error, 0))
             .orElse(now)
         : now;

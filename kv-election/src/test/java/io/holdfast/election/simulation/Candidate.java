@@ -39,7 +39,7 @@ final class Candidate implements TermListener {
   }
 
   private Candidacy stand() {
-    return elections.election(OFFICE).stand(Bytes.utf8(process.name()), this);
+    return elections.election(OFFICE).startCandidacy(Bytes.utf8(process.name()), this);
   }
 
   String name() {

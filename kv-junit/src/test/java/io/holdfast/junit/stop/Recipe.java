@@ -67,7 +67,7 @@ enum Recipe {
       case READ_SECTION, WRITE_SECTION, SEMAPHORE_SECTION ->
           section(shared(client).whileHeldAsync(LONG, held -> endless(work)));
       case CAMPAIGN -> owning(election.campaignAsync(Bytes.EMPTY), work);
-      case CANDIDACY -> closing(election.stand(Bytes.EMPTY, onElected(work))::close);
+      case CANDIDACY -> closing(election.startCandidacy(Bytes.EMPTY, onElected(work))::close);
       case LEADER_TASK -> closing(election.runWhileLeader(Bytes.EMPTY, term -> block(work))::close);
       case JOBS -> {
         var jobs = client.newJobs();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Plain-text passwords are compared on the calling thread. Bcrypt hashes and signatures are
  * verified on a small thread pool, round-robin by client address, so that a flood from one address
- * does not delay others. Verified passwords are cached to avoid hashing them again (guarantee G39).
+ * does not delay others. Verified passwords are cached to avoid hashing them again.
  */
 public final class Gate implements AutoCloseable {
   private volatile AccessRules rules;

@@ -12,8 +12,7 @@ public sealed interface Verdict {
   record Admitted(Identity identity) implements Verdict {}
 
   /**
-   * Authentication failed. The client cannot distinguish an unknown user from a wrong password
-   * (guarantee G39).
+   * Authentication failed. The client cannot distinguish an unknown user from a wrong password.
    *
    * @param toldAfter how long to delay the response; grows with repeated failures of the address or
    *     user name

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteOptions {
   /**
-   * The maximum request timeout. Servers deduplicate requests for 2 minutes (guarantee G5), so a
-   * later retry could be applied twice.
+   * The maximum request timeout. Servers deduplicate requests for 2 minutes, so a later retry could
+   * be applied twice.
    */
   public static final Duration LONGEST_REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
@@ -175,8 +175,8 @@ public final class RemoteOptions {
    * The settings of the circuit breaker, which fails calls immediately while the server is
    * unresponsive.
    *
-   * <p>Lease renewals, lock releases and watch maintenance bypass it (guarantee G35). A reply that
-   * rejects a request does not count as a failure.
+   * <p>Lease renewals, lock releases and watch maintenance bypass it. A reply that rejects a
+   * request does not count as a failure.
    *
    * @param window the number of recent calls to evaluate, 1 to {@link #WIDEST_WINDOW}
    * @param failurePercent the percentage of unanswered calls that opens the breaker, 1 to 100
@@ -336,8 +336,7 @@ public final class RemoteOptions {
 
     /**
      * Limits concurrent requests. Further calls fail with {@link
-     * io.holdfast.kv.OverloadedException}, except for lease renewals and lock releases (guarantee
-     * G35).
+     * io.holdfast.kv.OverloadedException}, except for lease renewals and lock releases.
      *
      * @param requests the limit; the default is 4096
      * @return this builder
@@ -365,7 +364,7 @@ public final class RemoteOptions {
 
     /**
      * Sets the interval of heartbeats on an idle watch. A watch that receives nothing for 2.5
-     * intervals is restarted (guarantee G23).
+     * intervals is restarted.
      *
      * @param interval the interval; the default is 2 seconds
      * @return this builder

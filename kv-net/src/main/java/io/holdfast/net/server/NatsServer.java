@@ -90,7 +90,6 @@ public final class NatsServer implements AutoCloseable {
    * @return the running server
    * @throws InvalidArgumentException if the host is unknown, a TLS file is invalid, or a
    *     non-loopback host lacks authentication or TLS and {@link ServerOptions#insecure} is not set
-   *     (guarantee G41)
    * @throws io.holdfast.kv.UnavailableException if the address cannot be bound
    */
   public static NatsServer start(
@@ -187,7 +186,7 @@ public final class NatsServer implements AutoCloseable {
    * @param options the server settings
    * @return the address
    * @throws InvalidArgumentException if the host is unknown, or a non-loopback host lacks
-   *     authentication or TLS and {@link ServerOptions#insecure} is not set (guarantee G41)
+   *     authentication or TLS and {@link ServerOptions#insecure} is not set
    */
   public static ListenAddress listenAddress(ServerOptions options) {
     return new ListenAddress(
@@ -211,7 +210,7 @@ public final class NatsServer implements AutoCloseable {
    * @param access the new access rules
    * @param encryption the TLS settings, or null if the server has no TLS
    * @throws InvalidArgumentException if a file is invalid, the TLS mode differs from the one at
-   *     startup, or a non-loopback host would lose authentication (guarantee G41)
+   *     startup, or a non-loopback host would lose authentication
    */
   public synchronized void reload(AccessRules access, @Nullable TlsOptions encryption) {
     requireSecure(address().getAddress(), options, access, encryption);

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param host the host name or address to listen on
  * @param port the port to listen on, or 0 for any free port
  * @param serverName the name reported to clients
- * @param insecure whether a non-loopback host is allowed without authentication or TLS (guarantee
- *     G41)
+ * @param insecure whether a non-loopback host is allowed without authentication or TLS
  * @param access the users and their permissions
  * @param tls the TLS settings, or null for no TLS
  * @param maxPayload the maximum size of a message's headers and body, in bytes

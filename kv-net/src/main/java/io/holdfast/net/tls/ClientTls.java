@@ -23,7 +23,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS settings of a client. The server's host name is always verified (guarantee G42).
+ * The TLS settings of a client. The server's host name is always verified.
  *
  * @param authorities a PEM file of trusted CA certificates, or null for the JVM's trust store
  * @param certificate a PEM file with the client's certificate chain, or null for none
@@ -64,13 +64,39 @@ public record ClientTls(
    * @param keyFile a PEM file with the unencrypted PKCS #8 key
    * @return the new settings
    */
-  public ClientTls show(Path certificateFile, Path keyFile) {
+  public ClientTls withCertificate(Path certificateFile, Path keyFile) {
     return new ClientTls(authorities, certificateFile, keyFile, first);
   }
 
+  /**
+   * Does the same as {@link #withCertificate}.
+   *
+   * @param certificateFile a PEM file with the certificate chain
+   * @param keyFile a PEM file with the unencrypted PKCS #8 key
+   * @return the new settings
+   * @deprecated Use {@link #withCertificate}.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
+  public ClientTls show(Path certificateFile, Path keyFile) {
+    return withCertificate(certificateFile, keyFile);
+  }
+
   /** {@return a copy that starts TLS immediately, for servers configured to handshake first} */
-  public ClientTls atOnce() {
+  public ClientTls handshakeFirst() {
     return new ClientTls(authorities, certificate, key, true);
+  }
+
+  /**
+   * Does the same as {@link #handshakeFirst}.
+   *
+   * @return the new settings
+   * @deprecated Use {@link #handshakeFirst}.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
+  public ClientTls atOnce() {
+    return handshakeFirst();
   }
 
   /**

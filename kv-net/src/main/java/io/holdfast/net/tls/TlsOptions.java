@@ -25,7 +25,7 @@ public record TlsOptions(
     Start start,
     Duration fallback,
     Duration timeout) {
-  /** The default handshake timeout (guarantee G42). */
+  /** The default handshake timeout. */
   public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** When the TLS handshake takes place. */

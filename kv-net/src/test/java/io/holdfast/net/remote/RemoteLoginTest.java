@@ -273,7 +273,9 @@ class RemoteLoginTest {
           served,
           "tls",
           client ->
-              client.tls(trusting().show(authority.certificateOf("app"), authority.keyOf("app"))));
+              client.tls(
+                  trusting()
+                      .withCertificate(authority.certificateOf("app"), authority.keyOf("app"))));
       refuses(
           UnauthorisedException.class,
           "specify a valid certificate and its key",
@@ -286,7 +288,7 @@ class RemoteLoginTest {
   void shouldBeginWithTheHandshakeWhereTheServerDoes() throws Exception {
     try (var served =
         ServerFixture.start(server -> server.tls(tls("server").start(Start.HANDSHAKE_FIRST)))) {
-      connect(served, "tls", client -> client.tls(trusting().atOnce()));
+      connect(served, "tls", client -> client.tls(trusting().handshakeFirst()));
     }
   }
 

@@ -81,7 +81,9 @@ class RenewedFilesTest {
   }
 
   private RemoteOptions encrypted(ServerFixture served) {
-    return to(served).tls(ClientTls.SYSTEM.trust(authorities).show(certificate, key)).build();
+    return to(served)
+        .tls(ClientTls.SYSTEM.trust(authorities).withCertificate(certificate, key))
+        .build();
   }
 
   @Test

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Watches: where they begin, what they show, how they end (guarantees G20 to G22). */
+/** Watches: where they begin, what they show, how they end. */
 public interface WatchesContract extends StoreAccess {
   @Test
   default void shouldShowTheNewestOfEachKeyAndThenWhatComes() {

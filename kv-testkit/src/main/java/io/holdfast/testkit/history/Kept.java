@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks durability for write-once keys (guarantees G9 to G13): a node must hold every acknowledged
- * value, and only values that may have been written.
+ * Checks durability for write-once keys: a node must hold every acknowledged value, and only values
+ * that may have been written.
  */
 public final class Kept {
   private Kept() {}

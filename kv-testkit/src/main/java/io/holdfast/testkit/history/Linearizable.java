@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that each key's history is linearizable (guarantee G1), using Wing and Gong's search with
- * Lowe's memoization ("Testing for linearizability", 2017). It reports no false positives.
+ * Checks that each key's history is linearizable, using Wing and Gong's search with Lowe's
+ * memoization ("Testing for linearizability", 2017). It reports no false positives.
  *
  * <p>To keep the search small, it drops failed calls and indeterminate writes whose value was never
  * observed. An observed indeterminate write is taken to end with its first observation.

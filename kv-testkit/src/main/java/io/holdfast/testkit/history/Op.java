@@ -39,7 +39,7 @@ public record Op(
     DELETE
   }
 
-  /** The result that a client sees (guarantee G6). */
+  /** The result that a client sees. */
   public enum Outcome {
     /** The operation took effect exactly once. */
     OK,

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks a bucket's revisions (guarantee G2): they are unique and follow real-time order, and reads
- * return the matching value and are never stale.
+ * Checks a bucket's revisions: they are unique and follow real-time order, and reads return the
+ * matching value and are never stale.
  */
 public final class Revisions {
   private Revisions() {}

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks one watcher's events (guarantees G20, G21): they are in revision order, unique and match
- * the writes, and skip only entries that were superseded.
+ * Checks one watcher's events: they are in revision order, unique and match the writes, and skip
+ * only entries that were superseded.
  */
 public final class Watched {
   private Watched() {}

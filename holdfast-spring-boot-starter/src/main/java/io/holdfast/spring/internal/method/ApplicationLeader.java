@@ -62,7 +62,7 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
 
   @Nullable Object invokeIfLeader(MethodInvocation call) throws Throwable {
     if (idle.get() && idle.compareAndSet(true, false)) {
-      stand();
+      startCandidacy();
     }
     if (!running.readLock().tryLock()) {
       return null;
@@ -84,11 +84,11 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
     if (properties.leader().election() == null && !methods.usesLeadership()) {
       idle.set(true);
     } else {
-      stand();
+      startCandidacy();
     }
   }
 
-  private void stand() {
+  private void startCandidacy() {
     String name = properties.leader().election();
     if (name == null) {
       name = context.getEnvironment().getProperty("spring.application.name", "");
@@ -98,7 +98,7 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
           "Leadership needs an election that no other application uses.",
           "Set spring.application.name or holdfast.leader.election.");
     }
-    candidacy = elections.election(name).stand(Bytes.EMPTY, this);
+    candidacy = elections.election(name).startCandidacy(Bytes.EMPTY, this);
   }
 
   @Override

@@ -73,8 +73,8 @@ public final class StagedChanges {
             (key, value) -> fields.put((value.isPresent() ? PUT : DELETE) + key, value.orElse("")));
     fields.put(PERCENT, Integer.toString(change.audience().percent()));
     change.audience().labels().forEach((name, value) -> fields.put(LABEL + name, value));
-    if (change.audience().mostRefusals() < Integer.MAX_VALUE) {
-      fields.put(MAX_REFUSALS, Integer.toString(change.audience().mostRefusals()));
+    if (change.audience().maxRejections() < Integer.MAX_VALUE) {
+      fields.put(MAX_REFUSALS, Integer.toString(change.audience().maxRejections()));
     }
     if (change.revision() > 0) {
       fields.put(SINCE, Long.toString(change.revision()));
@@ -114,7 +114,7 @@ public final class StagedChanges {
               var staged = read(found.get());
               var rejections = fleet.refusalsOf(staged);
               if (!staged.withdrawn().isEmpty()
-                  || rejections.size() <= staged.audience().mostRefusals()) {
+                  || rejections.size() <= staged.audience().maxRejections()) {
                 return CompletableFuture.completedFuture(Optional.empty());
               }
               String why =

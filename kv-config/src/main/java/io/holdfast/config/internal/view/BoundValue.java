@@ -195,12 +195,18 @@ final class BoundValue<T> implements ConfigValue<T> {
   }
 
   @Override
-  public Subscription use(Consumer<? super T> user) {
+  public Subscription subscribe(Consumer<? super T> user) {
     var newest = new LatestValue(user);
     Consumer<Change<T>> guarded = change -> calls.tell("the current value", newest::deliver);
     listeners.add(guarded);
     callbacks.offer(guarded, new Change<>(null, state));
     return () -> listeners.remove(guarded);
+  }
+
+  @Deprecated
+  @Override
+  public Subscription use(Consumer<? super T> user) {
+    return subscribe(user);
   }
 
   @Override

@@ -194,7 +194,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   }
 
   @Override
-  public CompletableFuture<Void> ensureAsync(Duration least) {
+  public CompletableFuture<Void> ensureHeldForAsync(Duration least) {
     if (least.compareTo(lease.safeTime().dividedBy(2)) > 0) {
       throw new InvalidArgumentException(
           "lock '"
@@ -213,13 +213,25 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     return session.context.around(ensured);
   }
 
+  @Deprecated
   @Override
-  public void ensure(Duration least) throws InterruptedException {
-    Waiting.on(ensureAsync(least));
+  public CompletableFuture<Void> ensureAsync(Duration least) {
+    return ensureHeldForAsync(least);
   }
 
   @Override
-  public CompletableFuture<Void> showAsync(Bytes value) {
+  public void ensureHeldFor(Duration least) throws InterruptedException {
+    Waiting.on(ensureHeldForAsync(least));
+  }
+
+  @Deprecated
+  @Override
+  public void ensure(Duration least) throws InterruptedException {
+    ensureHeldFor(least);
+  }
+
+  @Override
+  public CompletableFuture<Void> updateValueAsync(Bytes value) {
     if (isOver()) {
       return CompletableFuture.failedFuture(notHeld());
     }
@@ -233,6 +245,12 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
                 error ->
                     answer(() -> shown.completeExceptionally(error == null ? notHeld() : error))));
     return session.context.around(shown);
+  }
+
+  @Deprecated
+  @Override
+  public CompletableFuture<Void> showAsync(Bytes value) {
+    return updateValueAsync(value);
   }
 
   /** Returns whether the hold was released or lost. */

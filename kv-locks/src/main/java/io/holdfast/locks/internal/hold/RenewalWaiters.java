@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The pending {@code ensure} calls of one hold. Confined to the session's mailbox. */
+/** The pending {@code ensureHeldFor} calls of one hold. Confined to the session's mailbox. */
 final class RenewalWaiters {
   private final Session session;
   private final HeldLock held;

@@ -38,8 +38,14 @@ public final class QueuedMutex implements Mutex {
   }
 
   @Override
-  public Mutex showing(Bytes newValue) {
+  public Mutex withValue(Bytes newValue) {
     return new QueuedMutex(registry, keys, newValue, times);
+  }
+
+  @Deprecated
+  @Override
+  public Mutex showing(Bytes newValue) {
+    return withValue(newValue);
   }
 
   @Override

@@ -351,7 +351,7 @@ public final class Session {
                 + "; it is slow or overloaded, retry later");
   }
 
-  /** See {@link Locks#silence}. Thread-safe. */
+  /** See {@link Locks#storeFailure}. Thread-safe. */
   public Optional<Throwable> reachability() {
     return reachability.reason();
   }

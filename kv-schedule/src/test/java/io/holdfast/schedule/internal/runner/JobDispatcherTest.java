@@ -27,7 +27,9 @@ class JobDispatcherTest {
             () -> CompletableFuture.failedStage(new UnavailableException("planted")),
             options,
             new Mailbox(time));
-    Elections.on(InMemoryStore.open(time), options).election("jobs").stand(Bytes.EMPTY, duties);
+    Elections.on(InMemoryStore.open(time), options)
+        .election("jobs")
+        .startCandidacy(Bytes.EMPTY, duties);
 
     try (var log = new LogText()) {
       time.advance(Duration.ofMinutes(2));

@@ -22,7 +22,10 @@ public record ConnectionSettings(
   private static final double BACKOFF_GROWTH = 2;
   private static final double JITTER = 0.5;
 
-  /** Returns the jittered exponential backoff for retries and reconnects, in milliseconds. */
+  /**
+   * Returns the jittered exponential backoff for request retries and watch restarts, in
+   * milliseconds.
+   */
   public static IntervalFunction backoff(RemoteOptions options) {
     long first = Math.max(10, options.firstBackoff().toMillis());
     long longest = Math.max(first + 1, options.longestBackoff().toMillis());

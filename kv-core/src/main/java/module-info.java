@@ -7,6 +7,8 @@ module io.holdfast.kv {
   exports io.holdfast.kv;
   exports io.holdfast.kv.cluster;
   exports io.holdfast.kv.command;
+  exports io.holdfast.kv.command.internal to
+      io.holdfast.net;
   exports io.holdfast.kv.internal to
       io.holdfast.bench,
       io.holdfast.cli,

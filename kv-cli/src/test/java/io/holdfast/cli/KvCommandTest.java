@@ -100,7 +100,7 @@ class KvCommandTest {
         "12345678901");
     refused(
         ExitCode.REFUSED,
-        "the bucket would use 22 bytes with 'b', but its limit is 20",
+        "would use 22 bytes with 'b', but its limit is 20",
         "put",
         "full",
         "b",

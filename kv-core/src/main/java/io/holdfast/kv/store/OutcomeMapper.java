@@ -14,6 +14,7 @@ import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.command.internal.RefusalText;
 
 /** Converts command outcomes into API results and exceptions. */
 final class OutcomeMapper {
@@ -87,88 +88,26 @@ final class OutcomeMapper {
   }
 
   private static HoldfastException failure(String bucket, Refusal refusal) {
-    String on = "'" + refusal.subject() + "' in bucket '" + bucket + "'";
+    String text = RefusalText.of(bucket, refusal);
     return switch (refusal.code()) {
       case BUCKET_NOT_FOUND -> noBucket(bucket);
-      case BUCKET_EXISTS ->
-          new AlreadyExistsException(
-              "bucket '" + bucket + "' exists with another configuration: update it instead");
-      case BUCKET_UPDATE_FORBIDDEN ->
-          new InvalidArgumentException(
-              "bucket '"
-                  + bucket
-                  + "' cannot change its "
-                  + refusal.subject()
-                  + ": create another bucket");
+      case BUCKET_EXISTS -> new AlreadyExistsException(text);
       case CONDITION_FAILED ->
           new WrongRevisionException(
               bucket, refusal.subject(), refusal.expected(), refusal.actual());
       case LEASE_GONE -> new LeaseGoneException(bucket, LeaseRef.parse(refusal.subject()));
-      case VALUE_TOO_LARGE ->
-          new LimitExceededException(
-              "value and headers of "
-                  + on
-                  + " take "
-                  + refusal.actual()
-                  + " bytes, the bucket allows "
-                  + refusal.expected(),
-              refusal.expected(),
-              refusal.actual());
-      case BUCKET_FULL ->
-          new LimitExceededException(
-              "writing "
-                  + on
-                  + " needs "
-                  + refusal.actual()
-                  + " bytes in all, the bucket allows "
-                  + refusal.expected()
-                  + ": delete something or raise its max bytes",
-              refusal.expected(),
-              refusal.actual());
-      case QUOTA_EXCEEDED ->
-          new LimitExceededException(
-              overQuota(bucket, refusal), refusal.expected(), refusal.actual());
-      case TTL_DISABLED ->
-          new InvalidArgumentException(
-              "cannot set a time to live on " + on + ": per-key TTL is disabled for the bucket");
-      case ROLLUP_DISABLED ->
-          new InvalidArgumentException(
-              "purging " + on + " is not allowed: the bucket denies roll-ups or purges");
-      case DELETE_DISABLED ->
-          new InvalidArgumentException(
-              "deleting revision " + on + " is not allowed by the bucket's configuration");
-      case PURGE_DISABLED ->
-          new InvalidArgumentException(
-              "purging " + on + " is not allowed by the bucket's configuration");
-      case REVISION_NOT_FOUND ->
-          new NotFoundException("revision " + on + " does not exist or is no longer retained");
-      case MEMBERS_CHANGED ->
-          new UnavailableException(
-              "the member list was modified concurrently; this change was not applied: try "
-                  + "again");
-      case READ_ONLY ->
-          new InvalidArgumentException(
-              "cannot write to bucket '" + bucket + "': it is sealed or a mirror");
-      case RESTORING -> new UnavailableException(refusal.restoringMessage());
-      case TOO_LATE ->
-          new UnavailableException(
-              "the write to " + on + " missed its deadline and was not applied");
-      case REQUEST_ID_REUSED ->
-          new InvalidArgumentException(
-              "request id " + on + " was used for another write, or has expired: use a new one");
+      case VALUE_TOO_LARGE, BUCKET_FULL, QUOTA_EXCEEDED ->
+          new LimitExceededException(text, refusal.expected(), refusal.actual());
+      case BUCKET_UPDATE_FORBIDDEN,
+          TTL_DISABLED,
+          ROLLUP_DISABLED,
+          DELETE_DISABLED,
+          PURGE_DISABLED,
+          READ_ONLY,
+          REQUEST_ID_REUSED ->
+          new InvalidArgumentException(text);
+      case REVISION_NOT_FOUND -> new NotFoundException(text);
+      case MEMBERS_CHANGED, RESTORING, TOO_LATE -> new UnavailableException(text);
     };
-  }
-
-  private static String overQuota(String bucket, Refusal refusal) {
-    String key = refusal.subject().equals(bucket) ? "" : "key '" + refusal.subject() + "' in ";
-    return "quota exceeded for "
-        + key
-        + "bucket '"
-        + bucket
-        + "': the store would use "
-        + refusal.actual()
-        + " bytes, but its quota is "
-        + refusal.expected()
-        + ": delete or purge keys, or raise the quota (holdfast quota SIZE)";
   }
 }

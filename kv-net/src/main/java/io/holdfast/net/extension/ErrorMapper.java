@@ -8,8 +8,8 @@ import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.command.Refusal;
+import io.holdfast.kv.command.internal.RefusalText;
 import io.holdfast.net.json.MalformedJsonException;
-import java.util.Locale;
 
 /** Translates store failures and rejected writes into extension errors. */
 final class ErrorMapper {
@@ -20,6 +20,12 @@ final class ErrorMapper {
     return failure instanceof LimitExceededException exceeded
         ? error.of(exceeded.limit(), exceeded.found())
         : error;
+  }
+
+  static WireError of(String bucket, Refusal refusal) {
+    ErrorCode code = code(refusal);
+    WireError error = WireError.of(code, RefusalText.of(bucket, refusal));
+    return code == ErrorCode.TOO_LARGE ? error.of(refusal.expected(), refusal.actual()) : error;
   }
 
   private static ErrorCode code(Throwable failure) {
@@ -48,91 +54,18 @@ final class ErrorMapper {
     return ErrorCode.INDETERMINATE;
   }
 
-  static WireError of(String bucket, Refusal refusal) {
-    String subject = refusal.subject();
+  private static ErrorCode code(Refusal refusal) {
     return switch (refusal.code()) {
-      case BUCKET_NOT_FOUND ->
-          WireError.of(
-              ErrorCode.BUCKET_NOT_FOUND,
-              "bucket '" + bucket + "' does not exist: create it first");
-      case LEASE_GONE ->
-          WireError.of(
-              ErrorCode.LEASE_GONE,
-              "lease '" + subject + "' in bucket '" + bucket + "' is not alive: acquire a new one");
-      case CONDITION_FAILED ->
-          WireError.of(
-              ErrorCode.KEY_LIVE,
-              "condition "
-                  + refusal.conditionIndex()
-                  + " on '"
-                  + subject
-                  + "' did not hold in bucket '"
-                  + bucket
-                  + "'");
+      case BUCKET_NOT_FOUND -> ErrorCode.BUCKET_NOT_FOUND;
+      case LEASE_GONE -> ErrorCode.LEASE_GONE;
+      case CONDITION_FAILED -> ErrorCode.KEY_LIVE;
+      case RESTORING, TOO_LATE -> ErrorCode.TOO_LATE;
+      case REQUEST_ID_REUSED -> ErrorCode.REQUEST_REUSED;
+      case QUOTA_EXCEEDED, VALUE_TOO_LARGE, BUCKET_FULL -> ErrorCode.TOO_LARGE;
       case MEMBERS_CHANGED ->
           throw new IllegalStateException(
               "unexpected membership error for a client request: " + refusal);
-      case READ_ONLY ->
-          WireError.of(
-              ErrorCode.NOT_ALLOWED,
-              "cannot write to bucket '" + bucket + "': it is sealed or a mirror");
-      case RESTORING -> WireError.of(ErrorCode.TOO_LATE, refusal.restoringMessage());
-      case TOO_LATE ->
-          WireError.of(
-              ErrorCode.TOO_LATE,
-              "the request for bucket '"
-                  + bucket
-                  + "' timed out (timeout_ms) before it was applied; nothing was written");
-      case REQUEST_ID_REUSED ->
-          WireError.of(
-              ErrorCode.REQUEST_REUSED,
-              "request number '"
-                  + subject
-                  + "' was used for a different request, or its result is no longer retained");
-      case QUOTA_EXCEEDED ->
-          WireError.of(
-                  ErrorCode.TOO_LARGE,
-                  "cannot write key '"
-                      + subject
-                      + "' in bucket '"
-                      + bucket
-                      + "': the store would use "
-                      + refusal.actual()
-                      + " bytes, its quota is "
-                      + refusal.expected()
-                      + ": delete or purge keys, or raise the quota")
-              .of(refusal.expected(), refusal.actual());
-      case VALUE_TOO_LARGE ->
-          WireError.of(
-                  ErrorCode.TOO_LARGE,
-                  "value and headers of '"
-                      + subject
-                      + "' take "
-                      + refusal.actual()
-                      + " bytes, the bucket allows "
-                      + refusal.expected()
-                      + ": write a smaller value")
-              .of(refusal.expected(), refusal.actual());
-      case BUCKET_FULL ->
-          WireError.of(
-                  ErrorCode.TOO_LARGE,
-                  "the bucket would use "
-                      + refusal.actual()
-                      + " bytes with '"
-                      + subject
-                      + "', but its limit is "
-                      + refusal.expected()
-                      + ": delete keys or raise its max bytes")
-              .of(refusal.expected(), refusal.actual());
-      default ->
-          WireError.of(
-              ErrorCode.NOT_ALLOWED,
-              refusal.code().name().toLowerCase(Locale.ROOT).replace('_', ' ')
-                  + ": not allowed by the configuration of bucket '"
-                  + bucket
-                  + "' ('"
-                  + subject
-                  + "')");
+      default -> ErrorCode.NOT_ALLOWED;
     };
   }
 }

@@ -136,6 +136,7 @@ final class LockClient implements Locks {
   }
 
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public CompletableFuture<WaitChain> whyAsync(String name) {
     return waitChainAsync(name);
@@ -157,6 +158,7 @@ final class LockClient implements Locks {
   }
 
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public Optional<Throwable> silence() {
     return storeFailure();

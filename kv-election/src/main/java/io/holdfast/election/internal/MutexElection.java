@@ -52,6 +52,7 @@ final class MutexElection implements Election {
   }
 
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public Candidacy stand(Bytes value, TermListener listener) {
     return startCandidacy(value, listener);

@@ -204,6 +204,7 @@ final class BoundValue<T> implements ConfigValue<T> {
   }
 
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public Subscription use(Consumer<? super T> user) {
     return subscribe(user);

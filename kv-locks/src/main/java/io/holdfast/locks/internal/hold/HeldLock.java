@@ -214,6 +214,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   }
 
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public CompletableFuture<Void> ensureAsync(Duration least) {
     return ensureHeldForAsync(least);
@@ -225,6 +226,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   }
 
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public void ensure(Duration least) throws InterruptedException {
     ensureHeldFor(least);
@@ -248,6 +250,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   }
 
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public CompletableFuture<Void> showAsync(Bytes value) {
     return updateValueAsync(value);

@@ -43,6 +43,7 @@ public final class QueuedMutex implements Mutex {
   }
 
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
   @Override
   public Mutex showing(Bytes newValue) {
     return withValue(newValue);

@@ -287,7 +287,7 @@
         <artifactId>jnats</artifactId>
         <version>${jnats.version}</version>
         <exclusions>
-          <!-- 5.9 MB, needed only for nkeys and JWT, which we do not offer. -->
+          <!-- 5.9 MB. jnats needs it only for nkeys, which Holdfast signs with the JDK's Ed25519. -->
           <exclusion>
             <groupId>org.bouncycastle</groupId>
             <artifactId>*</artifactId>
@@ -725,7 +725,7 @@
       </properties>
     </profile>
 
-    <!-- Adds source and Javadoc jars and a CycloneDX SBOM to each module. See docs/install.md. -->
+    <!-- Adds source and Javadoc jars and a CycloneDX SBOM to each module. See docs/contributing/releases.md. -->
     <profile>
       <id>release</id>
       <build>

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What people report of other configuration services, as far as it is not another test's already;
- * {@code docs/troubles.md} has it all.
+ * {@code docs/contributing/troubles.md} has it all.
  */
 class ConfigTroublesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Finds held locks, permits and leaderships in all buckets, using the keys and headers in
- * docs/lock-protocol.md.
+ * docs/contributing/lock-protocol.md.
  */
 final class HeldLocks {
   private static final String[] HOLDERS = {"lock.*", "rw.*.held.>", "semaphore.*.held.*"};

@@ -21,7 +21,8 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>A transaction covers one bucket, so the data must be in the lock bucket ({@link
  * LocksOptions#bucket}), which keeps no history. Avoid the key prefixes reserved in {@code
- * docs/lock-protocol.md}. For other buckets, use {@link io.holdfast.locks.fencing.FencedBucket}.
+ * docs/contributing/lock-protocol.md}. For other buckets, use {@link
+ * io.holdfast.locks.fencing.FencedBucket}.
  */
 public final class GuardedBucket {
   /** A retry is needed only if the holder changes its value concurrently. */

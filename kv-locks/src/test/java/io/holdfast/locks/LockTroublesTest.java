@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What people report of other lock libraries, as far as it is not another test's already; {@code
- * docs/troubles.md} has them all.
+ * docs/contributing/troubles.md} has them all.
  */
 class LockTroublesTest {
   private final LockWorld world = new LockWorld(12);

@@ -82,7 +82,7 @@ final class MinimumHoldTimes {
     return minimum.toMillis() > 0;
   }
 
-  /** Escapes the name as in the lock's own key; see {@code docs/lock-protocol.md}. */
+  /** Escapes the name as in the lock's own key; see {@code docs/contributing/lock-protocol.md}. */
   private static String key(String lock) {
     return "shedlock."
         + URLEncoder.encode(lock, StandardCharsets.UTF_8)

@@ -80,7 +80,8 @@ final class DocumentedCommands {
 
   private static List<Path> pages(Path root) throws IOException {
     var pages = new ArrayList<Path>();
-    for (Path folder : List.of(root, root.resolve("docs"), root.resolve("docs/decisions"))) {
+    for (Path folder :
+        Stream.of("", "docs", "docs/contributing", "docs/decisions").map(root::resolve).toList()) {
       try (Stream<Path> files = Files.list(folder)) {
         files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
       }

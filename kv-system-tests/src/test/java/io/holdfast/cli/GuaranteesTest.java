@@ -15,12 +15,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code docs/guarantees.md} and the tests that cite a guarantee with a tag say the same, both
- * ways: neither a promise without its test, nor a test of a promise that nobody made. The sources
- * cite no other promises.
+ * Every guarantee in {@code docs/guarantees.md} has tests, which {@code
+ * docs/contributing/guarantee-tests.md} lists exactly. The sources cite no other guarantee.
  */
 class GuaranteesTest {
-  private static final Pattern ROW = Pattern.compile("\\| (G\\d+) \\|.*?\\|(.*?)\\|(.*?)\\|");
+  private static final Pattern ROW = Pattern.compile("\\| (G\\d+) \\|(.*?)\\|(.*?)\\|");
   private static final Pattern NAME = Pattern.compile("`(\\w+)`");
   private static final Pattern TAG = Pattern.compile("@Tag\\(\"(G\\d+)\"\\)");
   private static final Pattern CITED = Pattern.compile("\\b(G\\d+)\\b");
@@ -58,8 +57,21 @@ class GuaranteesTest {
     assertEquals(Map.of(), cited, "cited in these sources, and not in the table");
   }
 
+  @Test
+  void shouldStateEveryTestedGuaranteeInTheManual() throws IOException {
+    var stated =
+        Pattern.compile("(?m)^- \\*\\*.+\\*\\* \\((G\\d+)\\)\\. ")
+            .matcher(Files.readString(root.resolve("docs/guarantees.md")))
+            .results()
+            .map(found -> found.group(1))
+            .sorted()
+            .toList();
+
+    assertEquals(promised().keySet().stream().toList(), stated);
+  }
+
   private Iterable<String> table() throws IOException {
-    return Files.readAllLines(root.resolve("docs").resolve("guarantees.md"));
+    return Files.readAllLines(root.resolve("docs/contributing/guarantee-tests.md"));
   }
 
   private SortedMap<String, SortedSet<String>> promised() throws IOException {

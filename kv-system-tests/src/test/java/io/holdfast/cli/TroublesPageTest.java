@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What {@code docs/troubles.md} names is there: tests, and the reports that its links lead to. */
+/**
+ * What {@code docs/contributing/troubles.md} names is there: tests, and the reports that its links
+ * lead to.
+ */
 class TroublesPageTest {
   private static final Path ROOT = Path.of("..");
 
@@ -23,7 +26,8 @@ class TroublesPageTest {
   private static final Pattern LINK =
       Pattern.compile("#(\\d+)]\\(https://github\\.com/[\\w.-]+/[\\w.-]+/(issues|pull)/(\\d+)\\)");
 
-  private final List<String> lines = Files.readAllLines(ROOT.resolve("docs/troubles.md"));
+  private final List<String> lines =
+      Files.readAllLines(ROOT.resolve("docs/contributing/troubles.md"));
 
   TroublesPageTest() throws IOException {}
 

@@ -53,8 +53,8 @@ class PagesTest {
       }
     }
     assertTrue(
-        quoted.containsAll(List.of("ConnectSample", "MutexSample", "LeaderSample", "ConfigSample")),
-        "the README is to show one of each, found " + quoted);
+        quoted.containsAll(List.of("ReadmeSample", "TransferSample")),
+        "the quoted samples were not found: " + quoted);
   }
 
   @Test
@@ -71,6 +71,22 @@ class PagesTest {
       }
     }
     assertTrue(checked > 20, "links were not found: " + checked);
+  }
+
+  @Test
+  void shouldLinkOnlyToExistingHeadings() throws Exception {
+    var link = Pattern.compile("]\\(([^)#:]*)#([^)]+)\\)");
+    var broken = new ArrayList<String>();
+    for (Path page : Pages.all()) {
+      var links = link.matcher(Files.readString(page));
+      while (links.find()) {
+        Path target = links.group(1).isEmpty() ? page : page.resolveSibling(links.group(1));
+        if (!Files.exists(target) || !Pages.anchors(target).contains(links.group(2))) {
+          broken.add(page + ": " + links.group());
+        }
+      }
+    }
+    assertEquals(List.of(), broken);
   }
 
   private static String words(String text) {

@@ -33,6 +33,8 @@ class RunSamplesIT {
     "Meters, '0 settings; active: 2 locks, 1 leaderships'",
     "Fencing, 'final balance: 15, deposits were 10 + 5: nothing is lost'",
     "Guards, refuses fencing token",
+    "Readme, 'written: [paid]'",
+    "Transfer, 'savings: 70'",
   })
   void shouldRunByItself(String sample, String shown) throws Exception {
     String printed = SampleProcess.output(directory, sample);

@@ -1,5 +1,6 @@
 package io.holdfast.samples;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -13,9 +14,11 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
+import io.holdfast.testkit.Eventually;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -37,6 +40,27 @@ class SamplesTest {
     MutexSample.run(directory.resolve("data"), storage);
 
     assertEquals(List.of("paid", "paid"), storage.accepted());
+  }
+
+  @Test
+  void shouldRunTheReadmeExamplesWithTheSettingFromItsShellSection() throws InterruptedException {
+    var storage = new MutexSample.FencedStorage();
+    try (var node = HoldfastNode.builder().memory().listen(0).start()) {
+      node.store().createBucket(BucketConfig.of("app-settings")).put("limits.parallel", "16");
+
+      ReadmeSample.run(
+          node.url().orElseThrow(),
+          storage,
+          pool ->
+              assertDoesNotThrow(
+                  () ->
+                      Eventually.until(
+                          Duration.ofSeconds(30),
+                          "the pool has 16 threads",
+                          () -> pool.getCorePoolSize() == 16)));
+    }
+
+    assertEquals(List.of("paid"), storage.accepted());
   }
 
   @Test

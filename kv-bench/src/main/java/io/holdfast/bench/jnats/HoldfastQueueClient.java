@@ -87,7 +87,7 @@ public final class HoldfastQueueClient implements QueueClient {
             });
   }
 
-  /** Counts tickets with a condition on their prefix; see docs/lock-protocol.md. */
+  /** Counts tickets with a condition on their prefix; see docs/contributing/lock-protocol.md. */
   @Override
   public boolean hasWaiters(String name, int count) throws InterruptedException {
     String tickets =

@@ -35,7 +35,7 @@ import java.util.TreeMap;
  * end. The snapshot is streamed twice; only leases and the keys they own are held in memory.
  */
 public final class SnapshotRestore {
-  /** Marks the lease of a lock client; see {@code docs/lock-protocol.md}. */
+  /** Marks the lease of a lock client; see {@code docs/contributing/lock-protocol.md}. */
   private static final String LEASE_HEADER = "Lease-Renewal";
 
   private final SnapshotHeader header;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sessions, holders and waiters as the log has them, read entry by entry from the key layout that
- * {@code docs/lock-protocol.md} states, without any code of the locks themselves.
+ * {@code docs/contributing/lock-protocol.md} states, without any code of the locks themselves.
  */
 final class LockTable implements LogObserver {
   private final String bucketName;

@@ -121,9 +121,9 @@ final class MutexSimulation {
   }
 
   /**
-   * What {@code docs/lock-protocol.md} promises for a lock that is free while somebody waits: one
-   * time to live, after which a waiter looks again in any case and the lease of a dead one ahead of
-   * it has ended, and the messages of looking and taking.
+   * What {@code docs/contributing/lock-protocol.md} promises for a lock that is free while somebody
+   * waits: one time to live, after which a waiter looks again in any case and the lease of a dead
+   * one ahead of it has ended, and the messages of looking and taking.
    */
   private Duration longestWakeUp() {
     var ttl = scenario.leaseTtl();

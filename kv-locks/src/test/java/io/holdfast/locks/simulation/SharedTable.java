@@ -17,8 +17,8 @@ import java.util.TreeMap;
 
 /**
  * Holders, waiters and sizes of read-write locks and semaphores as the log has them, read entry by
- * entry from the key layout that {@code docs/lock-protocol.md} states, without any code of the
- * locks themselves.
+ * entry from the key layout that {@code docs/contributing/lock-protocol.md} states, without any
+ * code of the locks themselves.
  */
 final class SharedTable implements LogObserver {
   private final String bucketName;

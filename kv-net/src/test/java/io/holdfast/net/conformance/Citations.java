@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Which tests cite which rows of {@code docs/compatibility.md}: Java by {@code @Tag("W84")},
+ * Which tests cite which rows of {@code requirements.md}: Java by {@code @Tag("W84")},
  * conversations and the suites of other languages by {@code W84} in a comment line. Read from the
  * sources of every module and from {@code interop}.
  */

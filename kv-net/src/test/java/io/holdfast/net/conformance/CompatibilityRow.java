@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A line of {@code docs/compatibility.md} that is a row of its tables. Stateless. */
+/** A line of {@code requirements.md} that is a row of its tables. Stateless. */
 final class CompatibilityRow {
   private static final Pattern ROW =
       Pattern.compile("\\| (W\\d+) \\| (MUST|SHOULD|MAY) \\| (.*) \\|[^|]*\\|");

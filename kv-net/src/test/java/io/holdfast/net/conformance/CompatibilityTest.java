@@ -13,13 +13,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code docs/compatibility.md} and the tests that cite one of its rows say the same, both ways.
- * With {@code -Dholdfast.compatibility.write=true} the column is brought up to date instead; the
- * diff is the review.
+ * {@code requirements.md} and the tests that cite one of its rows say the same, both ways. With
+ * {@code -Dholdfast.compatibility.write=true} the column is brought up to date instead; the diff is
+ * the review.
  */
 class CompatibilityTest {
   private final Path root = root();
-  private final Path page = root.resolve("docs").resolve("compatibility.md");
+  private final Path page =
+      root.resolve("kv-net/src/test/java/io/holdfast/net/conformance/requirements.md");
 
   @Test
   void shouldNameForEachRowTheTestsThatCiteIt() throws IOException {

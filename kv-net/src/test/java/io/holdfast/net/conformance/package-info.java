@@ -1,5 +1,5 @@
 /**
- * The rows of {@code docs/compatibility.md}, held by raw frames against a listening server. {@link
+ * The rows of {@code requirements.md}, held by raw frames against a listening server. {@link
  * io.holdfast.net.conformance.WireClient} is the client to write them with.
  */
 @NullMarked

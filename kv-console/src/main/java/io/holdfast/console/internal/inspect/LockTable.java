@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The locks of one bucket at one revision; see {@code docs/lock-protocol.md}. Immutable. */
+/**
+ * The locks of one bucket at one revision; see {@code docs/contributing/lock-protocol.md}.
+ * Immutable.
+ */
 public final class LockTable {
   /** Matches all holds, tickets and semaphore sizes. */
   public static final List<String> FILTERS = filtersOfToken("*");

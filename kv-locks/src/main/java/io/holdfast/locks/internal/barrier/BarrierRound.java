@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of a barrier round, and the transactions that can follow it; see {@code
- * docs/lock-protocol.md}.
+ * docs/contributing/lock-protocol.md}.
  *
  * @param count the entry that counts arrivals, or null if there are none
  * @param mine the entry of the participant that read the round, or null

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A latch stored in one key; see {@code docs/lock-protocol.md}. */
+/** A latch stored in one key; see {@code docs/contributing/lock-protocol.md}. */
 public final class CountedLatch implements Latch {
   private static final int MAX_PART_BYTES = 100;
 

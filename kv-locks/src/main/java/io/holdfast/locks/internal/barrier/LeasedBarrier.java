@@ -6,7 +6,9 @@ import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A barrier whose participants are owned by leases; see {@code docs/lock-protocol.md}. */
+/**
+ * A barrier whose participants are owned by leases; see {@code docs/contributing/lock-protocol.md}.
+ */
 public final class LeasedBarrier implements CyclicBarrier {
   private final Session session;
   private final NamedBarrier barrier;

@@ -24,8 +24,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One participant in a barrier round; see "Barriers" in {@code docs/lock-protocol.md}. Its outcome
- * is read only from the marker under its own key. Confined to the session's mailbox.
+ * One participant in a barrier round; see "Barriers" in {@code docs/contributing/lock-protocol.md}.
+ * Its outcome is read only from the marker under its own key. Confined to the session's mailbox.
  */
 final class Participant implements LeaseListener {
   /** Receives the outcome. Exactly one method is called. */

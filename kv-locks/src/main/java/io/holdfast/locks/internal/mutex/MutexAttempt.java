@@ -17,8 +17,8 @@ import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.TicketWatch;
 
 /**
- * One attempt to acquire a mutex; see "Acquiring" in {@code docs/lock-protocol.md}. Confined to the
- * session's mailbox.
+ * One attempt to acquire a mutex; see "Acquiring" in {@code docs/contributing/lock-protocol.md}.
+ * Confined to the session's mailbox.
  */
 final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   /**

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to acquire a mutex without transactions or owned keys; see "On a plain NATS server"
- * in {@code docs/lock-protocol.md}. Confined to the session's mailbox.
+ * in {@code docs/contributing/lock-protocol.md}. Confined to the session's mailbox.
  */
 final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Waiter {
   /** On average, the client queues after this many grants that bypassed the queue. */

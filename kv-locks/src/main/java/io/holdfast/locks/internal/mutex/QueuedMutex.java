@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A mutex with a FIFO queue of tickets; see {@code docs/lock-protocol.md}. */
+/** A mutex with a FIFO queue of tickets; see {@code docs/contributing/lock-protocol.md}. */
 public final class QueuedMutex implements Mutex {
   private final HoldRegistry registry;
   private final LockKeys keys;

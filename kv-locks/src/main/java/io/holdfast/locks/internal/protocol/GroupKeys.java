@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The keys of one group; see {@code docs/lock-protocol.md}.
+ * The keys of one group; see {@code docs/contributing/lock-protocol.md}.
  *
  * @param name the unescaped group name
  * @param prefix the prefix of its members' keys

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The keys of one mutex; see {@code docs/lock-protocol.md}.
+ * The keys of one mutex; see {@code docs/contributing/lock-protocol.md}.
  *
  * @param name the unescaped lock name
  * @param lock the key that records the holder

@@ -3,7 +3,7 @@ package io.holdfast.locks.internal.protocol;
 import io.holdfast.kv.Ttl;
 import java.time.Duration;
 
-/** The retention times of deletion markers; see {@code docs/lock-protocol.md}. */
+/** The retention times of deletion markers; see {@code docs/contributing/lock-protocol.md}. */
 public final class MarkerTimes {
   /** Long enough for a watch that reconnects. */
   private static final Duration SHORT = Duration.ofSeconds(5);

@@ -8,8 +8,8 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 
 /**
- * The transactions of one mutex attempt; see "Acquiring" in {@code docs/lock-protocol.md}. They all
- * fail once the attempt is sealed.
+ * The transactions of one mutex attempt; see "Acquiring" in {@code
+ * docs/contributing/lock-protocol.md}. They all fail once the attempt is sealed.
  *
  * @param record the contents of the ticket and the lock entry
  * @param ticket the key of the attempt's ticket

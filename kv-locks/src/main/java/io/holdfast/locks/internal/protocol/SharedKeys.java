@@ -5,7 +5,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Operation;
 
 /**
- * The keys of a read-write lock or semaphore; see {@code docs/lock-protocol.md}.
+ * The keys of a read-write lock or semaphore; see {@code docs/contributing/lock-protocol.md}.
  *
  * @param kind the lock type, for messages
  * @param name the unescaped name

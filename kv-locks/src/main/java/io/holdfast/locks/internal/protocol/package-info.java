@@ -1,6 +1,6 @@
 /**
- * The keys, records and transactions of {@code docs/lock-protocol.md}. Sends no lock requests
- * itself.
+ * The keys, records and transactions of {@code docs/contributing/lock-protocol.md}. Sends no lock
+ * requests itself.
  */
 @NullMarked
 package io.holdfast.locks.internal.protocol;

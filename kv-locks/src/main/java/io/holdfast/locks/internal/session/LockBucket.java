@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class LockBucket {
   /** Identifies a bucket that a lock client has created. */
-  public static final String DESCRIPTION = "leases, tickets and locks; see docs/lock-protocol.md";
+  public static final String DESCRIPTION =
+      "leases, tickets and locks; see docs/contributing/lock-protocol.md";
 
   /**
    * An upper bound for the headers of any record. An escaped owner label alone can take 1,800

@@ -17,7 +17,7 @@ import io.holdfast.locks.internal.protocol.SharedKeys;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A read-write lock with a queue of tickets; see {@code docs/lock-protocol.md}. */
+/** A read-write lock with a queue of tickets; see {@code docs/contributing/lock-protocol.md}. */
 public final class QueuedReadWriteLock implements ReadWriteLock {
   private final HoldRegistry registry;
   private final SharedKeys keys;

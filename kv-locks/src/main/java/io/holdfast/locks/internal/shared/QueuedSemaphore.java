@@ -7,7 +7,7 @@ import io.holdfast.locks.internal.protocol.SharedKeys;
 import io.holdfast.locks.internal.session.Session;
 import java.util.concurrent.CompletableFuture;
 
-/** A semaphore with a FIFO queue of tickets; see {@code docs/lock-protocol.md}. */
+/** A semaphore with a FIFO queue of tickets; see {@code docs/contributing/lock-protocol.md}. */
 public final class QueuedSemaphore extends QueuedAccess implements Semaphore {
   private final Session session;
   private final SharedKeys keys;

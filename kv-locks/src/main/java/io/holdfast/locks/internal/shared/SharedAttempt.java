@@ -19,7 +19,7 @@ import java.util.List;
 
 /**
  * One attempt to acquire a shared hold; see "Read-write locks and semaphores" in {@code
- * docs/lock-protocol.md}. Confined to the session's mailbox.
+ * docs/contributing/lock-protocol.md}. Confined to the session's mailbox.
  */
 final class SharedAttempt extends QueuedAttempt {
   private final SharedKeys keys;

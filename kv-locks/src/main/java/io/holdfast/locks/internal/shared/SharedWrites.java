@@ -7,8 +7,8 @@ import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 
 /**
- * The transactions of one attempt on a shared lock; see {@code docs/lock-protocol.md}. They all
- * fail once the attempt is sealed.
+ * The transactions of one attempt on a shared lock; see {@code docs/contributing/lock-protocol.md}.
+ * They all fail once the attempt is sealed.
  *
  * @param record the contents of the ticket and the hold
  * @param holder the key of the hold

@@ -163,7 +163,7 @@ public final class PlainWrites implements Writes {
 
   /**
    * Returns whether the write renews a held lock (guarantee G35). Without per-key TTLs, only the
-   * header defined in {@code docs/lock-protocol.md} identifies a renewal.
+   * header defined in {@code docs/contributing/lock-protocol.md} identifies a renewal.
    */
   private static boolean renewsALock(Operation operation) {
     return operation

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class BucketConfigTest {
   @Test
-  void shouldFitAWindowThatNobodyChoseToANewTtl() {
+  void shouldAdjustTheDefaultDuplicateWindowToANewTtl() {
     BucketConfig config = BucketConfig.of("bucket");
 
     BucketConfig shorter = config.toBuilder().ttl(Duration.ofMinutes(1)).build();
@@ -18,7 +18,7 @@ class BucketConfigTest {
   }
 
   @Test
-  void shouldKeepAWindowThatWasChosen() {
+  void shouldKeepAnExplicitDuplicateWindow() {
     BucketConfig chosen =
         BucketConfig.builder("bucket").duplicateWindow(Duration.ofSeconds(5)).build();
 

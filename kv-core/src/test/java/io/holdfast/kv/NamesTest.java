@@ -28,7 +28,7 @@ class NamesTest {
         "\uD83D\uDE00",
         "!#$%&'()+,-"
       })
-  void shouldTakeWhatCanBeStored(String key) {
+  void shouldAcceptValidKeys(String key) {
     assertEquals(key, Names.checkKey(key));
   }
 
@@ -54,24 +54,24 @@ class NamesTest {
         "\uD83D",
         "a\uDE00b"
       })
-  void shouldRefuseWhatIsNoKey(String key) {
+  void shouldRejectInvalidKeys(String key) {
     assertThrows(InvalidArgumentException.class, () -> Names.checkKey(key));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "*", ">", "a.*", "*.a", "a.*.b", "a.>", "*.*", "a>b.*", "a*.>"})
-  void shouldTakeFilters(String filter) {
+  void shouldAcceptValidFilters(String filter) {
     assertEquals(filter, Names.checkFilter(filter));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", ">.a", "a.>.b", "a..*", "*.", "a b.*"})
-  void shouldRefuseWhatIsNoFilter(String filter) {
+  void shouldRejectInvalidFilters(String filter) {
     assertThrows(InvalidArgumentException.class, () -> Names.checkFilter(filter));
   }
 
   @Test
-  void shouldSayWhereTheWildcardIsWrong() {
+  void shouldExplainAMisplacedWildcard() {
     var refused = assertThrows(InvalidArgumentException.class, () -> Names.checkFilter("a.>.b"));
 
     assertTrue(refused.toString().contains("only the last token may be '>'"), refused::toString);

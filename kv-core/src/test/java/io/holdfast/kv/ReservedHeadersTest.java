@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Headers that tell what an entry is, among those of an application. */
 class ReservedHeadersTest {
   @Test
-  void shouldFindTheFirstThatIsReserved() {
+  void shouldFindTheFirstReservedHeader() {
     assertEquals(Optional.empty(), Headers.NONE.firstReserved());
     assertEquals(
         Optional.empty(),
@@ -22,7 +22,7 @@ class ReservedHeadersTest {
   }
 
   @Test
-  void shouldFindItInWhateverFormALineHas() {
+  void shouldFindAReservedHeaderDespiteIrregularFormatting() {
     for (String line : List.of("Nats-TTL:1s", " Nats-TTL: 1s", "Nats-TTL : 1s", "Nats-TTL")) {
       assertEquals(Optional.of("Nats-TTL"), block("A: 1\r\n" + line).firstReserved(), line);
     }
@@ -30,7 +30,7 @@ class ReservedHeadersTest {
   }
 
   @Test
-  void shouldLeaveThemOutAndKeepTheRestAsItIs() {
+  void shouldRemoveReservedHeadersAndKeepTheOthersUnchanged() {
     Headers mixed = block("A:1\r\nNats-TTL: 1s\r\nB:  ü \r\nKV-Operation: DEL\r\nA: 2");
 
     assertEquals(block("A:1\r\nB:  ü \r\nA: 2"), mixed.withoutReserved());

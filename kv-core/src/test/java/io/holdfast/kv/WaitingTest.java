@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class WaitingTest {
   @Test
-  void shouldFindWhatFailedBeneathAllWrappers() {
+  void shouldUnwrapNestedExceptionsToTheirCause() {
     var failure = new UnavailableException("no leader", new IllegalStateException());
     var empty = new CompletionException("nothing beneath", null);
 

@@ -97,7 +97,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldStandAgainBehindTheOthersAfterAResignation() {
+  void shouldRejoinTheEndOfTheQueueAfterResigning() {
     var first = alice.startCandidacy();
     bob.startCandidacy();
 
@@ -112,7 +112,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldStandAgainAfterALoss() {
+  void shouldCampaignAgainAfterLosingLeadership() {
     var first = alice.startCandidacy();
     alice.scheduler.pause();
     pass(TTL.multipliedBy(2));
@@ -124,7 +124,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldStandAgainAfterTheTermItselfWasResigned() {
+  void shouldCampaignAgainAfterResigningThroughTheLeadership() {
     var first = alice.startCandidacy();
 
     get(first.term().orElseThrow().resignAsync());
@@ -134,7 +134,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldKeepTheOfficeUntilTheListenerHasStopped() {
+  void shouldKeepLeadershipUntilOnRevokedReturns() {
     var first = alice.startCandidacy();
     bob.startCandidacy();
     var term = first.term().orElseThrow();
@@ -152,7 +152,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldHandOverToTheCandidateThatIsNamed() {
+  void shouldHandOverToTheNamedCandidate() {
     var first = alice.startCandidacy();
     bob.startCandidacy();
     var carol = new Candidate("carol");
@@ -167,7 +167,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldGoOnLeadingWhenTheCandidateThatIsNamedDoesNotWait() {
+  void shouldKeepLeadingWhenTheNamedSuccessorIsNotWaiting() {
     var first = alice.startCandidacy();
 
     assertFalse(get(first.resignToAsync("carol")));
@@ -177,7 +177,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldStandBackWhilePausedAndStandAgainWhenResumed() {
+  void shouldStopCampaigningWhilePausedAndRestartOnResume() {
     var first = alice.startCandidacy();
 
     get(first.pauseAsync());
@@ -205,7 +205,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldNotStandAgainOnceClosed() {
+  void shouldNotCampaignAgainAfterClose() {
     var first = alice.startCandidacy();
 
     get(first.closeAsync());
@@ -219,7 +219,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldEndWithTheElections() {
+  void shouldCloseWhenTheElectionsClientIsClosed() {
     alice.startCandidacy();
     get(alice.elections.drainAsync(TTL));
 
@@ -228,7 +228,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldGoOnLeadingWhenTheTimeToEndInIsRefused() {
+  void shouldKeepLeadingWhenADrainTimeoutIsRejected() {
     var first = alice.startCandidacy();
 
     assertThrows(
@@ -239,7 +239,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldTellAListenerThatThrowsOfEachTerm() {
+  void shouldNotifyAThrowingListenerOfEveryTerm() {
     alice.whenRevoked =
         () -> {
           throw new IllegalStateException("the listener's own");
@@ -257,7 +257,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldRefuseToWaitForTheListenerThatCalls() {
+  void shouldRejectWaitingForTheListenerFromInsideIt() {
     var refused = new ArrayList<IllegalStateException>();
     var first = alice.startCandidacy();
     alice.whenRevoked =
@@ -275,7 +275,7 @@ class CandidacyTest {
   }
 
   @Test
-  void shouldStayInTheRaceWhenTheStoreRefusesItsCampaign() {
+  void shouldRetryWhenTheStoreRejectsTheCampaign() {
     get(
         store.createBucketAsync(
             BucketConfig.builder(Elections.BUCKET).ttl(Duration.ofSeconds(2)).build()));

@@ -67,7 +67,7 @@ class ElectionMetersTest {
   }
 
   @Test
-  void shouldShowZeroBeforeAnyCampaign() {
+  void shouldReportZeroBeforeAnyCampaign() {
     assertEquals(0, campaigns("elected"));
     assertEquals(0, campaigns("withdrawn"));
     assertEquals(0, leading());
@@ -76,7 +76,7 @@ class ElectionMetersTest {
   }
 
   @Test
-  void shouldShowATermFromTheElectionToTheResignation() {
+  void shouldReportLeadingFromElectionUntilResignation() {
     var other = get(others.election("scheduler").campaignAsync(Bytes.utf8("o")));
     var elected = election.campaignAsync(Bytes.utf8("m"));
     time.advance(Duration.ofSeconds(3));
@@ -103,7 +103,7 @@ class ElectionMetersTest {
   }
 
   @Test
-  void shouldTellALossFromAResignation() {
+  void shouldCountLossesAndResignationsSeparately() {
     get(election.campaignAsync(Bytes.utf8("m")));
 
     get(store.deleteBucketAsync(Elections.BUCKET));
@@ -118,7 +118,7 @@ class ElectionMetersTest {
   }
 
   @Test
-  void shouldTellAWithdrawalFromAnEndOfTheElections() {
+  void shouldCountWithdrawalsAndClientClosesSeparately() {
     get(others.election("scheduler").campaignAsync(Bytes.utf8("o")));
     var withdrawn = election.campaignAsync(Bytes.utf8("m"));
     time.advance(Duration.ofSeconds(1));
@@ -145,7 +145,7 @@ class ElectionMetersTest {
   }
 
   @Test
-  void shouldNotCountATermForEverThatNobodyWantedAnyMore() {
+  void shouldNotReportLeadingAfterACampaignIsCancelledAtItsGrant() {
     var campaigns = new ArrayList<CompletableFuture<Leadership>>();
     whenATermBegins = () -> campaigns.forEach(campaign -> campaign.cancel(false));
 
@@ -158,7 +158,7 @@ class ElectionMetersTest {
   }
 
   @Test
-  void shouldTakeItsGaugesAlong() {
+  void shouldRemoveItsGaugesOnClose() {
     // Closing waits in real time, so virtual time has to have made it unnecessary to wait.
     get(elections.drainAsync(Duration.ZERO));
     elections.close();

@@ -81,7 +81,7 @@ class ElectionTest {
 
   /** Or there would be one leader for each way to open them. */
   @Test
-  void shouldMeetInOneBucketHoweverTheElectionsAreOpened() throws InterruptedException {
+  void shouldUseTheSameDefaultBucketForEveryFactoryMethod() throws InterruptedException {
     try (var shared = InMemoryStore.open();
         var threads = ThreadScheduler.create("elections");
         var plain = Elections.on(shared);
@@ -103,7 +103,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldElectOneAndTheNextWhenItResigns() {
+  void shouldElectTheNextCandidateWhenTheLeaderResigns() {
     var first = get(alice.campaign("a:1"));
     var second = bob.campaign("b:1");
     time.advance(TTL.multipliedBy(3));
@@ -127,7 +127,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldNameTheLeaderAndWhatItProclaims() {
+  void shouldReportTheLeaderAndItsProclaimedValue() {
     var leadership = get(alice.campaign("a:1"));
     assertEquals(
         Optional.of(new Leader(leadership.epoch(), Bytes.utf8("a:1"), "alice")),
@@ -141,7 +141,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldTellTheLeaderOfItsLoss() {
+  void shouldNotifyTheLeaderWhenLeadershipIsLost() {
     var leadership = get(alice.campaign("a:1"));
     var reasons = new ArrayList<LossReason>();
     leadership.onLost(reasons::add);
@@ -156,7 +156,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldWriteOnlyWhileTheStoreNamesTheLeader() {
+  void shouldAllowGuardedWritesOnlyWhileLeader() {
     var first = get(alice.campaign("a:1"));
     var bucket = get(store.bucketAsync(Elections.BUCKET));
     var change = Transaction.always().then(Operation.Put.of("plan", Bytes.utf8("1"))).build();
@@ -172,7 +172,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldShowObserversEveryEpochInOrder() {
+  void shouldNotifyObserversOfEveryEpochInOrder() {
     var epochs = new ArrayList<FencingToken>();
     var values = new ArrayList<String>();
     var observer = new Candidate("observer");
@@ -207,7 +207,7 @@ class ElectionTest {
    * While the observer is away its watch ends and markers of another office age: it lists again.
    */
   @Test
-  void shouldShowAnEpochOnceThoughTheObserverListsAgain() {
+  void shouldNotRepeatAnEpochWhenAnObserverResyncs() {
     var world = SimulatedWorld.of(5);
     var leader = on(world.client("leader"));
     var away = world.client("observer");
@@ -248,7 +248,7 @@ class ElectionTest {
 
   @Test
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
-  void shouldTellALeaderThatWaitsWhetherItsValueIsShown() throws InterruptedException {
+  void shouldProclaimWhileLeaderAndFailAfterResigning() throws InterruptedException {
     try (var real = InMemoryStore.open();
         var elections = Elections.on(real)) {
       Election office = elections.election("office");
@@ -281,7 +281,7 @@ class ElectionTest {
 
   @ParameterizedTest
   @CsvSource({"x,440", "é,73"})
-  void shouldTakeNamesOfAtMost440BytesInEscapedForm(String character, int longest) {
+  void shouldAcceptNamesOfAtMost440EscapedBytes(String character, int longest) {
     var name = character.repeat(longest);
 
     assertEquals(name, alice.elections.election(name).name());
@@ -289,7 +289,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldNotElectWhoWithdrew() {
+  void shouldNotElectACancelledCandidate() {
     var first = get(alice.campaign("a:1"));
     var withdrawn = bob.campaign("b:1");
 
@@ -301,7 +301,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldResignOnceHoweverOftenItIsAsked() {
+  void shouldMakeResignIdempotent() {
     var first = get(alice.campaign("a:1"));
     var second = bob.campaign("b:1");
 
@@ -313,7 +313,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldSayThatThereWasNothingToResignAfterALoss() {
+  void shouldReturnLostWhenResigningAfterALoss() {
     var first = get(alice.campaign("a:1"));
     alice.scheduler.pause();
     time.advance(TTL.multipliedBy(2));
@@ -328,7 +328,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldTellTheOtherListenersWhenOneThrows() {
+  void shouldCallTheOtherListenersWhenOneThrows() {
     var leadership = get(alice.campaign("a:1"));
     var heard = new ArrayList<LossReason>();
     leadership.onLost(
@@ -346,7 +346,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldShowTheNextLeaderToAnObserverThatThrows() {
+  void shouldKeepNotifyingAnObserverThatThrows() {
     var seen = new ArrayList<String>();
     bob.election.observe(
         new ElectionObserver() {
@@ -367,7 +367,7 @@ class ElectionTest {
   }
 
   @Test
-  void shouldCloseItsLocksThoughItMayWaitForEver() {
+  void shouldCloseItsLocksWithAnUnlimitedCloseTimeout() {
     var called = new ArrayList<String>();
     var locks =
         (Locks)
@@ -387,7 +387,7 @@ class ElectionTest {
 
   @Test
   @Tag("extended")
-  void shouldRefuseACampaignAfterTheEnd() {
+  void shouldRejectACampaignAfterClose() {
     alice.elections.close();
     time.advance(Duration.ofSeconds(1));
 

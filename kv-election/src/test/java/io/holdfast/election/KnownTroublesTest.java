@@ -111,7 +111,7 @@ class KnownTroublesTest {
   /** The process still holds the office then, and only cannot tell for a moment. */
   @ParameterizedTest
   @EnumSource
-  void shouldWorkOnAfterTheWallClockHasEndedTheTask(RunPolicy.Then whenReturned) {
+  void shouldRestartTheTaskAfterAWallClockJumpEndsIt(RunPolicy.Then whenReturned) {
     var runs = new ArrayList<Leadership>();
     alice.election.runWhileLeader(
         Bytes.EMPTY,
@@ -155,7 +155,7 @@ class KnownTroublesTest {
   }
 
   @Test
-  void shouldNotLetAnInstanceWinForEverThatCannotDoItsWork() {
+  void shouldBackOffAndYieldLeadershipWhenTheTaskKeepsFailing() {
     var tries = new ArrayList<Leadership>();
     alice.election.runWhileLeader(
         Bytes.EMPTY,
@@ -173,7 +173,7 @@ class KnownTroublesTest {
   }
 
   @Test
-  void shouldSayThatACandidateWaitsForTheStoreAndNotForItsTurn() {
+  void shouldReportThatACandidateIsWaitingForAnUnreachableStore() {
     alice.startCandidacy();
     var second = bob.startCandidacy();
     assertInstanceOf(CandidacyState.Campaigning.class, second.state());
@@ -188,7 +188,7 @@ class KnownTroublesTest {
   }
 
   @Test
-  void shouldElectALeaderAfterTheStoreWasDownForLong() {
+  void shouldElectALeaderAfterALongStoreOutage() {
     var first = alice.startCandidacy();
     var second = bob.startCandidacy();
 
@@ -203,7 +203,7 @@ class KnownTroublesTest {
   }
 
   @Test
-  void shouldKnowTheEndOfItsTermWithoutACallback() {
+  void shouldDetectTheEndOfATermWithoutACallback() {
     var term = alice.startCandidacy().term().orElseThrow();
 
     alice.process.scheduler().pause();

@@ -27,7 +27,7 @@ class ManyElectionsTest {
 
   /** What the store keeps of them counts, too, since it is in the same heap here. */
   @Test
-  void shouldTakeLittleMemory() {
+  void shouldUseLittleMemoryPerElection() {
     lead("first", 100);
     long before = heap();
 

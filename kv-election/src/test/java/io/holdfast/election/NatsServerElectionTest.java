@@ -27,7 +27,7 @@ class NatsServerElectionTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 
   @Test
-  void shouldElectOneAfterTheOtherAndShowWhoLeads(@TempDir Path directory) throws Exception {
+  void shouldElectCandidatesInTurnAndReportTheLeader(@TempDir Path directory) throws Exception {
     try (var server = NatsServerProcess.startOrSkip(directory);
         var store = RemoteStore.connect(RemoteOptions.to(server.url()).build());
         var ours = Elections.on(store);

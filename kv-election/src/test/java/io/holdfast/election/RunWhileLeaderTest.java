@@ -85,7 +85,7 @@ class RunWhileLeaderTest {
   }
 
   @Test
-  void shouldGiveTheOfficeBackOnlyWhenTheTaskHasEnded() throws Exception {
+  void shouldReleaseLeadershipOnlyAfterTheTaskReturns() throws Exception {
     var mayEnd = new CountDownLatch(1);
     var first =
         run(
@@ -135,7 +135,7 @@ class RunWhileLeaderTest {
   }
 
   @Test
-  void shouldCloseTheCandidacyWhenTheWorkIsDone() throws Exception {
+  void shouldCloseTheCandidacyWhenTheTaskCompletes() throws Exception {
     var candidacy = run(term -> events.add("done"), RunPolicy.DEFAULT.whenReturned(Then.CLOSE));
     expect("done");
 
@@ -174,7 +174,7 @@ class RunWhileLeaderTest {
   }
 
   @Test
-  void shouldRunTheTaskLaterWhenThereIsNoThreadForItNow() throws Exception {
+  void shouldRetryStartingTheTaskWhenNoThreadIsAvailable() throws Exception {
     var offers = new AtomicInteger();
     run(
         term -> events.add("runs"),
@@ -192,7 +192,7 @@ class RunWhileLeaderTest {
   }
 
   @Test
-  void shouldCloseThoughItMayWaitForEver() throws Exception {
+  void shouldCloseWithAnUnlimitedCloseTimeout() throws Exception {
     var patient =
         Elections.on(
             store,
@@ -209,7 +209,7 @@ class RunWhileLeaderTest {
   }
 
   @Test
-  void shouldNotLetTheTaskWaitForItsOwnEnd() throws Exception {
+  void shouldRejectResignButAllowCloseFromInsideTheTask() throws Exception {
     var candidacies = new LinkedBlockingQueue<Candidacy>();
     candidacies.add(
         run(
@@ -238,7 +238,7 @@ class RunWhileLeaderTest {
   }
 
   @Test
-  void shouldNameATaskInTheLogThatDoesNotEnd() throws Exception {
+  void shouldLogATaskThatDoesNotStop() throws Exception {
     try (var log = new LogText()) {
       var mayEnd = new CountDownLatch(1);
       var candidacy =
@@ -260,7 +260,7 @@ class RunWhileLeaderTest {
   }
 
   @Test
-  void shouldRefuseANegativeGrace() {
+  void shouldRejectANegativeGracePeriod() {
     assertThrows(
         InvalidArgumentException.class, () -> RunPolicy.DEFAULT.grace(Duration.ofMillis(-1)));
   }

@@ -50,7 +50,7 @@ class SlowShutdownTest {
   }
 
   @Test
-  void shouldReleaseTheClientsOtherTerms() throws Exception {
+  void shouldReleaseTheClientsOtherLeadershipsWhileOneTaskIsSlow() throws Exception {
     var old = leader(LONG_TTL);
     old.election("b").campaign(Bytes.EMPTY);
 

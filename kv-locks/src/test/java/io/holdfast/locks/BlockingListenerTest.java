@@ -67,7 +67,7 @@ class BlockingListenerTest {
   }
 
   @Test
-  void shouldEnsureAndShowInsideAStateListener() throws Exception {
+  void shouldAllowEnsureHeldForAndUpdateValueInsideAStateListener() throws Exception {
     var held = acquire("a");
     var done = new CompletableFuture<Boolean>();
 
@@ -89,7 +89,7 @@ class BlockingListenerTest {
   }
 
   @Test
-  void shouldTakeTheLockAgainInsideALossListener() throws Exception {
+  void shouldReacquireInsideALossListener() throws Exception {
     var locksOfShortLease =
         Locks.on(store, LocksOptions.on(scheduler).leaseTtl(Duration.ofSeconds(3)));
     try {
@@ -106,7 +106,7 @@ class BlockingListenerTest {
   }
 
   @Test
-  void shouldTellOfOneLossWhileTheListenerOfAnotherBlocks() throws Exception {
+  void shouldReportALossWhileAnotherLossListenerBlocks() throws Exception {
     var goOn = new CompletableFuture<LossReason>();
     acquire("a").onLost(reason -> goOn.join());
     var told = new CompletableFuture<LossReason>();

@@ -44,7 +44,7 @@ class CallerContextTest {
   }
 
   @Test
-  void shouldGoOnInTheContextOfWhoeverAskedForTheLock() {
+  void shouldCompleteAnAcquireInTheCallersContext() {
     var other = world.peer("other").acquire("a");
     trace.set("first");
     var first = locks.mutex("a").acquireAsync(LONG).thenRun(this::note);
@@ -61,7 +61,7 @@ class CallerContextTest {
   }
 
   @Test
-  void shouldKeepTheContextThroughAWholeChain() {
+  void shouldPropagateTheContextThroughChainedStages() {
     trace.set("request");
     var chain =
         locks
@@ -81,7 +81,7 @@ class CallerContextTest {
   }
 
   @Test
-  void shouldTellListenersInTheContextOfWhoeverHandedThemIn() {
+  void shouldCallListenersInTheContextOfTheirRegistration() {
     var held = world.get(locks.mutex("a").acquireAsync(LONG));
     trace.set("request");
     held.onLost(reason -> note());
@@ -105,7 +105,7 @@ class CallerContextTest {
 
   /** As one that asks for the present request of a web framework. */
   @Test
-  void shouldCallTheWrapperOnlyWhereALockIsAskedFor() {
+  void shouldCallTheContextWrapperOnlyWhenTheLockIsRequested() {
     boolean[] asking = {true};
     var careless =
         with(
@@ -122,7 +122,7 @@ class CallerContextTest {
   }
 
   @Test
-  void shouldAnswerAlsoWhereTheContextCannotBeRestored() {
+  void shouldCompleteTheFutureWhenRestoringTheContextFails() {
     var careless =
         with(
             task ->

@@ -27,7 +27,7 @@ class ClosedClientTest {
   }
 
   @Test
-  void shouldAnswerACountThatWasToBeTriedAgain() {
+  void shouldCompleteARetryingCountDownOnClose() {
     alice.link.cut();
     var counted = locks.latch("books", 2).countDownAsync("mine");
     world.settle();
@@ -40,7 +40,7 @@ class ClosedClientTest {
   }
 
   @Test
-  void shouldAnswerAReleaseThatWasToBeTriedAgain() {
+  void shouldCompleteARetryingReleaseOnClose() {
     var held = world.get(locks.mutex("a").acquireAsync(TTL));
     alice.link.cut();
     var released = held.releaseAsync();
@@ -55,7 +55,7 @@ class ClosedClientTest {
 
   /** A worker that outlives its client is to stop, not to try again. */
   @Test
-  void shouldSayThatAHoldIsOver() {
+  void shouldFailHoldOperationsWithLockLostAfterClose() {
     var held = world.get(locks.mutex("a").acquireAsync(TTL));
     world.get(locks.closeAsync());
 

@@ -44,7 +44,7 @@ class ClosedSchedulerTest {
   }
 
   @Test
-  void shouldEndAttemptsAfterItsSchedulerIsClosed()
+  void shouldEndPendingAcquiresAfterTheSchedulerIsClosed()
       throws InterruptedException, ExecutionException, TimeoutException {
     var clock = ThreadScheduler.create("store");
     var threads = ThreadScheduler.create("locks");
@@ -64,7 +64,7 @@ class ClosedSchedulerTest {
 
   /** The listener waits for another thread that adds one of its own, as application code may. */
   @Test
-  void shouldHoldNoLockWhileAListenerIsCalledAfterItsSchedulerIsClosed()
+  void shouldNotBlockOtherThreadsDuringAListenerCallAfterTheSchedulerIsClosed()
       throws InterruptedException, ExecutionException, TimeoutException {
     var clock = ThreadScheduler.create("store");
     var threads = ThreadScheduler.create("locks");

@@ -58,7 +58,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldLetAllGoOnWhenTheLastOneComes() {
+  void shouldReleaseAllPartiesWhenTheLastArrives() {
     var first = List.of(come(alice), come(bob));
     first.forEach(waiting -> assertFalse(waiting.isDone()));
 
@@ -66,14 +66,14 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldBeginANewRoundAfterEach() {
+  void shouldStartANewRoundAfterTheBarrierTrips() {
     for (int round = 0; round < 3; round++) {
       assertPass(List.of(come(bob), come(carol), come(alice)));
     }
   }
 
   @Test
-  void shouldTellEverybodyWhenOneRunsOutOfTime() {
+  void shouldBreakForAllPartiesWhenOneTimesOut() {
     var waiting = come(alice);
     var impatient = come(bob, Duration.ofSeconds(3));
 
@@ -83,7 +83,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldTellEverybodyWhenOneGivesUp() {
+  void shouldBreakForAllPartiesWhenOneCancels() {
     var waiting = come(alice);
     come(bob).cancel(false);
 
@@ -91,7 +91,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldTellEverybodyWhenOneIsInterrupted() {
+  void shouldBreakForAllPartiesWhenOneIsInterrupted() {
     var waiting = come(alice);
 
     Thread.currentThread().interrupt();
@@ -101,7 +101,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldTellTheOthersWhenOneDies() {
+  void shouldBreakWhenAWaitingPartyDies() {
     var waiting = List.of(come(alice), come(bob));
 
     alice.scheduler.kill();
@@ -112,7 +112,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldNotCountWhoHasDiedWhileTheOthersWereOutOfReach() {
+  void shouldNotCountAPartyThatDiedWhileTheOthersWereDisconnected() {
     var waiting = List.of(come(alice), come(bob));
     alice.scheduler.kill();
     bob.link.cut();
@@ -124,7 +124,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldTellWhoLosesItsLease() {
+  void shouldBreakForAPartyThatLosesItsLease() {
     var waiting = List.of(come(alice), come(bob));
     alice.link.cut();
     world.time.advance(LockWorld.TTL);
@@ -135,7 +135,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldSayThatItIsNotKnownWhenTheStoreIsOutOfReach() {
+  void shouldReportAnIndeterminateOutcomeWhenDisconnectedWhileWaiting() {
     var waiting = come(alice, Duration.ofSeconds(3));
     alice.link.cut();
 
@@ -143,7 +143,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldSayThatNobodyCouldCome() {
+  void shouldFailAsUnavailableWhenDisconnectedBeforeArriving() {
     alice.link.cut();
 
     failure(UnavailableException.class, come(alice, Duration.ofSeconds(3)));
@@ -151,7 +151,7 @@ class CyclicBarrierTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldComeOnceWhenThatIsUncertain(Link.Fault fault) {
+  void shouldArriveOnceWhenTheArrivalIsIndeterminate(Link.Fault fault) {
     bob.link.plan(ARRIVAL, fault);
 
     assertPass(List.of(come(alice), come(bob), come(carol)));
@@ -159,7 +159,7 @@ class CyclicBarrierTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldGoOnTogetherWhenThatIsUncertain(Link.Fault fault) {
+  void shouldReleaseAllPartiesWhenTheLastArrivalIsIndeterminate(Link.Fault fault) {
     carol.link.plan(END, fault);
 
     assertPass(List.of(come(alice), come(bob), come(carol)));
@@ -167,7 +167,7 @@ class CyclicBarrierTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldBreakWhenThatIsUncertain(Link.Fault fault) {
+  void shouldBreakAfterATimeoutWhoseWriteIsIndeterminate(Link.Fault fault) {
     var waiting = List.of(come(alice), come(bob, Duration.ofSeconds(3)));
     bob.link.plan(END, fault);
 
@@ -175,7 +175,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldEndWithItsClient() {
+  void shouldEndTheWaitWhenTheClientIsClosed() {
     var waiting = List.of(come(alice), come(bob));
 
     world.get(alice.locks.closeAsync());
@@ -185,7 +185,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldRefuseWhoeverNamesAnotherNumber() {
+  void shouldRejectADifferentNumberOfParties() {
     assertFalse(come(alice).isDone());
 
     var error =
@@ -198,7 +198,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldRefuseWhatIsOutOfRange() {
+  void shouldRejectArgumentsOutOfRange() {
     assertThrows(InvalidArgumentException.class, () -> alice.locks.cyclicBarrier("a", 0));
     assertThrows(
         InvalidArgumentException.class,
@@ -207,7 +207,7 @@ class CyclicBarrierTest {
   }
 
   @Test
-  void shouldBeForAsManyAsItMay() {
+  void shouldSupportTheMaximumNumberOfParties() {
     var barrier = alice.locks.cyclicBarrier("b", CyclicBarrier.MAX_PARTIES);
     var all =
         IntStream.range(0, CyclicBarrier.MAX_PARTIES)

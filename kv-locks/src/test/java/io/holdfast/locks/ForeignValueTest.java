@@ -70,7 +70,7 @@ class ForeignValueTest {
   }
 
   @Test
-  void shouldReportWhatIsWrittenOverAHoldWhileOthersWait() {
+  void shouldReportAForeignValueThatOverwritesAHeldLockWithWaiters() {
     alice.acquire("a");
     var waiting = bob.queue("a");
     world.time.advance(TTL.dividedBy(2));
@@ -82,7 +82,7 @@ class ForeignValueTest {
   }
 
   @Test
-  void shouldShowAValueWhoseHeadersAreNonsense() {
+  void shouldShowTheStatusOfAValueWithMalformedHeaders() {
     writeByHand(WriteOptions.DEFAULT.headers(Headers.of("Lock-Grant", "-1", "Lock-Host", "=")));
 
     assertEquals(Grip.FOREIGN, holder().grip());
@@ -90,7 +90,7 @@ class ForeignValueTest {
   }
 
   @Test
-  void shouldNotTellObserversThatTheLockIsFree() {
+  void shouldNotReportALockWithAForeignValueAsFree() {
     writeByHand(WriteOptions.DEFAULT);
     var seen = new ArrayList<Object>();
     bob.locks.observe(
@@ -115,7 +115,7 @@ class ForeignValueTest {
   }
 
   @Test
-  void shouldReportItAlsoToThoseWhoOnlyTry() {
+  void shouldReportAForeignValueOnTryAcquire() {
     var lock = writeByHand(WriteOptions.DEFAULT);
 
     assertTrue(world.get(bob.locks.mutex("a").tryAcquireAsync()).isEmpty());
@@ -126,7 +126,7 @@ class ForeignValueTest {
   }
 
   @Test
-  void shouldTakeACopyOfARecordThatNoLeaseOwnsForForeign() {
+  void shouldTreatALockRecordWithoutALeaseAsForeign() {
     alice.acquire("other");
     var record = world.get(world.bucket().getAsync("lock.other")).orElseThrow();
 
@@ -138,7 +138,7 @@ class ForeignValueTest {
   }
 
   @Test
-  void shouldTakeTheLockFromAHolderWhoseEntryWasOverwritten() {
+  void shouldLoseTheLockWhenItsEntryIsOverwritten() {
     var held = alice.acquire("a");
     world.get(world.bucket().putAsync("lock.a", Bytes.utf8("mine"), WriteOptions.DEFAULT));
 
@@ -149,7 +149,7 @@ class ForeignValueTest {
   }
 
   @Test
-  void shouldEndTheRestOfALock() {
+  void shouldEvictALockDuringItsMinimumHoldTime() {
     var held = world.get(alice.locks.mutex("a").atLeast(LockWorld.LONG).acquireAsync(TTL));
     world.get(held.releaseAsync());
     var resting = holder();

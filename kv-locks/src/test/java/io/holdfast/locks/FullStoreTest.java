@@ -24,7 +24,7 @@ class FullStoreTest {
   private final LockWorld.Peer carol = world.peer("carol with a label that is a little longer");
 
   @Test
-  void shouldHandOverToEveryoneWhoWaitsAndFreeTheLock() {
+  void shouldHandOverToEveryWaiterWhenTheStoreIsFull() {
     var held = alice.acquire("a");
     var bobs = bob.queue("a");
     var carols = carol.queue("a");
@@ -36,7 +36,7 @@ class FullStoreTest {
   }
 
   @Test
-  void shouldGrantToTheFirstInLineWhenTheHolderDies() {
+  void shouldGrantToTheFirstWaiterWhenTheHolderDies() {
     alice.acquire("a");
     var bobs = bob.queue("a");
     fill();
@@ -47,7 +47,7 @@ class FullStoreTest {
   }
 
   @Test
-  void shouldLetInWhoeverWaitsToReadOrToWrite() {
+  void shouldGrantToWaitingReadersAndWritersWhenTheStoreIsFull() {
     var writing = world.get(alice.locks.readWriteLock("a").writeLock().acquireAsync(LONG));
     var bobs = bob.locks.readWriteLock("a").readLock().acquireAsync(LONG);
     world.settle();
@@ -62,7 +62,7 @@ class FullStoreTest {
   }
 
   @Test
-  void shouldLeaveAWriterAsItIsWhereItCannotBeDowngraded() {
+  void shouldKeepTheWriteLockWhenADowngradeExceedsTheQuota() {
     var lock = alice.locks.readWriteLock("a");
     var writing = world.get(lock.writeLock().acquireAsync(LONG));
     fill();
@@ -75,7 +75,7 @@ class FullStoreTest {
   }
 
   @Test
-  void shouldPassOnPermits() {
+  void shouldHandOverPermitsWhenTheStoreIsFull() {
     var held = world.get(alice.locks.semaphore("a", 1).acquireAsync(LONG));
     var bobs = bob.locks.semaphore("a", 1).acquireAsync(LONG);
     world.settle();
@@ -87,7 +87,7 @@ class FullStoreTest {
   }
 
   @Test
-  void shouldRefuseANewWaiterAndLeaveNothingOfIt() {
+  void shouldRejectANewWaiterWithoutLeavingKeys() {
     var held = alice.acquire("a");
     bob.acquire("other");
     fill();
@@ -101,7 +101,7 @@ class FullStoreTest {
   }
 
   @Test
-  void shouldHoldOnForAsLongAsItRenews() {
+  void shouldKeepRenewingAHeldLockWhenTheStoreIsFull() {
     var held = alice.acquire("a");
     fill();
 

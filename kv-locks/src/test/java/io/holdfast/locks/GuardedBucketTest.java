@@ -39,7 +39,7 @@ class GuardedBucketTest {
   }
 
   @Test
-  void shouldRefuseAHolderThatHasReleasedThoughTheLockStaysTaken() {
+  void shouldRejectAWriteAfterReleaseDuringTheMinimumHoldTime() {
     var held =
         world.get(alice.locks.mutex("a").atLeast(TTL.multipliedBy(2)).acquireAsync(LockWorld.LONG));
     assertEquals(ReleaseOutcome.RESTING, world.get(held.releaseAsync()));
@@ -49,7 +49,7 @@ class GuardedBucketTest {
 
   /** No fence can do this: nobody has written with a later token, or even holds the lock. */
   @Test
-  void shouldRefuseAHolderThatLostItsLockBeforeAnotherHasWritten() {
+  void shouldRejectAWriteAfterALossEvenIfNoSuccessorHasWritten() {
     var held = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL.multipliedBy(2));
@@ -61,7 +61,7 @@ class GuardedBucketTest {
   }
 
   @Test
-  void shouldWriteNothingWhenTheLockGoesRightBeforeTheWrite() {
+  void shouldWriteNothingWhenTheLockIsLostJustBeforeTheWrite() {
     var held = alice.acquire("a");
     var holder = world.get(alice.locks.statusAsync("a")).holder().orElseThrow();
     var bucket = world.bucket();
@@ -73,7 +73,7 @@ class GuardedBucketTest {
 
   /** There another lock is held at the very revision that this one was granted at. */
   @Test
-  void shouldWriteNothingWhenTheBucketIsMadeAnewRightBeforeTheWrite() {
+  void shouldWriteNothingWhenTheBucketIsRecreatedJustBeforeTheWrite() {
     var held = alice.acquire("a");
     var bob = world.peer("bob");
 
@@ -93,7 +93,7 @@ class GuardedBucketTest {
   }
 
   @Test
-  void shouldWriteThoughTheHolderChangesWhatItShows() {
+  void shouldWriteDespiteAConcurrentUpdateOfTheLockValue() {
     var held = alice.acquire("a");
     world.get(held.updateValueAsync(Bytes.utf8("first")));
     var bucket = before(world.bucket(), () -> held.updateValueAsync(Bytes.utf8("second")));
@@ -103,7 +103,7 @@ class GuardedBucketTest {
 
   /** It is held all the while, so nobody is told that it was lost. */
   @Test
-  void shouldGiveUpWhenTheHolderChangesWhatItShowsAtEveryTry() {
+  void shouldFailWhenTheLockValueChangesOnEveryAttempt() {
     var held = alice.acquire("a");
     var shown = new AtomicInteger();
     var bucket =
@@ -120,7 +120,7 @@ class GuardedBucketTest {
   }
 
   @Test
-  void shouldTellTheCallersOwnConditionFromTheLock() {
+  void shouldReportTheIndexOfTheCallersFailedCondition() {
     var held = alice.acquire("a");
     var ifThere =
         Transaction.when(new Condition.KeyLive("lock.a"))
@@ -135,7 +135,7 @@ class GuardedBucketTest {
 
   /** In another bucket only the token helps, and only once the later holder has written. */
   @Test
-  void shouldBeFencedInAnotherBucketFromTheLaterHoldersFirstWriteOn() {
+  void shouldFenceWritesToAnotherBucketOnceALaterHolderHasWritten() {
     var held = alice.acquire("a");
     alice.link.cut();
     var later = world.peer("bob").acquire("a");

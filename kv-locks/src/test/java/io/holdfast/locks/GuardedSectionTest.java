@@ -48,7 +48,7 @@ class GuardedSectionTest {
   }
 
   @Test
-  void shouldKeepAnInterruptionThatCameFromElsewhere() {
+  void shouldPreserveAnInterruptNotCausedByALoss() {
     assertThrows(
         LockLostException.class,
         () ->
@@ -63,7 +63,7 @@ class GuardedSectionTest {
   }
 
   @Test
-  void shouldNotReportSuccessWhenTheLockWasLostInside() {
+  void shouldFailWhenTheLockIsLostDuringTheTask() {
     assertThrows(
         LockLostException.class,
         () ->
@@ -75,7 +75,7 @@ class GuardedSectionTest {
   }
 
   @Test
-  void shouldPassOnWhatTheTaskThrows() {
+  void shouldPropagateTheTasksException() {
     assertThrows(
         IOException.class,
         () ->
@@ -86,7 +86,7 @@ class GuardedSectionTest {
   }
 
   @Test
-  void shouldLetTheTaskRelease() throws InterruptedException {
+  void shouldAllowTheTaskToReleaseTheLock() throws InterruptedException {
     String result =
         guarded(
             held -> {
@@ -98,7 +98,7 @@ class GuardedSectionTest {
   }
 
   @Test
-  void shouldHoldTheLockForTheLengthOfTheTask() throws InterruptedException {
+  void shouldHoldTheLockWhileTheTaskRuns() throws InterruptedException {
     try (var store = InMemoryStore.open();
         var locks = Locks.on(store)) {
       var mutex = locks.mutex("a");
@@ -130,7 +130,7 @@ class GuardedSectionTest {
   }
 
   @Test
-  void shouldTakeATimeWithoutEndForTheClose() throws InterruptedException {
+  void shouldAcceptAnUnlimitedCloseTimeout() throws InterruptedException {
     var forever = ChronoUnit.FOREVER.getDuration();
     try (var store = InMemoryStore.open();
         var locks = Locks.on(store, options -> options.closeTimeout(forever))) {
@@ -139,7 +139,7 @@ class GuardedSectionTest {
   }
 
   @Test
-  void shouldAnswerWhatIsAskedAfterTheClose() throws InterruptedException {
+  void shouldCompleteCallsMadeAfterClose() throws InterruptedException {
     try (var store = InMemoryStore.open()) {
       var locks = Locks.on(store);
       var mutex = locks.mutex("a");

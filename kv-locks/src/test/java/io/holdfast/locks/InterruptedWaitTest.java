@@ -78,7 +78,7 @@ class InterruptedWaitTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldLeaveNothingBehind(Wait wait) throws Exception {
+  void shouldLeaveNoKeysAfterAnInterruptedWait(Wait wait) throws Exception {
     others.mutex("a").acquire(LONG);
     others.readWriteLock("a").writeLock().acquire(LONG);
     others.semaphore("a", 1).acquire(LONG);
@@ -97,7 +97,7 @@ class InterruptedWaitTest {
   }
 
   @Test
-  void shouldHoldOnWhenInterruptedWhileItEnsuresThat() throws Exception {
+  void shouldKeepTheLockWhenEnsureHeldForIsInterrupted() throws Exception {
     var held = locks.mutex("a").acquire(LONG);
     clock.step(TTL.dividedBy(2).toNanos());
     link.cut();

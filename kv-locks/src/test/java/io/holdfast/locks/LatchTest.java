@@ -37,7 +37,7 @@ class LatchTest {
   }
 
   @Test
-  void shouldOpenWhenNothingIsLeftToCount() {
+  void shouldOpenWhenTheCountReachesZero() {
     var waiting = three(bob).awaitAsync(LONG);
     assertEquals(3, world.get(three(bob).countAsync()));
 
@@ -52,7 +52,7 @@ class LatchTest {
   }
 
   @Test
-  void shouldStayOpen() {
+  void shouldStayOpenAfterTheCountReachesZero() {
     IntStream.range(0, 4).forEach(i -> world.get(three(alice).countDownAsync()));
     world.get(alice.locks.closeAsync());
     world.time.advance(Duration.ofHours(1));
@@ -61,7 +61,7 @@ class LatchTest {
   }
 
   @Test
-  void shouldCountEachPartOnceWhoeverDoesIt() {
+  void shouldCountANamedPartOnceAcrossClients() {
     world.get(three(alice).countDownAsync("shard 1"));
     world.get(three(bob).countDownAsync("shard 1"));
 
@@ -70,7 +70,7 @@ class LatchTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldCountOnceWhenTheOutcomeIsUncertain(Link.Fault fault) {
+  void shouldCountDownOnceWhenTheOutcomeIsIndeterminate(Link.Fault fault) {
     alice.link.plan(transaction -> true, fault);
 
     world.get(three(alice).countDownAsync());
@@ -79,7 +79,7 @@ class LatchTest {
   }
 
   @Test
-  void shouldCountEverybodyWhoCountsAtTheSameTime() {
+  void shouldCountEveryConcurrentCountDown() {
     var all =
         IntStream.range(0, 20)
             .mapToObj(i -> (i % 2 == 0 ? alice : bob).locks.latch("b", 21).countDownAsync())
@@ -91,14 +91,14 @@ class LatchTest {
   }
 
   @Test
-  void shouldSayThatTheTimeRanOut() {
+  void shouldReturnFalseWhenAwaitTimesOut() {
     var waiting = three(alice).awaitAsync(Duration.ofSeconds(3));
 
     assertFalse(world.get(waiting));
   }
 
   @Test
-  void shouldNotSayThatItIsClosedWhenTheStoreCannotBeAsked() {
+  void shouldFailAsUnavailableWhenTheStoreIsUnreachable() {
     world.get(three(alice).countAsync());
     alice.link.cut();
 
@@ -107,7 +107,7 @@ class LatchTest {
   }
 
   @Test
-  void shouldSayThatItIsNotKnownWhetherItWasCounted() {
+  void shouldReportAnIndeterminateCountDown() {
     world.get(three(alice).countAsync());
     alice.link.plan(transaction -> true, Link.Fault.LOSE_ANSWER);
     var counted = three(alice).countDownAsync("part");
@@ -122,7 +122,7 @@ class LatchTest {
   }
 
   @Test
-  void shouldWakeWhoeverMissedTheEvent() {
+  void shouldWakeAWaiterThatMissedTheWatchEvent() {
     var waiting = three(alice).awaitAsync(LONG);
     world.settle();
     alice.link.cut();
@@ -146,7 +146,7 @@ class LatchTest {
   }
 
   @Test
-  void shouldBeginAnewWhenDeleted() {
+  void shouldResetTheCountWhenDeleted() {
     world.get(three(alice).countDownAsync("part"));
 
     world.get(three(bob).deleteAsync());
@@ -157,7 +157,7 @@ class LatchTest {
   }
 
   @Test
-  void shouldRefuseWhoeverNamesAnotherNumber() {
+  void shouldRejectADifferentInitialCount() {
     world.get(three(alice).countDownAsync());
     var other = bob.locks.latch("a", 4);
 
@@ -170,7 +170,7 @@ class LatchTest {
   }
 
   @Test
-  void shouldRefuseAValueOfForeignOrigin() {
+  void shouldRejectAForeignValueInTheLatchKey() {
     world.get(three(alice).countAsync());
     world.get(world.bucket().putAsync("latch.a", Bytes.utf8("3"), WriteOptions.DEFAULT));
 
@@ -178,7 +178,7 @@ class LatchTest {
   }
 
   @Test
-  void shouldRefuseWhatIsOutOfRange() {
+  void shouldRejectArgumentsOutOfRange() {
     assertThrows(InvalidArgumentException.class, () -> alice.locks.latch("a", 0));
     assertThrows(InvalidArgumentException.class, () -> alice.locks.latch("a", Latch.MAX_COUNT + 1));
     assertThrows(InvalidArgumentException.class, () -> three(alice).countDownAsync(""));

@@ -18,12 +18,12 @@ class LeaseStatusTest {
   private final LockWorld.Peer alice = world.peer("alice");
 
   @Test
-  void shouldShowNoneBeforeAnythingIsHeld() {
+  void shouldReportNoLeaseBeforeTheFirstAcquire() {
     assertEquals(Optional.empty(), alice.locks.lease());
   }
 
   @Test
-  void shouldShowTheOneBehindAllHolds() {
+  void shouldReportOneLeaseForAllHolds() {
     alice.acquire("a");
     var first = alice.locks.lease().orElseThrow();
     alice.acquire("b");
@@ -39,7 +39,7 @@ class LeaseStatusTest {
   }
 
   @Test
-  void shouldBeLostByTheClockBeforeAnyTimerHasRun() {
+  void shouldReportLostAtTheDeadlineBeforeTheTimerRuns() {
     alice.acquire("a");
     alice.scheduler.pause();
     world.time.advance(TTL.multipliedBy(3));
@@ -51,7 +51,7 @@ class LeaseStatusTest {
   }
 
   @Test
-  void shouldTellOfEachChangeAndOfTheNextLease() {
+  void shouldNotifyListenersOfEachStateChangeAcrossLeases() {
     var states = new ArrayList<HoldState>();
     alice.locks.onLease(
         state -> {
@@ -76,7 +76,7 @@ class LeaseStatusTest {
   }
 
   @Test
-  void shouldTellALateListenerHowItStands() {
+  void shouldNotifyALateListenerOfTheCurrentState() {
     alice.acquire("a");
     var states = new ArrayList<HoldState>();
 

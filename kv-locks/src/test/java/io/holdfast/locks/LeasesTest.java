@@ -110,7 +110,7 @@ class LeasesTest {
   }
 
   @Test
-  void shouldKeepALeaseAliveFromLateInItsTerm() {
+  void shouldKeepALeaseAliveWhenKeepAliveStartsNearItsDeadline() {
     Lease lease = grant(Duration.ofMillis(500));
     world.time.advance(Duration.ofMillis(400));
 

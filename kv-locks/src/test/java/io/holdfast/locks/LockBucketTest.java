@@ -52,7 +52,7 @@ class LockBucketTest {
   }
 
   @Test
-  void shouldTellEverythingThatIsWrongAtOnce() {
+  void shouldReportAllUnsuitableBucketSettingsTogether() {
     world.get(
         world.store.createBucketAsync(bucket().ttl(Duration.ofSeconds(2)).history(3).build()));
 
@@ -66,7 +66,7 @@ class LockBucketTest {
   }
 
   @Test
-  void shouldTellARefusedReleaseAndFreeTheLockOnceTheBucketIsMended() {
+  void shouldReportARejectedReleaseAndFreeTheLockOnceTheBucketIsFixed() {
     var held = alice.acquire("a");
     var noRollup = new StreamFlags(true, true, false, false, true, true);
     world.get(world.store.updateBucketAsync(bucket().flags(noRollup).build()));
@@ -79,7 +79,7 @@ class LockBucketTest {
 
   /** A ticket left behind could still be granted, to somebody who does not wait any more. */
   @Test
-  void shouldTakeATicketBackThoughTheBucketRefusesPurgesMeanwhile() {
+  void shouldRemoveATicketAfterTheBucketTemporarilyDeniesPurges() {
     alice.acquire("a");
     var waiting = world.peer("bob").queue("a");
     var noPurge = new StreamFlags(true, true, true, true, true, true);
@@ -92,7 +92,7 @@ class LockBucketTest {
   }
 
   @Test
-  void shouldAcceptTheBucketOnceItsConfigurationIsMended() {
+  void shouldAcceptTheBucketOnceItsConfigurationIsFixed() {
     world.get(world.store.createBucketAsync(bucket().history(3).build()));
     assertThrows(CompletionException.class, () -> alice.acquire("a"));
 

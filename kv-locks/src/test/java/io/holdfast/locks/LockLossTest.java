@@ -27,7 +27,7 @@ class LockLossTest {
   private final LockWorld.Peer bob = world.peer("bob");
 
   @Test
-  void shouldStayHeldForAsLongAsRenewalsArrive() {
+  void shouldStayHeldWhileRenewalsSucceed() {
     var held = alice.acquire("a");
 
     world.time.advance(TTL.multipliedBy(50));
@@ -37,7 +37,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldTellTheHolderBeforeAnotherCanAcquire() {
+  void shouldNotifyTheHolderOfALossBeforeAnotherClientAcquires() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     var order = new ArrayList<String>();
@@ -56,7 +56,7 @@ class LockLossTest {
    * The store has heard of renewals whose answers were lost, so it would keep the lease for long.
    */
   @Test
-  void shouldLeaveTheHolderItsMarginToStopInBeforeOthersGoOn() {
+  void shouldWaitForTheSafetyMarginBeforeGrantingALostLock() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     alice.link.loseRenewals();
@@ -69,7 +69,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldLeaveTheHolderItsMarginAlsoWhileItsClientIsDrained() {
+  void shouldKeepTheSafetyMarginWhileTheClientDrains() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     alice.link.loseRenewals();
@@ -85,7 +85,7 @@ class LockLossTest {
 
   /** As 'holdfast lock' does once it has ended its command. */
   @Test
-  void shouldLeaveTheLockAtOnceWhenItsClientIsClosedAfterTheLoss() {
+  void shouldFreeALostLockImmediatelyWhenTheClientIsClosed() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     alice.link.loseRenewals();
@@ -98,7 +98,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNotWaitForTheStoreToCloseWhatIsLost() {
+  void shouldCloseWithoutWaitingForTheStoreAfterALoss() {
     var held = alice.acquire("a");
     alice.link.cut();
     world.time.runUntil(() -> !held.held(), TTL);
@@ -110,7 +110,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNotCallAHoldLostThatWentWithItsLeaseAfterItWasGivenBack() {
+  void shouldNotReportALossWhenTheLeaseEndsAfterTheRelease() {
     var held = alice.acquire("a");
     alice.link.cut();
     var released = held.releaseAsync();
@@ -122,7 +122,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNotCallAHoldLostThatWasGivenBackWhileTheStoreWasAway() {
+  void shouldNotReportALossForAHoldReleasedWhileDisconnected() {
     var held = alice.acquire("a");
     alice.link.cut();
 
@@ -130,7 +130,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldPassThroughAtRiskBeforeLost() {
+  void shouldBecomeAtRiskBeforeLost() {
     var held = alice.acquire("a");
     var states = new ArrayList<HoldState>();
     held.onState(states::add);
@@ -145,7 +145,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldComeBackFromAtRiskWhenARenewalArrives() {
+  void shouldReturnFromAtRiskToHeldWhenARenewalSucceeds() {
     var held = alice.acquire("a");
     var states = new ArrayList<HoldState>();
     held.onState(states::add);
@@ -161,7 +161,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNotBeHeldAfterAPauseBeforeAnyTimerHasRun() {
+  void shouldNotBeHeldAfterALongPauseBeforeTheTimerRuns() {
     var held = alice.acquire("a");
     alice.scheduler.pause();
     world.time.advance(TTL.multipliedBy(3));
@@ -171,7 +171,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldDoubtItsHoldAfterASuspensionUntilConfirmed() {
+  void shouldNotBeHeldAfterASuspendUntilARenewalIsConfirmed() {
     var held = alice.acquire("a");
     alice.scheduler.suspend();
     world.time.advance(TTL.dividedBy(2));
@@ -200,7 +200,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNotTakeALateSendingOfItsCreationForItsLease() {
+  void shouldNotMistakeALeaseRecreatedByADelayedRequestForItsOwn() {
     var held = alice.acquire("a");
     var bucket = world.bucket();
     var lease =
@@ -220,7 +220,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNotRevive() {
+  void shouldStayLostAfterReconnecting() {
     var held = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL);
@@ -246,7 +246,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldEndTheLeaseAfterALocalLoss() {
+  void shouldRevokeTheLeaseAfterItsLocalDeadlinePasses() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     alice.link.cut();
@@ -258,7 +258,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldLoseTheLockWhenItIsTakenAwayByHand() {
+  void shouldLoseTheLockWhenEvicted() {
     var held = alice.acquire("a");
     var waiting = bob.ask("a");
     world.time.advance(TTL);
@@ -275,7 +275,7 @@ class LockLossTest {
 
   /** It has not begun to watch by then. */
   @Test
-  void shouldTellWhoEvictedRightAfterTheGrant() {
+  void shouldReportAnEvictionThatImmediatelyFollowsTheGrant() {
     var held = alice.acquire("a");
     var holder = world.get(bob.locks.statusAsync("a")).holder().orElseThrow();
     world.get(bob.locks.evictAsync("a", holder));
@@ -288,7 +288,7 @@ class LockLossTest {
 
   /** One turn for each hold, and the lease is renewed meanwhile. */
   @Test
-  void shouldFindOutThatALockWasDeletedByHand() {
+  void shouldDetectThatTheLockKeyWasDeleted() {
     var kept = alice.acquire("a");
     var deleted = alice.acquire("b");
     world.get(world.bucket().deleteAsync("lock.b"));
@@ -301,7 +301,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNotClaimToKnowWhetherSomebodyWasEvicted() {
+  void shouldReportAnIndeterminateEvictionWhenTheReplyIsLost() {
     alice.acquire("a");
     var holder = world.get(bob.locks.statusAsync("a")).holder().orElseThrow();
     bob.link.plan(transaction -> true, Link.Fault.LOSE_ANSWER);
@@ -315,7 +315,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldLoseEveryLockWhenTheLeaseIsRemovedByHand() {
+  void shouldLoseEveryLockWhenTheLeaseKeyIsDeleted() {
     var held = alice.acquire("a");
     var lease =
         world.get(bob.locks.statusAsync("a")).holder().flatMap(LockStatus.Holder::lease).get();
@@ -327,7 +327,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldLoseTheLockWhenTheBucketIsDeletedAndMakeItAgain() {
+  void shouldLoseTheLockAndRecreateTheBucketWhenItIsDeleted() {
     var held = alice.acquire("a");
     world.get(world.store.deleteBucketAsync("locks"));
     world.time.advance(TTL);
@@ -339,7 +339,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldLoseTheLockToAHolderInABucketMadeAgainWhoseRevisionsAreSmaller() {
+  void shouldLoseTheLockToAHolderInARecreatedBucketWithLowerRevisions() {
     for (int i = 0; i < 5; i++) {
       world.get(alice.acquire("a").releaseAsync());
     }
@@ -355,7 +355,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldTellTheNextListenerWhenOneThrowsAnError() {
+  void shouldCallTheNextListenerWhenOneThrowsAnError() {
     var held = alice.acquire("a");
     var told = new ArrayList<LossReason>();
     held.onLost(
@@ -371,7 +371,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldEnsureByRenewingAtOnce() {
+  void shouldRenewImmediatelyForEnsureHeldFor() {
     var held = alice.acquire("a");
     world.time.advance(Duration.ofSeconds(3));
 
@@ -382,7 +382,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldFailToEnsureWhatIsReleasedMeanwhile() {
+  void shouldFailEnsureHeldForWhenTheLockIsReleasedMeanwhile() {
     var held = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL.dividedBy(2));
@@ -399,7 +399,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNameTheStateInWhichALockIsNotHeld() {
+  void shouldDescribeTheHoldStateInLockLostException() {
     var held = alice.acquire("a");
     var atRisk = new LockLostException("a", held.token(), new HoldState.AtRisk(Duration.ZERO));
     var released = new LockLostException("a", held.token(), new HoldState.Released());
@@ -409,7 +409,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldSayInWallTimeUntilWhenItIsSafe() {
+  void shouldReportSafeUntilInWallClockTime() {
     var held = alice.acquire("a");
     var until = held.safeUntil();
     assertEquals(alice.scheduler.clock().wallTime().plus(held.safeFor()), until);
@@ -422,7 +422,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldCutATimeOutToWhatIsSafe() {
+  void shouldLimitATimeoutToTheRemainingSafeTime() {
     var held = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL.dividedBy(2));
@@ -465,7 +465,7 @@ class LockLossTest {
 
   /** Its lease goes on, which tells nothing of the lock. */
   @Test
-  void shouldRecordThatOthersMayHaveWhatWasTakenAway() {
+  void shouldRecordNoHandOverDelayForAnEvictedLock() {
     var held = alice.acquire("a");
     world.time.advance(TTL);
 
@@ -479,7 +479,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldRecordThatAPausedProcessNoticedTooLate() {
+  void shouldRecordThatAPausedHolderNoticedItsLossLate() {
     var held = alice.acquire("a");
     alice.scheduler.pause();
     world.time.advance(TTL.multipliedBy(2));
@@ -492,7 +492,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldFailToEnsureWhatIsLost() {
+  void shouldFailEnsureHeldForWhenTheLockIsLost() {
     var held = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL.dividedBy(2));

@@ -36,7 +36,7 @@ class LockMetersTest {
               .meters(registry));
 
   @Test
-  void shouldShowZeroBeforeAnythingIsAsked() {
+  void shouldReportZeroBeforeTheFirstAcquire() {
     assertEquals(0, acquired("granted").count());
     assertEquals(0, acquired("timed_out").count());
     assertEquals(0, active("holdfast.lock.held"));
@@ -62,7 +62,7 @@ class LockMetersTest {
   }
 
   @Test
-  void shouldTimeAHoldOnceAlthoughItEndsTwice() {
+  void shouldRecordTheHoldDurationOnceWhenAHoldEndsTwice() {
     var held = world.get(locks.mutex("a").atMost(TTL).acquireAsync(TTL));
     world.time.advance(TTL);
     assertFalse(held.held());
@@ -74,7 +74,7 @@ class LockMetersTest {
   }
 
   @Test
-  void shouldCountWhatWasTakenOverFromTheDead() {
+  void shouldCountTakeoversFromDeadHolders() {
     var dead = world.peer("dead");
     dead.acquire("a");
     var deadToo = dead.queue("a");
@@ -101,7 +101,7 @@ class LockMetersTest {
   }
 
   @Test
-  void shouldTimeHowLongAnAcquisitionTook() {
+  void shouldRecordTheAcquireDuration() {
     var other = world.peer("other");
     var held = other.acquire("a");
     var wish = locks.mutex("a").acquireAsync(TTL);
@@ -115,7 +115,7 @@ class LockMetersTest {
   }
 
   @Test
-  void shouldCountWhatWasNotGrantedByItsReason() {
+  void shouldCountFailedAcquiresByReason() {
     world.peer("other").acquire("a");
 
     assertTrue(world.get(locks.mutex("a").tryAcquireAsync()).isEmpty());
@@ -146,7 +146,7 @@ class LockMetersTest {
 
   /** As where the registry was compiled against another version of Micrometer. */
   @Test
-  void shouldGrantAndReleaseAlthoughTheRegistryDoesNotLink() {
+  void shouldGrantAndReleaseWhenTheRegistryThrowsALinkageError() {
     checkWithMetersThat(
         () -> {
           throw new NoSuchMethodError("planted");
@@ -217,7 +217,7 @@ class LockMetersTest {
   }
 
   @Test
-  void shouldCountALossAndTheMarginThatWasLeft() {
+  void shouldCountALossAndRecordItsRemainingMargin() {
     world.get(locks.mutex("a").acquireAsync(TTL));
 
     link.cut();
@@ -236,7 +236,7 @@ class LockMetersTest {
   }
 
   @Test
-  void shouldNotCountAnOrderlyEndAsALoss() {
+  void shouldNotCountACloseAsALoss() {
     world.get(locks.mutex("a").acquireAsync(TTL));
 
     world.get(locks.closeAsync());

@@ -11,7 +11,7 @@ class LockNamesTest {
   private final LockWorld.Peer bob = world.peer("bob");
 
   @Test
-  void shouldNameWhatIsHeldOrWaitedForAndNothingElse() {
+  void shouldListOnlyLocksWithAHolderOrWaiter() {
     alice.acquire("front door, ground floor");
     var unused = bob.queue("front door, ground floor");
     alice.acquire("attic.hatch");

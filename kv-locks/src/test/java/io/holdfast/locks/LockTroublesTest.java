@@ -24,7 +24,7 @@ class LockTroublesTest {
   private final LockWorld.Peer bob = world.peer("bob");
 
   @Test
-  void shouldRenewALockThatIsTakenAgainAfterALoss() {
+  void shouldRenewALockReacquiredAfterALoss() {
     var lost = alice.acquire("a");
     alice.link.cut();
     world.time.advance(TTL.multipliedBy(2));
@@ -38,7 +38,7 @@ class LockTroublesTest {
   }
 
   @Test
-  void shouldServeTheNextOneAfterThousandsHaveGivenUp() {
+  void shouldGrantToTheNextWaiterAfterThousandsHaveLeftTheQueue() {
     var held = alice.acquire("a");
     for (int i = 0; i < 5_000; i++) {
       bob.queue("a").cancel(false);
@@ -52,7 +52,7 @@ class LockTroublesTest {
   }
 
   @Test
-  void shouldNotWaitForOneDeadWaiterAfterAnother() {
+  void shouldSkipSeveralDeadWaitersWithoutWaitingForEach() {
     var held = alice.acquire("a");
     for (int i = 0; i < 20; i++) {
       var dead = world.peer("dead" + i);
@@ -68,7 +68,7 @@ class LockTroublesTest {
   }
 
   @Test
-  void shouldGiveEverythingBackWhenClosedThoughOneReleaseIsNotAnswered() {
+  void shouldReleaseAllLocksOnCloseWhenOneReleaseGetsNoReply() {
     var stuck = alice.acquire("a");
     alice.acquire("b");
     alice.acquire("c");
@@ -84,7 +84,7 @@ class LockTroublesTest {
   }
 
   @Test
-  void shouldFreeTheLockOfADeadProcessWithinAMinuteUnlessToldOtherwise() {
+  void shouldFreeTheLockOfADeadProcessWithinAMinuteByDefault() {
     var dead = world.time.client("dead");
     var options = LocksOptions.on(dead).random(new SplittableRandom(1));
     world.get(Locks.on(world.store, options).mutex("a").acquireAsync(LONG));
@@ -97,7 +97,7 @@ class LockTroublesTest {
   }
 
   @Test
-  void shouldAskNothingOfTheStoreOnceClosed() {
+  void shouldSendNoRequestsAfterClose() {
     alice.acquire("a");
     var unused = alice.queue("a");
     var rests = alice.locks.mutex("b").atLeast(Duration.ofMinutes(30)).acquireAsync(LONG);

@@ -17,7 +17,7 @@ class LocksOptionsTest {
 
   /** Options may be used for several clients, each of which has a thread of its own. */
   @Test
-  void shouldLetOneThreadAtATimeUseTheSourceOfRandomNumbers() throws Exception {
+  void shouldSerializeAccessToTheRandomGenerator() throws Exception {
     var source = new SlowSource();
     RandomGenerator random = options.random(source).random();
 
@@ -39,7 +39,7 @@ class LocksOptionsTest {
 
   /** A seed tells what will happen. */
   @Test
-  void shouldGiveTheNumbersOfTheSource() {
+  void shouldReturnTheNumbersOfTheConfiguredRandomGenerator() {
     RandomGenerator random = options.random(new Random(7)).random();
     var same = new Random(7);
 

@@ -27,7 +27,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldAcquireOnceWhenTheTakingIsUncertain(Link.Fault fault) {
+  void shouldAcquireOnceWhenTheWriteIsIndeterminate(Link.Fault fault) {
     alice.link.plan(TAKE, fault);
 
     var held = alice.acquire("a");
@@ -38,7 +38,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldTryOnceWhenTheTakingIsUncertain(Link.Fault fault) {
+  void shouldGrantATryAcquireOnceWhenTheWriteIsIndeterminate(Link.Fault fault) {
     alice.link.plan(TAKE, fault);
 
     var tried = world.get(alice.locks.mutex("a").tryAcquireAsync());
@@ -48,7 +48,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldQueueOnceWhenTheTicketIsUncertain(Link.Fault fault) {
+  void shouldQueueOnceWhenTheTicketWriteIsIndeterminate(Link.Fault fault) {
     var held = alice.acquire("a");
     bob.link.plan(QUEUE, fault);
     var waiting = bob.ask("a");
@@ -62,7 +62,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldTakeAsFirstOnceWhenThatIsUncertain(Link.Fault fault) {
+  void shouldGrantOnceToTheFirstWaiterWhenItsWriteIsIndeterminate(Link.Fault fault) {
     alice.acquire("a");
     var waiting = bob.queue("a");
     bob.link.plan(TAKE_AS_FIRST, fault);
@@ -74,7 +74,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldReleaseWhenTheReleaseIsUncertain(Link.Fault fault) {
+  void shouldFreeTheLockWhenTheReleaseIsIndeterminate(Link.Fault fault) {
     var held = alice.acquire("a");
     alice.link.plan(FREE, fault);
 
@@ -85,7 +85,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldNotReleaseALaterGrantWhenTheReleaseIsUncertain(Link.Fault fault) {
+  void shouldNotReleaseALaterGrantWhenRetryingAnIndeterminateRelease(Link.Fault fault) {
     var held = alice.acquire("a");
     alice.link.plan(FREE, fault);
     var released = held.releaseAsync();
@@ -99,7 +99,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldHandOverOnceWhenThatIsUncertain(Link.Fault fault) {
+  void shouldHandOverOnceWhenTheHandOverIsIndeterminate(Link.Fault fault) {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     alice.link.plan(FREE, fault);
@@ -111,7 +111,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldGiveUpWhenTheSealIsUncertain(Link.Fault fault) {
+  void shouldWithdrawAnAttemptWhenTheWithdrawalIsIndeterminate(Link.Fault fault) {
     var held = alice.acquire("a");
     bob.link.plan(SEAL, fault);
     var waiting = bob.queue("a");
@@ -125,7 +125,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldShowTheValueWhenTheRewritingIsUncertain(Link.Fault fault) {
+  void shouldUpdateTheValueWhenTheWriteIsIndeterminate(Link.Fault fault) {
     var held = alice.acquire("a");
     alice.link.plan(TAKE, fault);
 

@@ -24,7 +24,7 @@ class ManyLocksTest {
 
   /** What the store keeps of them counts, too, since it is in the same heap here. */
   @Test
-  void shouldTakeLittleMemoryEach() {
+  void shouldUseLittleMemoryPerLock() {
     hold("first", 200);
     long before = heap();
 
@@ -40,7 +40,7 @@ class ManyLocksTest {
   }
 
   @Test
-  void shouldAskNoMoreOfTheStoreForAllOfThemThanForOne() {
+  void shouldSendNoMoreRequestsForManyHeldLocksThanForOne() {
     hold("lock", 1);
     int forOne = requestsIn(Duration.ofMinutes(1));
 
@@ -54,7 +54,7 @@ class ManyLocksTest {
   /** The name alone would take more, in the store or in its client. */
   @Test
   @Tag("extended")
-  void shouldKeepNothingOfLocksThatAreFree() {
+  void shouldRetainNoStateForReleasedLocks() {
     takeInTurn("first", 2_000);
     long before = heap();
 

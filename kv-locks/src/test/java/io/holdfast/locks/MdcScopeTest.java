@@ -60,7 +60,7 @@ class MdcScopeTest {
   }
 
   @Test
-  void shouldShowNameAndTokenInsideAGuardedSection() throws InterruptedException {
+  void shouldPutNameAndTokenInTheMdcInsideWhileHeld() throws InterruptedException {
     locks
         .mutex("a")
         .whileHeld(
@@ -83,7 +83,7 @@ class MdcScopeTest {
   }
 
   @Test
-  void shouldShowNothingAfterATaskThatFailed() {
+  void shouldClearTheMdcAfterAFailedTask() {
     assertThrows(
         IllegalStateException.class,
         () ->
@@ -99,7 +99,7 @@ class MdcScopeTest {
   }
 
   @Test
-  void shouldShowWhatIsStillLockedWhenTheFirstIsUnlockedFirst() {
+  void shouldKeepTheRemainingLockInTheMdcWhenUnlockedOutOfOrder() {
     var first = locks.mutex("a").asLock();
     var second = locks.mutex("b").asLock();
     var third = locks.mutex("c").asLock();
@@ -117,7 +117,7 @@ class MdcScopeTest {
   }
 
   @Test
-  void shouldShowTheLockUntilItsLastUnlock() {
+  void shouldKeepAReentrantLockInTheMdcUntilItsLastUnlock() {
     var lock = locks.mutex("a").asLock();
     lock.lock();
     lock.lock();
@@ -130,7 +130,7 @@ class MdcScopeTest {
   }
 
   @Test
-  void shouldBringBackWhatTheApplicationHadThere() {
+  void shouldRestoreTheApplicationsMdcValues() {
     MDC.put("holdfast.lock", "mine");
     MDC.put("request", "7");
     var lock = locks.mutex("a").asLock();

@@ -30,7 +30,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldTakeFreeLocksWithOneWrite() {
+  void shouldAcquireFreeLocksWithOneWrite() {
     alice.acquire("other");
     alice.link.writes().clear();
 
@@ -46,14 +46,14 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldCountANameOnceThatIsGivenTwice() {
+  void shouldIgnoreDuplicateNames() {
     var held = world.get(ask(alice, "a", "b", "a"));
 
     assertEquals(2, held.tokens().size());
   }
 
   @Test
-  void shouldTakeNothingWhenOneIsHeld() {
+  void shouldAcquireNoLockWhenOneIsHeld() {
     bob.acquire("b");
 
     var tried = world.get(alice.locks.multiLock("a", "b").tryAcquireAsync());
@@ -77,7 +77,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldGiveEverythingBackWhenTimeRunsOut() {
+  void shouldReleaseAllLocksOnTimeout() {
     bob.acquire("b");
     var waiting = alice.locks.multiLock("a", "b").acquireAsync(Duration.ofSeconds(3));
 
@@ -92,7 +92,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldGiveEverythingBackWhenCancelled() {
+  void shouldReleaseAllLocksWhenCancelled() {
     var held = bob.acquire("b");
     var waiting = ask(alice, "a", "b");
     world.settle();
@@ -105,7 +105,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldBeLostWhenOneIsLost() {
+  void shouldReportALossWhenAnyLockIsLost() {
     var held = world.get(ask(alice, "a", "b"));
     var told = new ArrayList<LossReason>();
     held.onLost(told::add);
@@ -126,7 +126,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldGiveTheOthersBackAtOnceWhenItsHolderStopsAfterALoss() {
+  void shouldReleaseTheRemainingLocksWhenClosedAfterALoss() {
     var held = world.get(ask(alice, "a", "b"));
     var holder = world.get(bob.locks.statusAsync("b")).holder().orElseThrow();
     world.get(bob.locks.evictAsync("b", holder));
@@ -139,7 +139,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldBeginAnewWhenWhatItTookFirstIsLostWhileItWaits() {
+  void shouldRestartWhenAnAcquiredLockIsLostWhileWaitingForTheNext() {
     var bobs = bob.acquire("b");
     var waiting = ask(alice, "a", "b");
     world.settle();
@@ -157,7 +157,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldEndWhenTheClientIsClosed() {
+  void shouldEndTheWaitWhenTheClientIsClosed() {
     bob.acquire("b");
     var waiting = ask(alice, "a", "b");
     world.settle();
@@ -168,7 +168,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldGiveEverythingBackWhenInterrupted() {
+  void shouldReleaseAllLocksWhenInterrupted() {
     Thread.currentThread().interrupt();
     assertThrows(InterruptedException.class, () -> alice.locks.multiLock("a", "b").acquire(LONG));
     world.settle();
@@ -177,7 +177,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldRefuseAThreadThatWouldWaitForItself() throws Exception {
+  void shouldRejectASelfDeadlock() throws Exception {
     try (var store = InMemoryStore.open();
         var locks = Locks.on(store)) {
       locks
@@ -194,7 +194,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldRefuseNoNamesAndTooMany() {
+  void shouldRejectZeroOrTooManyNames() {
     assertThrows(InvalidArgumentException.class, () -> alice.locks.multiLock());
     var tooMany = IntStream.rangeClosed(0, MultiLock.MAX_NAMES).mapToObj(i -> "l" + i);
     assertThrows(
@@ -203,7 +203,7 @@ class MultiLockTest {
   }
 
   @Test
-  void shouldTakeAsManyAsItMay() {
+  void shouldAcquireTheMaximumNumberOfLocks() {
     var most = IntStream.range(0, MultiLock.MAX_NAMES).mapToObj(i -> "l" + i);
 
     assertTrue(world.get(ask(alice, most.toArray(String[]::new))).held());
@@ -211,7 +211,7 @@ class MultiLockTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldTakeAllOnceWhenTheTakingIsUncertain(Link.Fault fault) {
+  void shouldAcquireAllLocksOnceWhenTheWriteIsIndeterminate(Link.Fault fault) {
     alice.link.plan(transaction -> transaction.operations().size() == 2, fault);
 
     var held = world.get(ask(alice, "a", "b"));

@@ -41,7 +41,7 @@ class MutexTest {
   private final LockWorld.Peer carol = world.peer("carol");
 
   @Test
-  void shouldTakeFreeLockWithOneWrite() {
+  void shouldAcquireAFreeLockWithOneWrite() {
     var first = alice.acquire("a");
     alice.link.writes().clear();
 
@@ -102,7 +102,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldQueueBehindAHolderWithoutLooking() {
+  void shouldQueueBehindAHolderWithoutAnyRead() {
     alice.acquire("a");
     bob.acquire("b");
     bob.link.writes().clear();
@@ -116,7 +116,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldTakeALockAtOnceThatIsNoLongerBusy() {
+  void shouldAcquireImmediatelyOnceContentionHasEnded() {
     var held = alice.acquire("a");
     assertTrue(world.get(bob.locks.mutex("a").tryAcquireAsync()).isEmpty());
     world.get(held.releaseAsync());
@@ -128,7 +128,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldWakeTheNextWaiterAlone() {
+  void shouldWakeOnlyTheNextWaiter() {
     var held = alice.acquire("a");
     var waiters = new ArrayList<LockWorld.Peer>();
     for (int i = 0; i < 10; i++) {
@@ -167,7 +167,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldQueueWithOneWriteWhereOthersAreKnownToWait() {
+  void shouldQueueWithOneWriteWhenTheLockIsKnownToHaveWaiters() {
     alice.acquire("a");
     var unused = alice.queue("a");
     alice.link.writes().clear();
@@ -178,7 +178,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldTakeTheLockWhereTheKnownWaitersAreGone() {
+  void shouldAcquireWhenPreviouslySeenWaitersHaveLeft() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     var unseen = alice.queue("a");
@@ -205,7 +205,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldPassOverWaiterThatDied() {
+  void shouldSkipADeadWaiter() {
     var held = alice.acquire("a");
     var unused = bob.queue("a");
     var carols = carol.queue("a");
@@ -218,7 +218,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldRefuseTryWhileHeldOrWaitedFor() {
+  void shouldFailTryAcquireWhileTheLockHasAHolderOrWaiter() {
     var held = alice.acquire("a");
     assertEquals(Optional.empty(), world.get(bob.locks.mutex("a").tryAcquireAsync()));
 
@@ -231,7 +231,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldNotLetATryBargeInBeforeAWaiterThatIsSlow() {
+  void shouldNotLetTryAcquireOvertakeAPausedWaiter() {
     alice.acquire("a");
     var waiting = bob.queue("a");
     bob.scheduler.pause();
@@ -244,7 +244,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldGiveUpAtTheTimeOut() {
+  void shouldFailAcquireAtTheTimeout() {
     var held = alice.acquire("a");
     var wanted = bob.locks.mutex("a").acquireAsync(Duration.ofSeconds(3));
 
@@ -305,7 +305,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldLeaveNothingBehind() {
+  void shouldLeaveNoKeysAfterUse() {
     for (int i = 0; i < 20; i++) {
       var held = alice.acquire("lock" + i);
       var waiting = bob.ask("lock" + i);
@@ -325,7 +325,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldReportOneOutcomeForTwoReleases() {
+  void shouldReturnTheSameOutcomeWhenReleasedTwice() {
     var held = alice.acquire("a");
     var first = held.releaseAsync();
     var second = held.releaseAsync();
@@ -335,7 +335,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldHandOverWhenClosed() {
+  void shouldHandOverWhenTheClientIsClosed() {
     var held = alice.acquire("a");
     var lost = held.lost().toCompletableFuture();
     var waiting = bob.queue("a");
@@ -351,7 +351,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldWaitForHoldsWhenDrained() {
+  void shouldWaitForHoldsToBeReleasedWhenDraining() {
     var held = alice.acquire("a");
     var waiting = alice.queue("a");
 
@@ -375,7 +375,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldAnswerEveryDrainWhenTheFirstOfThemEnds() {
+  void shouldCompleteAllConcurrentDrainsWhenTheShortestTimesOut() {
     var held = alice.acquire("a");
     var patient = alice.locks.drainAsync(Duration.ofHours(1));
     var hasty = alice.locks.drainAsync(Duration.ofSeconds(1));
@@ -387,7 +387,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldRefuseToDrainInLessThanNoTime() {
+  void shouldRejectANegativeDrainTimeout() {
     var negative = Duration.ofMillis(-1);
 
     assertThrows(InvalidArgumentException.class, () -> alice.locks.drainAsync(negative));
@@ -396,7 +396,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldReportHoldsThatACloseTookFromTheDrain() {
+  void shouldReportAnIncompleteDrainWhenClosedMeanwhile() {
     alice.acquire("a");
     var drained = alice.locks.drainAsync(Duration.ofHours(1));
 
@@ -427,7 +427,7 @@ class MutexTest {
 
   @Test
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
-  void shouldTellAHolderThatWaitsWhetherItsValueIsShown() throws InterruptedException {
+  void shouldUpdateTheValueWhileHeldAndFailAfterRelease() throws InterruptedException {
     try (var store = InMemoryStore.open();
         var locks = Locks.on(store)) {
       var held = locks.mutex("a").acquire(TTL);
@@ -441,7 +441,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldShowSinceWhenAndWhereALockIsHeldHoweverOftenItsValueChanges() {
+  void shouldKeepTheHoldersHostAndGrantTimeAcrossValueUpdates() {
     var held = alice.acquire("a");
     var granted = world.get(bob.locks.statusAsync("a")).holder().orElseThrow();
     assertEquals(HostLabel.HERE, granted.host());
@@ -486,7 +486,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldObserveNothingMoreOnceTheClientIsClosed() {
+  void shouldStopObservingWhenTheClientIsClosed() {
     var seen = new ArrayList<String>();
     carol.locks.observe("a", new Noting(seen));
     world.settle();
@@ -500,7 +500,7 @@ class MutexTest {
 
   /** Its very first lease is not there yet when the time is up, and nobody has given it up. */
   @Test
-  void shouldTellSoonThatTheStoreCannotBeAsked() {
+  void shouldFailQuicklyWhenTheStoreIsUnreachable() {
     bob.link.cut();
 
     var blind = bob.locks.mutex("a").tryAcquireAsync(Duration.ofSeconds(5));
@@ -510,7 +510,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldTellAStoreThatCannotBeAskedFromALockThatOthersHold() {
+  void shouldDistinguishAnUnreachableStoreFromAHeldLock() {
     bob.link.cut();
     var blind = bob.locks.mutex("a").tryAcquireAsync(Duration.ofSeconds(30));
     var failure = assertThrows(CompletionException.class, () -> world.get(blind));
@@ -524,13 +524,13 @@ class MutexTest {
   }
 
   @Test
-  void shouldRefuseTimeOutThatIsNotPositive() {
+  void shouldRejectANonPositiveTimeout() {
     var mutex = alice.locks.mutex("a");
     assertThrows(InvalidArgumentException.class, () -> mutex.acquireAsync(Duration.ZERO));
   }
 
   @Test
-  void shouldWaitAsLongAsADurationGets() throws Exception {
+  void shouldAcceptAnUnlimitedTimeout() throws Exception {
     try (var scheduler = ThreadScheduler.create("forever");
         var store = InMemoryStore.open(scheduler);
         var locks = Locks.on(store, LocksOptions.on(scheduler))) {
@@ -541,7 +541,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldCallListenersThatComeLate() {
+  void shouldCallALossListenerRegisteredAfterTheLoss() {
     var held = alice.acquire("a");
     world.get(alice.locks.closeAsync());
     var reasons = new ArrayList<LossReason>();
@@ -576,7 +576,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldNameWhatTheStoreLacks() {
+  void shouldNameTheMissingStoreCapabilityInTheError() {
     var weak =
         new Capabilities(
             "nats://example", false, false, TtlPrecision.SECONDS, Capabilities.Durability.UNKNOWN);

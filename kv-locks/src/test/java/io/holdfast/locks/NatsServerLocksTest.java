@@ -99,7 +99,7 @@ class NatsServerLocksTest {
   }
 
   @Test
-  void shouldFindThoseWhoWaitForEachOtherAlsoAfterRenewals() throws Exception {
+  void shouldDetectADeadlockAfterRenewals() throws Exception {
     var one = Executors.newSingleThreadExecutor();
     var other = Executors.newSingleThreadExecutor();
     try {
@@ -124,7 +124,7 @@ class NatsServerLocksTest {
   }
 
   @Test
-  void shouldRefuseLeasesThatTheBucketWouldEnd() throws Exception {
+  void shouldRejectALeaseTtlLongerThanTheBucketTtl() throws Exception {
     alice.locks.mutex("first").acquire(LONG).close();
 
     try (var slow = Locks.on(alice.store, options -> options.leaseTtl(TTL.plusSeconds(1)))) {
@@ -138,7 +138,7 @@ class NatsServerLocksTest {
   }
 
   @Test
-  void shouldRefuseByNameWhatNeedsMoreThanOneKey() {
+  void shouldRejectSemaphoresOnPlainNats() {
     var refused =
         assertThrows(
             InvalidArgumentException.class, () -> alice.locks.semaphore("pool", 2).tryAcquire());

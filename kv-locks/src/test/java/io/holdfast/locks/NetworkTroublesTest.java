@@ -33,7 +33,7 @@ class NetworkTroublesTest {
   /** On a plain server each lock is renewed by itself, so the two can cross on their way. */
   @ParameterizedTest
   @EnumSource(names = {"NONE", "SECONDS"})
-  void shouldFreeALockWhoseRenewalIsUnderWay(TtlPrecision ttl) {
+  void shouldReleaseALockWhileItsRenewalIsInFlight(TtlPrecision ttl) {
     world.faults(FaultPlan.HARSH.withoutLosses());
     var holder = world.client("holder");
     var next = world.client("next");
@@ -52,7 +52,7 @@ class NetworkTroublesTest {
   }
 
   @Test
-  void shouldHearOfItsTurnThoughItWasAwayWhenThatCame() {
+  void shouldNoticeAGrantMadeWhileDisconnected() {
     var holder = world.client("holder");
     var away = world.client("away");
     var held = get(locks(holder, holder.store()).mutex("a").acquireAsync(LONG));

@@ -24,7 +24,7 @@ class ParkedWaitersTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldServeEveryPatientWaiterUnderFaults(Recipe recipe) {
+  void shouldGrantToEveryWaiterWithALongTimeoutUnderFaults(Recipe recipe) {
     for (int seed = 1; seed <= SEEDS; seed++) {
       var world = SimulatedWorld.of(seed);
       var random = new SplittableRandom(seed);

@@ -39,7 +39,7 @@ class PlainMutexTest {
   private int rounds;
 
   @Test
-  void shouldNotBePassedForEverByOneThatIsNearerToTheServer() {
+  void shouldNotStarveAWaiterWithHigherLatency() {
     world.faults(FaultPlan.HARSH.scaledBy(0));
     var near = locksOn(atTheServer());
     var far = locksOn(bob.plainStore(TtlPrecision.NONE));
@@ -54,7 +54,7 @@ class PlainMutexTest {
 
   /** The bucket's limit is its owner's; to show too much must not cost the lock. */
   @Test
-  void shouldKeepALockWhoseNewValueIsRefused() {
+  void shouldKeepTheLockWhenAValueUpdateIsRejected() {
     var limited = BucketConfig.builder("locks").ttl(TTL).maxValueBytes(4096).build();
     var server = world.server().store();
     get(server.createBucketAsync(limited));
@@ -76,7 +76,7 @@ class PlainMutexTest {
 
   /** Then a renewal finds the key at another revision, which is no refusal of what it says. */
   @Test
-  void shouldShowValuesThoughAnswersAreLost() {
+  void shouldUpdateValuesWhenRepliesAreLost() {
     var held = get(locksOn(bob.plainStore(TtlPrecision.NONE)).mutex("a").acquireAsync(LONG));
     world.faults(FaultPlan.HARSH);
 
@@ -88,7 +88,7 @@ class PlainMutexTest {
   }
 
   @Test
-  void shouldWaitForItsReleaseNoLongerThanTheLockLives() {
+  void shouldCompleteAReleaseWithinTheTtlWhenDisconnected() {
     var held = get(locksOn(bob.plainStore(TtlPrecision.NONE)).mutex("a").acquireAsync(LONG));
     bob.disconnect();
 

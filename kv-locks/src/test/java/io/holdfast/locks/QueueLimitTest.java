@@ -20,7 +20,7 @@ class QueueLimitTest {
   private final LockWorld world = new LockWorld(1);
 
   @Test
-  void shouldRefuseCallersPastTheLimitsAndKeepTheHolder() {
+  void shouldRejectWaitersBeyondTheQueueLimitsAndKeepTheHolder() {
     var holder = world.peer("holder");
     var held = holder.acquire("a");
     world.get(Recipe.SEMAPHORE.tryAcquire(holder.locks, LONG));

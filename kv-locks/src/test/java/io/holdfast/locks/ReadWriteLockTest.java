@@ -43,7 +43,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldTakeAFreeLockWithOneWrite() {
+  void shouldAcquireAFreeLockWithOneWrite() {
     world.get(world.get(askToWrite(alice)).releaseAsync());
     alice.link.writes().clear();
     alice.link.reads().clear();
@@ -55,7 +55,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldLetReadersInTogether() {
+  void shouldGrantToSeveralReadersConcurrently() {
     var first = world.get(askToRead(alice));
     var second = world.get(askToRead(bob));
 
@@ -63,7 +63,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldLetAWriterInOnceTheLastReaderHasLeft() {
+  void shouldGrantToAWriterAfterTheLastReaderReleases() {
     var first = world.get(askToRead(alice));
     var second = world.get(askToRead(bob));
     var writer = queued(askToWrite(carol));
@@ -77,7 +77,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldNotAskInVainWhileReadersLeave() {
+  void shouldWakeAWriterOnlyOnceWhileSeveralReadersRelease() {
     var readers = new ArrayList<Hold>();
     for (int i = 0; i < 5; i++) {
       readers.add(world.get(askToRead(alice)));
@@ -95,7 +95,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldNotLetReadersPassAWaitingWriter() {
+  void shouldNotLetReadersOvertakeAWaitingWriter() {
     var reader = world.get(askToRead(alice));
     var writer = queued(askToWrite(bob));
     var late = queued(askToRead(carol));
@@ -111,7 +111,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldLetInAllReadersThatWaitOneAfterAnother() {
+  void shouldGrantToConsecutiveWaitingReadersTogether() {
     var writer = world.get(askToWrite(alice));
     var readers = new ArrayList<CompletableFuture<Hold>>();
     for (int i = 0; i < 5; i++) {
@@ -151,7 +151,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldGiveEachWriterAGreaterTokenThanAllBeforeIt() {
+  void shouldGiveEachWriterAGreaterTokenThanAllEarlierHolders() {
     var first = world.get(askToRead(alice));
     var second = world.get(askToRead(bob));
     world.get(first.releaseAsync());
@@ -167,7 +167,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldLetTheNextInWhenAHoldersLeaseEnds() {
+  void shouldGrantToTheNextWaiterWhenAHoldersLeaseExpires() {
     var lost = world.get(askToRead(alice));
     var writer = queued(askToWrite(bob));
 
@@ -179,7 +179,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldLetTheNextInWhenTheFirstInLineGivesUp() {
+  void shouldGrantToTheNextWaiterWhenTheFirstLeavesTheQueue() {
     var reader = world.get(askToRead(alice));
     var writer = queued(askToWrite(bob));
     var behind = queued(askToRead(carol));
@@ -209,7 +209,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldDowngradeWithoutLettingAWriterIn() {
+  void shouldDowngradeWithoutGrantingToAWaitingWriter() {
     var lock = alice.locks.readWriteLock("a");
     var writer = world.get(askToWrite(alice));
     var nextWriter = queued(askToWrite(bob));
@@ -226,7 +226,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldLetReadersInBesideADowngradedWriter() {
+  void shouldGrantToReadersAfterADowngrade() {
     var writer = world.get(askToWrite(alice));
     var waiting = queued(askToRead(bob));
 
@@ -237,7 +237,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldGiveBackBothHoldsWhenADowngradeIsCancelled() {
+  void shouldReleaseBothHoldsWhenADowngradeIsCancelled() {
     var writer = world.get(askToWrite(alice));
     var nextWriter = queued(askToWrite(bob));
 
@@ -248,7 +248,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldGiveBackBothHoldsWhenADowngradeIsInterrupted() {
+  void shouldReleaseBothHoldsWhenADowngradeIsInterrupted() {
     var writer = world.get(askToWrite(alice));
     var nextWriter = queued(askToWrite(bob));
 
@@ -260,7 +260,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldTellAReaderThatWantsToWriteWhatIsInItsWay() {
+  void shouldMentionLocalReadersWhenAnUpgradeTimesOut() {
     var reader = world.get(askToRead(alice));
 
     var upgrade = alice.locks.readWriteLock("a").writeLock().acquireAsync(Duration.ofSeconds(3));
@@ -276,7 +276,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldNotDowngradeWhatIsNotHeld() {
+  void shouldNotDowngradeAWriteLockThatIsNotHeld() {
     var lock = alice.locks.readWriteLock("a");
     var writer = world.get(askToWrite(alice));
     world.get(writer.releaseAsync());
@@ -289,7 +289,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldNotDowngradeAWriterThatTheStoreDoesNotNameAnyMore() {
+  void shouldNotDowngradeAWriteLockWhoseKeyWasRemoved() {
     var writer = world.get(askToWrite(alice));
     var key = world.get(world.bucket().keysAsync("rw.a.held.>")).items().get(0);
     world.get(world.bucket().purgeAsync(key));
@@ -303,7 +303,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldRefuseToDowngradeOtherHolds() {
+  void shouldRejectADowngradeOfAnyHoldButItsWriteLock() {
     var lock = alice.locks.readWriteLock("a");
     var reader = world.get(askToRead(alice));
     var mutex = alice.acquire("a");
@@ -315,7 +315,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldHaveNothingToDoWithTheMutexOfTheSameName() {
+  void shouldBeIndependentOfAMutexWithTheSameName() {
     var mutex = alice.acquire("a");
 
     var writer = world.get(askToWrite(bob));
@@ -333,7 +333,7 @@ class ReadWriteLockTest {
 
   /** As after a restore: such a writer never comes. */
   @Test
-  void shouldNotLetACopyOfAPreferredWritersTicketPass() {
+  void shouldNotTreatACopiedTicketAsAPreferredWriter() {
     world.get(world.get(askToWrite(alice)).releaseAsync());
     world.get(
         world.bucket().putAsync("rw.a.queue.writer.passing.x", Bytes.EMPTY, WriteOptions.DEFAULT));
@@ -342,7 +342,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldNotRefuseEveryTryForAForeignTicket() {
+  void shouldNotLetAForeignTicketBlockTryAcquireForever() {
     world.get(world.get(askToWrite(alice)).releaseAsync());
     world.get(world.bucket().putAsync("rw.a.queue.foreign", Bytes.EMPTY, WriteOptions.DEFAULT));
     var reading = bob.locks.readWriteLock("a").readLock();
@@ -361,7 +361,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldLetAWriterPassWaitingReadersWherePreferred() {
+  void shouldLetAPreferredWriterOvertakeWaitingReaders() {
     var first = world.get(askToWriteBeforeReaders(alice));
     var readers = List.of(queued(askToReadAfterWriters(bob)), queued(askToReadAfterWriters(carol)));
     var second = queued(askToWriteBeforeReaders(alice));
@@ -381,7 +381,7 @@ class ReadWriteLockTest {
   }
 
   @Test
-  void shouldLetReadersInWhenThePreferredWriterGivesUp() {
+  void shouldGrantToReadersWhenThePreferredWriterLeavesTheQueue() {
     var reader = world.get(askToReadAfterWriters(alice));
     var writer = queued(askToWriteBeforeReaders(bob));
     var late = queued(askToReadAfterWriters(carol));
@@ -396,7 +396,7 @@ class ReadWriteLockTest {
 
   /** Nobody waits for ever, whoever forgets to say that writers go first. */
   @Test
-  void shouldServeEverybodyWhereOnlySomePreferWriters() {
+  void shouldGrantToAllWaitersWhenOnlySomeClientsPreferWriters() {
     var holder = world.get(askToWrite(alice));
     var waiting =
         List.of(

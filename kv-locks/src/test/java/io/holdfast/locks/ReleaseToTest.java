@@ -26,7 +26,7 @@ class ReleaseToTest {
   }
 
   @Test
-  void shouldPassThoseWhoWaitedLongerAndLeaveThemTheirPlaces() {
+  void shouldGrantToTheChosenWaiterAndKeepTheOrderOfTheOthers() {
     var held = alice.acquire("door");
     var second = bob.queue("door");
     var third = carol.queue("door");
@@ -46,7 +46,7 @@ class ReleaseToTest {
   }
 
   @Test
-  void shouldLeaveTheLockToTheFirstInLineWhenTheOneChosenIsGone() {
+  void shouldGrantToTheFirstWaiterWhenTheChosenOneHasLeft() {
     var held = alice.acquire("door");
     var second = bob.queue("door");
     var third = carol.queue("door");

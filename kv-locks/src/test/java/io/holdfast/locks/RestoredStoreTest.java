@@ -26,7 +26,7 @@ class RestoredStoreTest {
   private boolean restored;
 
   @Test
-  void shouldTellObserversWhoHoldsALockInTheOlderCopy() {
+  void shouldNotifyObserversOfTheHolderInARestoredStore() {
     List<String> holders = new ArrayList<>();
     var observer =
         Locks.on(

@@ -32,7 +32,7 @@ class SelfDeadlockTest {
   }
 
   @Test
-  void shouldRefuseToWaitInsideAGuardedSection() throws InterruptedException {
+  void shouldRejectAcquiringTheSameLockInsideWhileHeld() throws InterruptedException {
     mutex.whileHeld(
         LONG,
         held -> {
@@ -50,7 +50,7 @@ class SelfDeadlockTest {
   }
 
   @Test
-  void shouldRefuseToWaitBetweenLockAndUnlock() throws InterruptedException {
+  void shouldRejectAcquiringTheSameLockBetweenLockAndUnlock() throws InterruptedException {
     var lock = mutex.asLock();
     lock.lock();
     try {
@@ -64,7 +64,7 @@ class SelfDeadlockTest {
   }
 
   @Test
-  void shouldNotRefuseWhatNeedNotWaitForThisThread() throws InterruptedException {
+  void shouldAllowAcquiresThatCannotSelfDeadlock() throws InterruptedException {
     mutex.whileHeld(
         LONG,
         held -> {
@@ -81,7 +81,7 @@ class SelfDeadlockTest {
   }
 
   @Test
-  void shouldTakeTheLockAgainInsideASectionThatHasLostIt() throws InterruptedException {
+  void shouldAllowReacquiringInsideWhileHeldAfterALoss() throws InterruptedException {
     var others = client(2);
     assertThrows(
         LockLostException.class,
@@ -107,7 +107,7 @@ class SelfDeadlockTest {
   }
 
   @Test
-  void shouldRefuseToWriteWhatThisThreadReads() throws InterruptedException {
+  void shouldRejectAWriteLockWhileThisThreadHoldsTheReadLock() throws InterruptedException {
     var lock = locks.readWriteLock("a");
     try (var reading = lock.readLock().acquire(LONG)) {
       var refusal = assertThrows(SelfDeadlockException.class, () -> lock.writeLock().acquire(LONG));
@@ -129,7 +129,7 @@ class SelfDeadlockTest {
   }
 
   @Test
-  void shouldRefuseToWaitForWhatThisThreadWrites() throws InterruptedException {
+  void shouldRejectWaitingWhileThisThreadHoldsTheWriteLock() throws InterruptedException {
     var lock = locks.readWriteLock("a");
     var writing = lock.writeLock().tryAcquire().orElseThrow();
     assertThrows(SelfDeadlockException.class, () -> lock.readLock().acquire(LONG));
@@ -146,7 +146,7 @@ class SelfDeadlockTest {
 
   /** Another thread may release it. */
   @Test
-  void shouldWaitForAReaderThatBelongsToNoThread() throws InterruptedException {
+  void shouldWaitForAReadLockThatWasAcquiredAsynchronously() throws InterruptedException {
     var lock = locks.readWriteLock("a");
     var reading = lock.readLock().acquireAsync(LONG).join();
     var releasing = new Thread(reading::close);

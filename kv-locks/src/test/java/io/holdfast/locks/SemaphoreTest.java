@@ -42,7 +42,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldAdmitAsManyAsItHasPermits() {
+  void shouldGrantNoMoreThanTheNumberOfPermits() {
     var first = acquire(two(alice));
     var second = acquire(two(bob));
     assertTrue(first.held() && second.held());
@@ -55,7 +55,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldTakeAPermitWithOneWriteOnceItKnowsTheSize() {
+  void shouldAcquireAPermitWithOneWriteOnceTheSizeIsKnown() {
     var semaphore = two(alice);
     world.get(acquire(semaphore).releaseAsync());
     alice.link.writes().clear();
@@ -68,7 +68,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldAdmitInTheOrderOfTheRequests() {
+  void shouldGrantPermitsInRequestOrder() {
     var held = List.of(acquire(two(alice)), acquire(two(alice)));
     var order = new ArrayList<Integer>();
     var turns = new ArrayList<CompletableFuture<?>>();
@@ -90,7 +90,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldSayWhyNoPermitWasGranted() {
+  void shouldExplainWhyNoPermitWasGranted() {
     acquire(two(alice));
     acquire(two(alice));
 
@@ -116,7 +116,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldRefuseWhoeverNamesAnotherSize() {
+  void shouldRejectADifferentNumberOfPermits() {
     acquire(two(alice));
 
     var refused = bob.locks.semaphore("a", 3).acquireAsync(LONG);
@@ -130,7 +130,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldAdmitWaitersWhenItGrows() {
+  void shouldGrantToWaitersWhenResizedUp() {
     acquire(two(alice));
     acquire(two(alice));
     var waiting = List.of(queue(two(bob)), queue(two(bob)));
@@ -144,7 +144,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldNotTakePermitsAwayWhenItShrinks() {
+  void shouldNotRevokePermitsWhenResizedDown() {
     var held = List.of(acquire(two(alice)), acquire(two(alice)));
     var known = two(bob);
     assertTrue(world.get(known.tryAcquireAsync()).isEmpty());
@@ -159,7 +159,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldLetCallersNameEitherSizeAfterAResize() {
+  void shouldAcceptTheOldAndTheNewSizeAfterAResize() {
     world.get(acquire(two(alice)).releaseAsync());
 
     world.get(two(alice).resizeAsync(5));
@@ -172,7 +172,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldResizeWhatNobodyHasUsedYet() {
+  void shouldResizeAnUnusedSemaphore() {
     world.get(two(alice).resizeAsync(1));
 
     acquire(two(bob));
@@ -181,7 +181,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldSayTheSizeAgainWhenItWasDeleted() {
+  void shouldRecreateADeletedSizeKey() {
     var semaphore = two(alice);
     acquire(semaphore);
     world.get(world.bucket().deleteAsync("semaphore.a.size"));
@@ -192,7 +192,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldRefuseASizeThatIsNoNumber() {
+  void shouldRejectANonNumericStoredSize() {
     world.get(acquire(two(alice)).releaseAsync());
     world.get(
         world.bucket().putAsync("semaphore.a.size", Bytes.utf8("many"), WriteOptions.DEFAULT));
@@ -228,7 +228,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldTellWhoHasPermitsAndTakeOneAway() {
+  void shouldListPermitHoldersAndEvictOne() {
     var first = acquire(two(alice));
     acquire(two(bob));
     var third = queue(two(bob));
@@ -249,7 +249,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldLeaveNothingOnceUnused() {
+  void shouldLeaveNoKeysOnceUnused() {
     world.get(acquire(two(alice)).releaseAsync());
     acquire(bob.locks.semaphore("crashed", 3));
     bob.link.cut();
@@ -287,7 +287,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldObeyThePermanentSizeOfAnEarlierVersion() {
+  void shouldRespectAPermanentSizeKeyWrittenByAnEarlierRelease() {
     alice.acquire("creates the bucket");
     var named = WriteOptions.DEFAULT.headers(Headers.of("Semaphore-Named", "1"));
     world.get(world.bucket().putAsync("semaphore.a.size", Bytes.utf8("1"), named));

@@ -49,7 +49,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldAcquireOnceWhenTheTakingIsUncertain(Link.Fault fault) {
+  void shouldAcquireOnceWhenTheWriteIsIndeterminate(Link.Fault fault) {
     alice.link.plan(TAKE, fault);
 
     assertSoleHolder(world.get(askToWrite(alice)));
@@ -57,7 +57,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldTryOnceWhenTheTakingIsUncertain(Link.Fault fault) {
+  void shouldGrantATryAcquireOnceWhenTheWriteIsIndeterminate(Link.Fault fault) {
     alice.link.plan(TAKE, fault);
 
     var tried = world.get(alice.locks.readWriteLock("a").writeLock().tryAcquireAsync());
@@ -67,7 +67,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldQueueOnceWhenTheTicketIsUncertain(Link.Fault fault) {
+  void shouldQueueOnceWhenTheTicketWriteIsIndeterminate(Link.Fault fault) {
     var held = world.get(askToWrite(alice));
     bob.link.plan(QUEUE, fault);
     var waiting = askToWrite(bob);
@@ -81,7 +81,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldTakeAsFirstOnceWhenThatIsUncertain(Link.Fault fault) {
+  void shouldGrantOnceToTheFirstWaiterWhenItsWriteIsIndeterminate(Link.Fault fault) {
     var held = world.get(askToWrite(alice));
     var waiting = askToWrite(bob);
     world.settle();
@@ -94,7 +94,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldReleaseWhenThatIsUncertain(Link.Fault fault) {
+  void shouldFreeTheLockWhenTheReleaseIsIndeterminate(Link.Fault fault) {
     var held = world.get(askToWrite(alice));
     alice.link.plan(RELEASE, fault);
 
@@ -105,7 +105,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldGiveUpWhenTheSealIsUncertain(Link.Fault fault) {
+  void shouldWithdrawAnAttemptWhenTheWithdrawalIsIndeterminate(Link.Fault fault) {
     var held = world.get(askToWrite(alice));
     var waiting = askToWrite(bob);
     world.settle();
@@ -119,7 +119,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldDowngradeOnceWhenThatIsUncertain(Link.Fault fault) {
+  void shouldDowngradeOnceWhenTheWriteIsIndeterminate(Link.Fault fault) {
     var writer = world.get(askToWrite(alice));
     alice.link.plan(TAKE, fault);
 
@@ -130,7 +130,7 @@ class SharedLostAnswerTest {
   }
 
   @Test
-  void shouldNotDowngradeUnderTheNextLeaseWhenThatOfTheWriterIsLostMeanwhile() {
+  void shouldFailADowngradeWhenTheWritersLeaseIsLostMeanwhile() {
     var writer = world.get(askToWrite(alice));
     alice.link.loseRenewals();
     world.time.advance(writer.safeFor().minusMillis(1));
@@ -149,7 +149,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldTakeAPermitOnceWhenTheSizeIsUncertain(Link.Fault fault) {
+  void shouldAcquireOnePermitWhenTheSizeWriteIsIndeterminate(Link.Fault fault) {
     alice.link.plan(Link.puts(".size"), fault);
 
     assertTrue(world.get(alice.locks.semaphore("a", 1).acquireAsync(LONG)).held());

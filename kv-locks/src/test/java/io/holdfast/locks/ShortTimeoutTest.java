@@ -87,7 +87,7 @@ class ShortTimeoutTest {
   }
 
   @Test
-  void shouldDoTheSameOnAPlainServer() {
+  void shouldTryAcquireWithAShortTimeoutOnPlainNats() {
     var mutex =
         Locks.on(client.plainStore(TtlPrecision.NONE), LocksOptions.on(client.scheduler()))
             .mutex("a");

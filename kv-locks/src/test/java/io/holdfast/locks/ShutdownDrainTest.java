@@ -23,7 +23,7 @@ class ShutdownDrainTest {
   }
 
   @Test
-  void shouldHandOverWhatIsReleasedWhileTheJvmShutsDown() throws InterruptedException {
+  void shouldHandOverLocksReleasedDuringJvmShutdown() throws InterruptedException {
     var held = locks.mutex("a").acquire(Duration.ofSeconds(1));
     var waiting = client(2).mutex("a").acquireAsync(Duration.ofSeconds(1));
     var hook = new ShutdownDrain(locks, Duration.ofSeconds(30), Duration.ZERO);
@@ -40,7 +40,7 @@ class ShutdownDrainTest {
   /** No timer runs here, so the drain does not end by itself. */
   @Test
   @Timeout(value = 30, unit = TimeUnit.SECONDS)
-  void shouldNotKeepTheJvmLongerThanTold() throws InterruptedException {
+  void shouldNotDelayJvmExitBeyondTheDrainTimeout() throws InterruptedException {
     var held = locks.mutex("a").acquire(Duration.ofSeconds(1));
 
     new ShutdownDrain(locks, Duration.ofMillis(10), Duration.ofMillis(10)).drain();
@@ -49,7 +49,7 @@ class ShutdownDrainTest {
   }
 
   @Test
-  void shouldBeRegisteredUntilItIsUndone() {
+  void shouldRegisterAndUnregisterTheShutdownHook() {
     var hook = new ShutdownDrain(locks, Duration.ZERO, Duration.ZERO);
     assertFalse(hook.unregister());
 

@@ -18,7 +18,7 @@ class StoreReachabilityTest {
 
   /** A request of the store's fails after two seconds here, later than the caller gives up. */
   @Test
-  void shouldNotTakeASilentStoreForALockThatOthersHold() {
+  void shouldNotReportAnUnresponsiveStoreAsAHeldLock() {
     alice.link.cut();
 
     assertUnavailable(alice.locks.mutex("door").tryAcquireAsync(Duration.ofMillis(1500)));
@@ -26,7 +26,7 @@ class StoreReachabilityTest {
   }
 
   @Test
-  void shouldNotTakeAStoreThatFellSilentDuringTheWaitForOneThatAnswers() {
+  void shouldReportAStoreThatStopsRespondingDuringTheWait() {
     world.peer("bob").acquire("door");
     var waiting = alice.locks.mutex("door").tryAcquireAsync(LockWorld.TTL.dividedBy(2));
     world.settle();
@@ -38,7 +38,7 @@ class StoreReachabilityTest {
 
   /** Requests that fail for want of an answer are no answers. */
   @Test
-  void shouldNotTakeTimeOutsOfOtherRequestsForAnswers() {
+  void shouldNotCountTimedOutRequestsAsStoreResponses() {
     alice.acquire("door");
     alice.link.cut();
     world.time.advance(LockWorld.TTL.multipliedBy(2));
@@ -54,7 +54,7 @@ class StoreReachabilityTest {
   }
 
   @Test
-  void shouldSayWhyTheStoreDoesNotAnswerUntilItDoes() {
+  void shouldReportTheStoreFailureUntilTheStoreResponds() {
     assertEquals(Optional.empty(), alice.locks.storeFailure());
     alice.acquire("door");
 

@@ -28,7 +28,7 @@ class TakeoverTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 100, 149, 151, 300, 700, 999, 1001, 3000})
-  void shouldTakeOverWithin200MillisecondsOfTheLease(int queuedBefore) {
+  void shouldTakeOverWithin200MillisecondsOfLeaseExpiry(int queuedBefore) {
     alice.acquire("a");
     alice.scheduler.kill();
     almostOutlive(Duration.ofMillis(queuedBefore));
@@ -41,7 +41,7 @@ class TakeoverTest {
 
   /** Its own lease lasts a day, but those before it are over soon. */
   @Test
-  void shouldTakeOverSoonWhateverItsOwnTimeToLive() {
+  void shouldTakeOverPromptlyRegardlessOfTheWaitersLeaseTtl() {
     var patient = world.time.client("patient");
     var locks = Locks.on(world.store, LocksOptions.on(patient).leaseTtl(Duration.ofDays(1)));
     var held = alice.acquire("a");
@@ -58,7 +58,7 @@ class TakeoverTest {
   }
 
   @Test
-  void shouldReadNothingInAShortWait() {
+  void shouldSendNoReadsDuringAShortWait() {
     var held = alice.acquire("a");
     bob.acquire("b");
     bob.link.reads().clear();
@@ -91,7 +91,7 @@ class TakeoverTest {
   }
 
   @Test
-  void shouldCostALongWaiterTheSameHoweverLongTheLineIs() {
+  void shouldKeepAWaitersRequestCountIndependentOfQueueLength() {
     var held = alice.acquire("a");
     var line = new ArrayList<>(List.of(alice.queue("a")));
     for (int i = 0; i < 50; i++) {
@@ -114,7 +114,7 @@ class TakeoverTest {
   }
 
   @Test
-  void shouldTakeOverFromTheOneThatWasGrantedBeforeIt() {
+  void shouldTakeOverWhenThePrecedingWaiterDiesAfterItsGrant() {
     var held = alice.acquire("a");
     var carol = world.peer("carol");
     var carols = carol.queue("a");

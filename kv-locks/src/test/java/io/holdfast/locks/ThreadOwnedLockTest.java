@@ -70,7 +70,7 @@ class ThreadOwnedLockTest {
   }
 
   @Test
-  void shouldBelongToOneThreadAlone() throws Exception {
+  void shouldBeOwnedByOneThreadAtATime() throws Exception {
     lock.lock();
 
     assertFalse(onAnotherThread(() -> lock.tryLock()));
@@ -95,7 +95,7 @@ class ThreadOwnedLockTest {
 
   /** Only this view belongs to threads; a handle belongs to whoever has it. */
   @Test
-  void shouldGiveAHandleBackOnAnyThread() throws Exception {
+  void shouldReleaseAHandleFromAnyThread() throws Exception {
     var held = locks.mutex("a").acquire(LONG);
 
     assertEquals(ReleaseOutcome.RELEASED, onAnotherThread(held::release));
@@ -104,7 +104,7 @@ class ThreadOwnedLockTest {
   }
 
   @Test
-  void shouldGiveTheTokenToItsOwnerAlone() throws InterruptedException {
+  void shouldReturnTheTokenOnlyToTheOwningThread() throws InterruptedException {
     assertThrows(LockOwnershipException.class, lock::currentToken);
 
     lock.lock();
@@ -114,7 +114,7 @@ class ThreadOwnedLockTest {
   }
 
   @Test
-  void shouldSayWhyWhenUnlockedAfterALoss() {
+  void shouldReportTheLossReasonOnUnlock() {
     lock.lock();
     lock.lock();
     locks.close();
@@ -132,7 +132,7 @@ class ThreadOwnedLockTest {
   }
 
   @Test
-  void shouldStayLockedBeyondTheGuardedSectionItWasLockedIn() throws InterruptedException {
+  void shouldStayLockedAfterTheEnclosingWhileHeldReturns() throws InterruptedException {
     locks
         .mutex("a")
         .whileHeld(
@@ -150,7 +150,7 @@ class ThreadOwnedLockTest {
   }
 
   @Test
-  void shouldSayThatItWasTakenAwayThoughNobodyHasHeardOfItYet() throws InterruptedException {
+  void shouldReportAnUnnoticedEvictionOnUnlock() throws InterruptedException {
     lock.lock();
     var holder = others.status("a").holder().orElseThrow();
     assertTrue(others.evictAsync("a", holder).join());
@@ -161,7 +161,7 @@ class ThreadOwnedLockTest {
   }
 
   @Test
-  void shouldGoOnWaitingWhenInterruptedAndRestoreTheFlag() throws Exception {
+  void shouldKeepWaitingWhenInterruptedAndRestoreTheInterruptFlag() throws Exception {
     var held = others.mutex("a").acquire(LONG);
     var waiter =
         new FutureTask<>(
@@ -195,7 +195,7 @@ class ThreadOwnedLockTest {
   }
 
   @Test
-  void shouldHaveNoConditions() {
+  void shouldNotSupportNewCondition() {
     assertThrows(UnsupportedOperationException.class, lock::newCondition);
   }
 }

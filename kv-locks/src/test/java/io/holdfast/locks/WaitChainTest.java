@@ -63,7 +63,7 @@ class WaitChainTest {
   }
 
   @Test
-  void shouldFindThoseWhoWaitForEachOther() throws Exception {
+  void shouldDetectADeadlockBetweenTwoHolders() throws Exception {
     MutexHandle orders = on(first, () -> one.mutex("orders").acquire(LONG));
     var unused = on(second, () -> two.mutex("stock").tryAcquire().orElseThrow());
     queued.add(queue(second, two, "orders"));
@@ -83,7 +83,7 @@ class WaitChainTest {
   }
 
   @Test
-  void shouldTellWhoseHolderWaitsInACircleOfOthers() throws Exception {
+  void shouldReportADeadlockFurtherDownTheChain() throws Exception {
     var own = on(first, () -> one.mutex("a").acquire(LONG));
     var other = on(second, () -> two.mutex("b").acquire(LONG));
     queued.add(queue(second, two, "b"));
@@ -98,7 +98,7 @@ class WaitChainTest {
 
   /** Each process has a lock and waits for the other's, but not on the same thread. */
   @Test
-  void shouldNotTakeOneThreadOfAProcessForAnother() throws Exception {
+  void shouldNotReportADeadlockBetweenDifferentThreadsOfAProcess() throws Exception {
     var own = on(first, () -> one.mutex("a").acquire(LONG));
     var other = on(second, () -> two.mutex("b").acquire(LONG));
     queued.add(queue(others, one, "b"));
@@ -111,7 +111,7 @@ class WaitChainTest {
   }
 
   @Test
-  void shouldTellOfAFreeLock() throws Exception {
+  void shouldDescribeTheWaitChainOfAFreeLock() throws Exception {
     WaitChain chain = one.waitChain("nobody's");
 
     assertEquals(List.of("nobody's"), names(chain));

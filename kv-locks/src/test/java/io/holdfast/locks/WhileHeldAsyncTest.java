@@ -37,7 +37,7 @@ class WhileHeldAsyncTest {
   }
 
   @Test
-  void shouldFailWithWhatTheTaskThrows() {
+  void shouldFailWithTheTasksException() {
     var thrown = new AssertionError("broken");
 
     assertSame(

@@ -22,7 +22,7 @@ class CommandCodecTest {
   private static final int BATCHES = 2_000;
 
   @Test
-  void shouldReadBackWhatItWrote() {
+  void shouldRoundTripCommands() {
     for (long seed = 0; seed < BATCHES; seed++) {
       CommandBatch batch = new RandomCommands(seed).batch();
 
@@ -31,7 +31,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void shouldKnowTheSizeOfEachCommandBeforeItIsWritten() {
+  void shouldPredictTheEncodedSizeOfEachCommand() {
     for (long seed = 0; seed < 300; seed++) {
       for (Command command : new RandomCommands(seed).batch().commands()) {
         var out = new BinaryWriter(16);
@@ -43,7 +43,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void shouldMeetEveryKindOfCommandConditionOperationAndId() {
+  void shouldCoverEveryCommandConditionOperationAndIdType() {
     Set<Class<?>> met = new HashSet<>();
     for (long seed = 0; seed < BATCHES; seed++) {
       for (Command command : new RandomCommands(seed).batch().commands()) {
@@ -65,7 +65,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void shouldRefuseABatchCutAtAnyByte() {
+  void shouldRejectABatchTruncatedAtAnyByte() {
     for (long seed = 0; seed < 60; seed++) {
       byte[] whole = CommandCodec.encode(new RandomCommands(seed).batch());
       for (int length = 0; length < whole.length; length++) {
@@ -78,7 +78,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void shouldRefuseBytesAfterTheEnd() {
+  void shouldRejectTrailingBytes() {
     byte[] whole = CommandCodec.encode(new RandomCommands(7).batch());
 
     String damage = damage(Arrays.copyOf(whole, whole.length + 1));
@@ -88,7 +88,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void shouldReadAlteredBytesAsDamageOrAsABatchOfTheSameLength() {
+  void shouldDecodeCorruptedBytesAsDamageOrAsABatchOfTheSameLength() {
     var random = new Random(42);
     for (long seed = 0; seed < BATCHES; seed++) {
       byte[] bytes = CommandCodec.encode(new RandomCommands(seed).batch());
@@ -106,7 +106,7 @@ class CommandCodecTest {
 
   @Test
   @Tag("G19")
-  void shouldNameTheVersionThatItDoesNotKnow() {
+  void shouldNameAnUnknownVersionInTheError() {
     byte[] bytes = CommandCodec.encode(new RandomCommands(1).batch());
     bytes[0] = 3;
 
@@ -117,7 +117,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void shouldNameTheTagThatItDoesNotKnow() {
+  void shouldNameAnUnknownTagInTheError() {
     var batch =
         new CommandBatch(new WallTime(1), LeaseTime.ZERO, List.of(new Command.AdvanceTime(3)));
     byte[] bytes = CommandCodec.encode(batch);
@@ -143,7 +143,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void shouldReportACommandThatCannotBeBuiltAsDamage() {
+  void shouldReportAnInvalidDecodedCommandAsDamage() {
     var out = new BinaryWriter(64);
     out.u8(1);
     out.fixed64(0);
@@ -162,7 +162,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void shouldRefuseTextWithoutUtf8FormWhenWriting() {
+  void shouldRejectTextThatCannotBeEncodedAsUtf8() {
     var broken = new Command.DeleteBucket("half \uD83D pair");
 
     assertThrows(
@@ -170,7 +170,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void shouldReadBackEveryOutcome() {
+  void shouldRoundTripEveryOutcome() {
     Set<Refusal.Code> codes = new TreeSet<>();
     for (Refusal.Code code : Refusal.Code.values()) {
       codes.add(code);

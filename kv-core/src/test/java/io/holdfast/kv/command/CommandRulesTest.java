@@ -19,7 +19,7 @@ class CommandRulesTest {
   private static final CommandRules RULES = CommandRules.DEFAULT;
 
   @Test
-  void shouldTakeACommandOfTheLargestSizeAndNoneAByteLarger() {
+  void shouldAcceptTheMaximumCommandSizeAndRejectOneByteMore() {
     var small = new CommandRules(1024);
     int overhead = Math.toIntExact(CommandSize.of(put(1000))) - 1000;
 
@@ -40,7 +40,7 @@ class CommandRulesTest {
   }
 
   @Test
-  void shouldRefuseTextWithoutAUtf8FormWhereverItIs() {
+  void shouldRejectTextThatCannotBeEncodedAsUtf8InAnyField() {
     for (Command command :
         List.of(
             new Command.PurgeEntries("bucket", "half\uD800", 1, 0),
@@ -53,7 +53,7 @@ class CommandRulesTest {
   }
 
   @Test
-  void shouldBoundWhatABucketRemembersOfForeignIds() {
+  void shouldLimitMessageIdLengthAndTheDuplicateWindow() {
     assertThrows(
         InvalidArgumentException.class,
         () -> RULES.check(write(new MessageId.Foreign("i".repeat(1025)))));
@@ -69,7 +69,7 @@ class CommandRulesTest {
   }
 
   @Test
-  void shouldRefuseALimitThatALogEntryCannotHold() {
+  void shouldRejectASizeLimitLargerThanALogEntry() {
     assertThrows(InvalidArgumentException.class, () -> new CommandRules(1023));
     assertThrows(
         InvalidArgumentException.class,

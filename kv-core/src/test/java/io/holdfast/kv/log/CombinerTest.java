@@ -42,7 +42,7 @@ class CombinerTest {
 
   /** What is added and not counted yet is run in the place of a task of somebody else's. */
   @Test
-  void shouldKeepTheOrderOfAThreadWhileAnotherHasNotCountedItsTask() throws Exception {
+  void shouldKeepPerThreadOrderWhileAnotherThreadIsEnqueueing() throws Exception {
     var queue = new HeldQueue();
     var combiner = new Combiner(Runnable::run, queue);
     var running = new CountDownLatch(1);

@@ -32,7 +32,7 @@ class DirectLogTest {
   private final DirectLog log = DirectLog.open(state, time);
 
   @Test
-  void shouldApplyBeforeTheSubmitReturnsWhenNobodyElseDoes() {
+  void shouldApplyBeforeSubmitReturnsWhenUncontended() {
     CompletableFuture<Outcome> first = log.submit(command("a"));
     CompletableFuture<Outcome> second = log.submit(command("b"));
 
@@ -43,7 +43,7 @@ class DirectLogTest {
   }
 
   @Test
-  void shouldGiveEachEntryAWallTimeOfItsOwn() {
+  void shouldGiveEachEntryAUniqueWallTime() {
     log.submit(command("a")).join();
     log.submit(command("b")).join();
 
@@ -52,7 +52,7 @@ class DirectLogTest {
   }
 
   @Test
-  void shouldApplyCommandsFromCallbacksInTurnAndNotInside() {
+  void shouldApplyCommandsSubmittedFromCallbacksWithoutReentering() {
     var order = new ArrayList<String>();
 
     log.atOneRevision(
@@ -102,7 +102,7 @@ class DirectLogTest {
   }
 
   @Test
-  void shouldWriteNothingWhileNothingIsDue() {
+  void shouldWriteNoEntryWhileNoDeadlineIsDue() {
     time.advance(Duration.ofHours(1));
 
     assertTrue(state.commands.isEmpty());
@@ -110,7 +110,7 @@ class DirectLogTest {
   }
 
   @Test
-  void shouldNotChargeAPauseOfTheProcessToLeases() {
+  void shouldNotCountAProcessPauseAgainstLeaseTtls() {
     state.deadline = new LeaseTime(Duration.ofSeconds(10).toNanos());
     time.advance(Duration.ofSeconds(1));
 
@@ -135,7 +135,7 @@ class DirectLogTest {
   }
 
   @Test
-  void shouldStopWhenTheStateBreaks() {
+  void shouldStopWhenTheStateMachineThrows() {
     state.broken = true;
 
     assertFailsWith(IndeterminateException.class, log.submit(command("breaks")));
@@ -148,7 +148,7 @@ class DirectLogTest {
 
   @Test
   @Tag("G35")
-  void shouldRefuseMoreThanMayWait() {
+  void shouldRejectCommandsBeyondThePendingLimit() {
     var refused = new ArrayList<CompletableFuture<Outcome>>();
 
     log.atOneRevision(
@@ -168,7 +168,7 @@ class DirectLogTest {
   }
 
   @Test
-  void shouldFailALookThatThrowsAndGoOn() {
+  void shouldFailAReadThatThrowsAndKeepAcceptingCommands() {
     CompletableFuture<Object> look =
         log.atOneRevision(
             () -> {

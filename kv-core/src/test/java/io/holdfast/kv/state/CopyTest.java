@@ -25,7 +25,7 @@ class CopyTest {
           BucketConfig.builder(StateFixture.BUCKET).history(9).sources(List.of(SOURCE)));
 
   @Test
-  void shouldTakeEachCopyOnce() {
+  void shouldApplyEachCopyOnce() {
     assertInstanceOf(Outcome.Written.class, copy(1, 0, 3));
     assertEquals(3, refusedAt(copy(1, 0, 3)));
     assertInstanceOf(Outcome.Written.class, copy(1, 3, 4));
@@ -36,7 +36,7 @@ class CopyTest {
   }
 
   @Test
-  void shouldBeginAnewWithANewIncarnationAndKnowTheOldOneNoMore() {
+  void shouldRestartAtANewSourceIncarnationAndRejectTheOldOne() {
     copy(1, 0, 300);
 
     assertInstanceOf(Outcome.Written.class, copy(2, 0, 1));
@@ -44,7 +44,7 @@ class CopyTest {
   }
 
   @Test
-  void shouldForgetASourceThatIsTakenAway() {
+  void shouldForgetThePositionOfARemovedSource() {
     copy(1, 0, 3);
 
     configure(List.of());
@@ -55,7 +55,7 @@ class CopyTest {
   }
 
   @Test
-  void shouldStayWhereItWasWhenTheWriteIsRefused() {
+  void shouldKeepTheSourcePositionWhenACopyIsRejected() {
     bench.apply(
         new Command.UpdateBucket(
             BucketConfig.builder(StateFixture.BUCKET)

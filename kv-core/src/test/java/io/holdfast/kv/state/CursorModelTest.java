@@ -45,7 +45,7 @@ class CursorModelTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void shouldDeliverEverythingThatCounts(long seed) {
+  void shouldDeliverEveryEntryThatTheModelRequires(long seed) {
     var random = new Random(~seed);
     var commands = new RandomCommands(seed);
     var model = new Model();

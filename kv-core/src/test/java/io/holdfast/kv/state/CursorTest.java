@@ -34,7 +34,7 @@ class CursorTest {
   private int readyCalls;
 
   @Test
-  void shouldListNewestEntriesInRevisionOrderAndGoOnWithUpdates() {
+  void shouldListNewestEntriesInRevisionOrderAndThenDeliverUpdates() {
     bench.put("a", "1");
     bench.put("b", "1");
     bench.put("a", "2");
@@ -46,7 +46,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldListOnlyTheNewestOfADeepHistory() {
+  void shouldListOnlyTheNewestEntryOfEachKey() {
     bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(5));
     bench.put("a", "1");
     bench.put("a", "2");
@@ -67,7 +67,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldDeliverOnlyWhatComesAfterOpening() {
+  void shouldDeliverOnlyEntriesWrittenAfterOpening() {
     bench.put("a", "1");
     Cursor cursor = open(WatchOptions.all().from(Start.UPDATES));
     assertEquals(List.of(), read(cursor));
@@ -96,7 +96,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldTellAWatcherOfUpdatesThatAKeyWentWithoutATrace() {
+  void shouldReportCompactionToAnUpdatesWatcherWhenAKeyVanishesWithoutAMarker() {
     Cursor cursor = open(WatchOptions.all().from(Start.UPDATES));
     read(cursor);
     writeWithoutTrace();
@@ -105,7 +105,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldTellAWatcherThatHasListedThatAKeyWentWithoutATrace() {
+  void shouldReportCompactionAfterTheListingWhenAKeyVanishesWithoutAMarker() {
     bench.put("a", "1");
     Cursor cursor = open(WatchOptions.all());
     read(cursor);
@@ -115,7 +115,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldTellAWatcherOfHistoryThatAKeyWentWithoutATrace() {
+  void shouldReportCompactionToAHistoryWatcherWhenAKeyVanishesWithoutAMarker() {
     bench.put("a", "1");
     Cursor cursor = open(WatchOptions.all().from(Start.HISTORY));
     read(cursor);
@@ -126,7 +126,7 @@ class CursorTest {
 
   /** The older value is the newest again, and ends by itself, which is told to nobody. */
   @Test
-  void shouldTellASlowWatcherOfAnUnreadValueThatWentBeforeAnOlderOne() {
+  void shouldReportCompactionWhenAnUnreadValueExpiresBeforeAnOlderOne() {
     bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(5));
     bench.written(Operation.Put.of("a", Bytes.utf8("read")).withTtl(Ttl.of(Duration.ofSeconds(9))));
     Cursor slow = open(WatchOptions.all());
@@ -150,7 +150,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldShowTheNewestValueToASlowWatcherOfHistoryOne() {
+  void shouldDeliverTheNewestValueToASlowWatcherWhenHistoryIsOne() {
     Cursor cursor = open(WatchOptions.all());
     for (int i = 0; i < 500; i++) {
       bench.put("a", "v" + i);
@@ -159,7 +159,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldCallReadyOnceAfterAShortReadAndOnlyForMatchingKeys() {
+  void shouldCallReadyOnceAfterAPartialBatchAndOnlyForMatchingKeys() {
     Cursor cursor = open(WatchOptions.matching("orders.*"));
     read(cursor);
     bench.put("bills.1", "1");
@@ -178,7 +178,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldNotCallReadyAfterAFullRead() {
+  void shouldNotCallReadyAfterAFullBatch() {
     bench.put("a", "1");
     bench.put("b", "1");
     Cursor cursor = open(WatchOptions.all());
@@ -209,7 +209,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldLeaveOutMarkersAndValuesWhereAsked() {
+  void shouldOmitMarkersAndValuesWhenRequested() {
     bench.put("a", "1");
     bench.delete("b");
     Cursor cursor = open(WatchOptions.all().withoutMarkers().withoutValues());
@@ -219,7 +219,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldStopAtTheBytesAskedForButDeliverAtLeastOne() {
+  void shouldStopAtTheByteLimitButDeliverAtLeastOneEntry() {
     for (int i = 0; i < 4; i++) {
       bench.put("k" + i, "x".repeat(100));
     }
@@ -231,7 +231,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldWaitForNewsWhenTheBytesEndWithTheLastEntry() {
+  void shouldWaitForUpdatesWhenTheByteLimitIsReachedAtTheLastEntry() {
     bench.put("a", "x".repeat(100));
     Cursor cursor = open(WatchOptions.all());
     cursor.read(ANY, 1);
@@ -240,7 +240,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldCountWhatIsLeft() {
+  void shouldCountPendingEntries() {
     for (int i = 0; i < 10; i++) {
       bench.put(i % 2 == 0 ? "even." + i : "odd." + i, "1");
     }
@@ -258,7 +258,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldTellThatTheBucketIsGone() {
+  void shouldReportThatTheBucketWasDeleted() {
     Cursor cursor = open(WatchOptions.all());
     read(cursor);
     bench.apply(new Command.DeleteBucket(StateFixture.BUCKET));
@@ -267,7 +267,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldTellASlowWatcherThatAnUnreadKeyWasPurged() {
+  void shouldReportCompactionWhenAnUnreadKeyIsPurged() {
     Cursor cursor = open(WatchOptions.all());
     bench.put("a", "1");
     bench.put("b", "1");
@@ -277,7 +277,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldNotTroubleAWatcherThatIsCaughtUpWithAPurge() {
+  void shouldNotReportCompactionToACaughtUpWatcherAfterAPurge() {
     bench.put("a", "1");
     Cursor cursor = open(WatchOptions.all());
     read(cursor);
@@ -286,7 +286,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldTellAWaitingWatcherOfAMarkerThatWasGoneBeforeItCouldBeRead() {
+  void shouldReportCompactionWhenAMarkerIsRemovedBeforeItIsRead() {
     bench.put("a", "1");
     Cursor cursor = open(WatchOptions.all());
     read(cursor);
@@ -300,7 +300,7 @@ class CursorTest {
 
   /** What follows it in the same log entry must not hide it. */
   @Test
-  void shouldTellAWaitingWatcherOfALostMarkerAlsoWhereMoreWasWrittenBehindIt() {
+  void shouldReportCompactionForALostMarkerFollowedByOtherWrites() {
     bench.put("a", "1");
     Cursor cursor = open(WatchOptions.all());
     read(cursor);
@@ -314,7 +314,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldNotResumeBelowTheTraceFloor() {
+  void shouldNotResumeFromACompactedRevision() {
     bench.put("a", "1");
     bench.put("b", "1");
     purgeAll("a");
@@ -325,7 +325,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldResumeAboveAMarkerThatHasAged() {
+  void shouldResumeAfterTheRevisionOfAnExpiredMarker() {
     bench.put("a", "1");
     bench.written(new Operation.Purge("a", Headers.NONE, Ttl.of(Duration.ofSeconds(1))));
     bench.put("b", "1");
@@ -338,7 +338,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldListAfreshThoughHistoryWasLost() {
+  void shouldAllowANewListingAfterCompaction() {
     bench.put("a", "1");
     bench.put("b", "1");
     purgeAll("a");
@@ -347,7 +347,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldGoOnListingWhenAnUnreadKeyVanishes() {
+  void shouldContinueListingWhenAnUnreadKeyVanishes() {
     bench.put("a", "1");
     bench.put("b", "1");
     bench.put("c", "1");
@@ -358,7 +358,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldTellThatHistoryIsLostWhenASnapshotReplacesTheState() throws IOException {
+  void shouldReportCompactionWhenASnapshotReplacesTheState() throws IOException {
     bench.put("a", "1");
     Cursor cursor = open(WatchOptions.all());
     read(cursor);
@@ -371,7 +371,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldGoOnWithOtherWatchersWhenOneFails() {
+  void shouldNotifyOtherWatchersWhenOneThrows() {
     bench
         .view()
         .open(

@@ -39,7 +39,7 @@ class DeduplicationTableTest {
   }
 
   @Test
-  void shouldRepeatARefusalThoughItWouldBeAcceptedNow() {
+  void shouldRepeatTheOriginalRejectionForARetry() {
     bench.put("a", "taken");
     Outcome first = bench.write(absent, request(1, 0), put);
     bench.delete("a");
@@ -47,14 +47,14 @@ class DeduplicationTableTest {
   }
 
   @Test
-  void shouldRefuseANumberThatIsUsedForOtherContent() {
+  void shouldRejectARequestNumberReusedForDifferentContent() {
     bench.write(absent, request(1, 0), put);
     Outcome other = bench.write(absent, request(1, 0), Operation.Put.of("a", Bytes.utf8("2")));
     assertRefused(Refusal.Code.REQUEST_ID_REUSED, other);
   }
 
   @Test
-  void shouldTakeARetryWithALaterDeadlineForTheSameRequest() {
+  void shouldDeduplicateARetryWithALaterDeadline() {
     bench.write(absent, request(1, 0), put);
     var retry =
         new Command.Write(
@@ -63,14 +63,14 @@ class DeduplicationTableTest {
   }
 
   @Test
-  void shouldRefuseNumbersThatTheClientHasSettled() {
+  void shouldRejectRequestNumbersThatTheClientHasAcknowledged() {
     bench.write(List.of(), request(1, 0), put);
     bench.write(List.of(), request(2, 2), put);
     assertRefused(Refusal.Code.REQUEST_ID_REUSED, bench.write(List.of(), request(1, 0), put));
   }
 
   @Test
-  void shouldRefuseForgottenNumbersOfAClientThatGoesOn() {
+  void shouldRejectExpiredRequestNumbersOfAnActiveClient() {
     bench.write(List.of(), request(1, 0), put);
     bench.at(MEMORY.minusSeconds(1)).write(List.of(), request(2, 0), put);
     assertRefused(
@@ -78,7 +78,7 @@ class DeduplicationTableTest {
   }
 
   @Test
-  void shouldRememberRequestsLongerThanAShortWindow() {
+  void shouldRememberRequestsBeyondAShortDuplicateWindow() {
     StateFixture brief =
         StateFixture.with(
             BucketConfig.builder(StateFixture.BUCKET).ttl(Duration.ofMillis(100)).history(2));
@@ -90,7 +90,7 @@ class DeduplicationTableTest {
   }
 
   @Test
-  void shouldRememberRequestsForAWindowLongerThanUsual() {
+  void shouldRememberRequestsThroughoutALongDuplicateWindow() {
     Duration window = MEMORY.multipliedBy(2);
     StateFixture patient =
         StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).duplicateWindow(window));
@@ -100,14 +100,14 @@ class DeduplicationTableTest {
   }
 
   @Test
-  void shouldForgetAClientThatWasIdleForTheWholeMemory() {
+  void shouldForgetAClientThatIsIdleForTheRetentionPeriod() {
     bench.write(List.of(), request(1, 0), put);
     Outcome outcome = bench.at(MEMORY).write(List.of(), request(1, 0), put);
     assertEquals(2, written(outcome).firstRevision());
   }
 
   @Test
-  void shouldRememberOnlyAcceptancesOfForeignIds() {
+  void shouldRememberNatsMessageIdsOnlyForAcceptedWrites() {
     bench.put("a", "taken");
     var id = new MessageId.Foreign("x");
     bench.write(absent, id, put);
@@ -117,7 +117,7 @@ class DeduplicationTableTest {
   }
 
   @Test
-  void shouldForgetForeignIdsAfterTheWindow() {
+  void shouldForgetNatsMessageIdsAfterTheDuplicateWindow() {
     var id = new MessageId.Foreign("x");
     bench.write(List.of(), id, put);
     assertEquals(
@@ -126,7 +126,7 @@ class DeduplicationTableTest {
   }
 
   @Test
-  void shouldKnowTheForeignIdOfTheNewestEntry() {
+  void shouldCheckTheLastMessageIdCondition() {
     bench.write(List.of(), new MessageId.Foreign("x"), put);
     var last = List.<Condition>of(new Condition.LastMessageId("x"));
     written(bench.write(last, MessageId.NONE, put));

@@ -50,7 +50,7 @@ class DefaultQuotaTest {
   }
 
   @Test
-  void shouldDecideLikeTheFirstReleaseUntilTheDefaultIsSet() {
+  void shouldUseTheFirstReleasesAccountingUntilADefaultQuotaIsSet() {
     state.apply(new Command.SetQuota(QUOTA));
 
     assertEquals(4, fill(StateFixture.BUCKET, "large", LARGE));
@@ -60,7 +60,7 @@ class DefaultQuotaTest {
   }
 
   @Test
-  void shouldCountLargeValuesTwiceAndStillReplaceThem() {
+  void shouldCountLargeValuesTwiceButAllowReplacingThem() {
     state.apply(new Command.DefaultQuota(QUOTA, false));
 
     assertEquals(2, fill(StateFixture.BUCKET, "large", LARGE));
@@ -106,7 +106,7 @@ class DefaultQuotaTest {
   }
 
   @Test
-  void shouldNotLetTheMarkersOfABusyLockCloseTheReserve() throws IOException {
+  void shouldNotLetABusyLocksMarkersExhaustTheReserve() throws IOException {
     state.apply(new Command.DefaultQuota(QUOTA, false));
     state.apply(new Command.UpgradeReserve());
     Command acquire = fillBesideBusyLock();

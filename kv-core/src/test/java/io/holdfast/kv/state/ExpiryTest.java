@@ -42,7 +42,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldNotExpireThroughTimeAlone() {
+  void shouldNotExpireWithoutAnExpiryCommand() {
     var bench = StateFixture.plain();
     put(bench, "a", SECOND);
     bench.at(SECOND.multipliedBy(5)).put("b", "1");
@@ -50,7 +50,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldExpireEveryEntryByTheBucketsTtlButThoseThatNeverDo() {
+  void shouldApplyTheBucketTtlToAllEntriesExceptThoseThatNeverExpire() {
     var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).ttl(SECOND));
     bench.put("a", "1");
     bench.written(Operation.Put.of("b", Bytes.EMPTY).withTtl(Ttl.NEVER));
@@ -69,7 +69,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldLeaveAMarkerThatVanishesSilently() {
+  void shouldLeaveAnExpiryMarkerThatLaterExpiresSilently() {
     var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(SECOND));
     put(bench, "a", SECOND);
     bench.tick(SECOND);
@@ -83,7 +83,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldLeaveAMarkerForADeleteButNotForAPurge() {
+  void shouldLeaveAMarkerWhenADeleteExpiresButNotWhenAPurgeDoes() {
     var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(SECOND));
     bench.written(new Operation.Delete("deleted", Headers.NONE, Ttl.of(SECOND)));
     bench.written(new Operation.Purge("purged", Headers.NONE, Ttl.of(SECOND)));
@@ -93,7 +93,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldRaiseATtlBelowThatOfMarkersWhereHistoryIsKept() {
+  void shouldRaiseAShortTtlToTheMarkerTtlWhenHistoryIsKept() {
     var marker = SECOND.multipliedBy(5);
     var bench =
         StateFixture.with(
@@ -103,7 +103,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldBringAnOlderValueBackWhenTheNewestExpires() {
+  void shouldExposeAnOlderValueWhenTheNewestExpires() {
     var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(2));
     bench.put("a", "old");
     put(bench, "a", SECOND);
@@ -112,7 +112,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldRefuseTtlsWhereTheBucketHasNone() {
+  void shouldRejectPerKeyTtlsWhenTheBucketDisablesThem() {
     var flags = new StreamFlags(true, true, false, true, false, true);
     var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).flags(flags));
     var put = Operation.Put.of("a", Bytes.EMPTY).withTtl(Ttl.of(SECOND));
@@ -120,7 +120,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldRaiseTheTraceFloorToTheLastRevisionWhenAValueVanishes() {
+  void shouldCompactUpToTheLastRevisionWhenAValueExpiresWithoutAMarker() {
     var bench = StateFixture.plain();
     put(bench, "a", SECOND);
     bench.put("b", "1");
@@ -129,7 +129,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldCountTheAgeOfRetainedEntriesFromTheirWritingWhenTheTtlChanges() {
+  void shouldMeasureAChangedBucketTtlFromEachEntrysWriteTime() {
     var bench = StateFixture.plain();
     bench.put("a", "1");
     var config = BucketConfig.builder(StateFixture.BUCKET).ttl(SECOND).build();
@@ -138,7 +138,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldExpireAWaveOverSeveralTicks() {
+  void shouldSpreadAMassExpiryOverSeveralTicks() {
     var bench = StateFixture.plain();
     int keys = StateMachine.EXPIRED_PER_TICK + 10;
     for (int i = 0; i < keys; i++) {
@@ -150,7 +150,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldStopAtWhatItMayExpireAndTakeOwnedKeysAlong() {
+  void shouldStopAtTheExpiryLimitButRemoveAllKeysOfAnExpiredLease() {
     var bench = StateFixture.plain();
     LeaseRef lease = bench.lease("l.1", SECOND);
     bench.putOwned("o.1", lease);

@@ -42,7 +42,7 @@ class ImportAndConsumerTest {
   }
 
   @Test
-  void shouldImportOnceAndKeepTheAge() {
+  void shouldImportAnEntryOnceAndKeepItsAge() {
     long created = state.machine.wallTime().epochNanos() - Duration.ofSeconds(50).toNanos();
     var command =
         new Command.Import(
@@ -62,7 +62,7 @@ class ImportAndConsumerTest {
   }
 
   @Test
-  void shouldKeepTheHighestPositionInASnapshot() throws IOException {
+  void shouldKeepTheHighestConsumerPositionInASnapshot() throws IOException {
     set("c", Action.CREATE, CONSUMER);
     set("c", Action.UPDATE, CONSUMER.with(Bytes.EMPTY, 5, 9));
     set("c", Action.UPDATE, CONSUMER.with(Bytes.EMPTY, 2, 4));

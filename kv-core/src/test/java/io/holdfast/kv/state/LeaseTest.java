@@ -51,7 +51,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldRemoveOwnedKeysWhenTheLeaseIsPurgedAway() {
+  void shouldRemoveOwnedKeysWhenTheLeaseIsPurged() {
     LeaseRef lease = bench.lease("l.x", TTL);
     bench.putOwned("lock", lease);
     bench.apply(new Command.PurgeEntries(StateFixture.BUCKET, "l.*", Long.MAX_VALUE, 0));
@@ -70,7 +70,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldKeepTheInstanceAliveOverRenewals() {
+  void shouldKeepTheLeaseIdentityAcrossRenewals() {
     LeaseRef lease = bench.lease("l.x", TTL);
     bench.putOwned("lock", lease);
     renew("l.x", Duration.ofSeconds(9));
@@ -81,7 +81,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldApplyARenewalThatComesInTheBatchOfTheTickBeforeIt() {
+  void shouldApplyARenewalBeforeAnExpiryTickInTheSameBatch() {
     bench.lease("l.x", TTL);
     Command renewal =
         Command.Write.of(
@@ -99,7 +99,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldRefuseAnOwnerThatIsDead() {
+  void shouldRejectAKeyOwnedByAnEndedLease() {
     LeaseRef lease = bench.lease("l.x", TTL);
     bench.delete("l.x");
     Outcome outcome =
@@ -110,7 +110,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldNotReviveAnInstanceWhenItsKeyIsCreatedAgain() {
+  void shouldNotReviveALeaseWhenItsKeyIsRecreated() {
     LeaseRef lease = bench.lease("l.x", TTL);
     bench.delete("l.x");
     LeaseRef second = bench.lease("l.x", TTL);
@@ -140,7 +140,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldKeepAKeyThatChangedHands() {
+  void shouldKeepAKeyThatMovedToAnotherLease() {
     LeaseRef first = bench.lease("l.x", TTL);
     LeaseRef second = bench.lease("l.y", Duration.ofSeconds(20));
     bench.putOwned("lock", first);
@@ -153,7 +153,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldEndLeasesThatAreOwnedThemselves() {
+  void shouldEndLeasesOwnedByAnEndedLease() {
     LeaseRef outer = bench.lease("l.outer", TTL);
     LeaseRef inner = new LeaseRef("l.inner", bench.putOwned("l.inner", outer));
     bench.putOwned("a", inner);

@@ -41,7 +41,7 @@ class LimitsTest {
   }
 
   @Test
-  void shouldRefuseWhatDoesNotFitButAlwaysAllowToMakeRoom() {
+  void shouldRejectWritesToAFullBucketButAllowRemovals() {
     var bench = StateFixture.with(config().maxBytes(20));
     bench.put("a", "123456789");
     bench.put("b", "123456789");
@@ -53,7 +53,7 @@ class LimitsTest {
   }
 
   @Test
-  void shouldHandOverWhatSmallerLimitsSetMeanwhileWouldRefuse() {
+  void shouldHandOverAValueThatExceedsLoweredLimits() {
     var bench = StateFixture.with(config());
     var lease = bench.lease("l.x", Duration.ofSeconds(5));
     bench.put("lock", "1");
@@ -76,7 +76,7 @@ class LimitsTest {
   }
 
   @Test
-  void shouldDropTheOldestWhereTheBucketIsToDropThem() {
+  void shouldDropTheOldestEntriesWhenTheDiscardPolicyIsOld() {
     var bench = StateFixture.with(config().maxBytes(20).flags(DROPPING));
     bench.put("a", "123456789");
     bench.put("b", "123456789");
@@ -107,7 +107,7 @@ class LimitsTest {
   }
 
   @Test
-  void shouldRefuseWhatTheBucketDenies() {
+  void shouldRejectOperationsThatTheBucketFlagsDeny() {
     var bench = StateFixture.with(config().flags(STRICT));
     bench.put("a", "1");
     assertRefused(
@@ -150,7 +150,7 @@ class LimitsTest {
   }
 
   @Test
-  void shouldRefuseUpdatesThatTakeSomethingBack() {
+  void shouldRejectUpdatesOfIrreversibleBucketSettings() {
     var bench = StateFixture.with(config().flags(STRICT));
     assertForbidden(bench, config().flags(STRICT).storage(StorageKind.MEMORY), "storage");
     assertForbidden(

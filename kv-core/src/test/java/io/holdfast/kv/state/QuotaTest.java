@@ -33,7 +33,7 @@ class QuotaTest {
   private final StateFixture bench = StateFixture.plain();
 
   @Test
-  void shouldRefuseGrowthAndSayHowMuchWasAskedFor() {
+  void shouldRejectGrowthAndReportTheRequestedSize() {
     long empty = bench.machine.usedBytes();
     long entry = StateUsage.ENTRY_BYTES + 2;
     quota(empty + 2 * entry);
@@ -51,7 +51,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldEmptyAFullState() {
+  void shouldAllowRemovingEverythingAtTheQuota() {
     bench.put("a", "1");
     bench.put("b", "1");
     bench.put("c", "long value");
@@ -66,7 +66,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldDeleteInAFullStateThoughTheHistoryStays() {
+  void shouldAllowADeleteAtTheQuotaWhenHistoryIsKept() {
     var deep = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(5));
     deep.put("a", "1");
     deep.apply(new Command.SetQuota(deep.machine.usedBytes()));
@@ -81,7 +81,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldTakeAsMuchAgainAsExpired() {
+  void shouldReuseTheSpaceOfExpiredEntries() {
     bench.lease("l", Duration.ofSeconds(1));
     fill();
     assertRefused(Code.QUOTA_EXCEEDED, put("a", ""));
@@ -92,7 +92,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldRenewLeasesInAFullStateThoughTheirCounterGetsLonger() {
+  void shouldRenewLeasesAtTheQuotaWhenTheirCounterGainsADigit() {
     bench.written(renewal(9));
     fill();
 
@@ -102,7 +102,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldNotLetRenewalsGrowInAFullStateBeyondTheirNumbers() {
+  void shouldAllowOnlyTheCounterOfARenewalToGrowAtTheQuota() {
     bench.written(renewal(9));
     fill();
 
@@ -114,7 +114,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldReleaseALockInAFullState() {
+  void shouldReleaseALockAtTheQuota() {
     LeaseRef lease = bench.lease("lease.a", Duration.ofSeconds(5));
     bench.written(record("lock.x", lease));
     fill();
@@ -127,7 +127,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldHandALockOverInAFullState() {
+  void shouldHandOverALockAtTheQuota() {
     LeaseRef first = bench.lease("lease.a", Duration.ofSeconds(5));
     LeaseRef second = bench.lease("lease.b", Duration.ofSeconds(5));
     LeaseRef third = bench.lease("lease.c", Duration.ofSeconds(5));
@@ -158,7 +158,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldRefuseMarkersThatWouldStayWhereNothingWas() {
+  void shouldRejectDeletingAMissingKeyAtTheQuota() {
     bench.put("a", "1");
     fill();
 
@@ -175,7 +175,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldRefuseNewMarkersThatStayForLong() {
+  void shouldRejectNewLongLivedMarkersAtTheQuota() {
     fill();
 
     assertRefused(Code.QUOTA_EXCEEDED, write(purge("a", Duration.ofSeconds(61), "")));
@@ -183,7 +183,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldRefuseNewMarkersThatAnotherFollowsForLong() {
+  void shouldCountLongLivedMarkersAgainstTheQuota() {
     var settings = BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(Duration.ofSeconds(31));
     var marking = StateFixture.with(settings);
     marking.apply(new Command.SetQuota(marking.machine.usedBytes()));
@@ -195,7 +195,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldRefuseMarkersThatCarryMuch() {
+  void shouldRejectMarkersWithLargeHeadersAtTheQuota() {
     bench.put("live", "1");
     fill();
 
@@ -205,7 +205,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldRefuseMarkersOverMarkersThatPileUp() {
+  void shouldRejectRepeatedDeletesThatGrowHistoryAtTheQuota() {
     var deep = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(64));
     deep.put("a", "1");
     deep.apply(new Command.SetQuota(deep.machine.usedBytes()));
@@ -216,7 +216,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldCountOnceWhatARollUpOfTheBucketFrees() {
+  void shouldCountSpaceFreedByABucketRollUpOnce() {
     bench.put("a", "1".repeat(100));
     bench.put("b", "1".repeat(100));
     fill();
@@ -229,7 +229,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldCountWhatIsRememberedOfRequests() {
+  void shouldCountDeduplicationRecordsAgainstTheQuota() {
     long empty = bench.machine.usedBytes();
     bench.write(List.of(), new MessageId.Foreign("id"), Operation.Put.of("a", Bytes.EMPTY));
     long foreign = empty + StateUsage.ENTRY_BYTES + 1 + StateUsage.ID_BYTES + 2;
@@ -247,7 +247,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldRefuseIdsThatAreRememberedForLongInAFullState() {
+  void shouldRejectMessageIdsWithALongDuplicateWindowAtTheQuota() {
     var window = BucketConfig.builder(StateFixture.BUCKET).duplicateWindow(Duration.ofHours(1));
     var patient = StateFixture.with(window);
     patient.put("a", "1");
@@ -261,7 +261,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldRefuseNewBucketsAndLongerConfigurations() {
+  void shouldRejectNewBucketsAndLargerConfigurationsAtTheQuota() {
     fill();
     assertRefused(
         Code.QUOTA_EXCEEDED, bench.apply(new Command.CreateBucket(BucketConfig.of("other"))));
@@ -278,7 +278,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldKeepWhatIsThereWhenTheQuotaIsLowered() {
+  void shouldKeepExistingDataWhenTheQuotaIsLowered() {
     bench.put("a", "1");
     long before = bench.machine.usedBytes();
 
@@ -292,7 +292,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldCountAsMuchAfterASnapshot() throws IOException {
+  void shouldReportTheSameUsageAfterASnapshotRestore() throws IOException {
     bench.put("a", "1");
     quota(99_999);
     var bytes = new ByteArrayOutputStream();

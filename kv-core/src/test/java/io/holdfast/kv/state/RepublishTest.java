@@ -24,7 +24,7 @@ class RepublishTest {
   private final List<String> told = new ArrayList<>();
 
   @Test
-  void shouldTellEachWriteOnceItCanBeRead() {
+  void shouldRepublishEachWriteOnceItIsReadable() {
     StateFixture bench = bench(RULE);
 
     bench.apply(
@@ -40,7 +40,7 @@ class RepublishTest {
   }
 
   @Test
-  void shouldTellTheMarkersOfExpiry() {
+  void shouldRepublishExpiryMarkers() {
     StateFixture bench = bench(config(RULE).limitMarkerTtl(Duration.ofSeconds(9)));
     bench.lease("l", Duration.ofSeconds(10));
 
@@ -50,7 +50,7 @@ class RepublishTest {
   }
 
   @Test
-  void shouldTellUnderTheRuleOfItsTime() {
+  void shouldRepublishUnderTheRuleInEffectAtTheWrite() {
     StateFixture bench = bench(config(null));
     bench.put("a", "1");
 
@@ -63,7 +63,7 @@ class RepublishTest {
   }
 
   @Test
-  void shouldGoOnAfterOneWhoFails() {
+  void shouldKeepRepublishingAfterAListenerThrows() {
     StateFixture bench = bench(RULE);
     bench.machine.view().addListener(any -> failing());
     bench.machine.view().addListener(any -> told.add("second"));
@@ -74,7 +74,7 @@ class RepublishTest {
   }
 
   @Test
-  void shouldKeepItsRuleInSnapshotsAndTellNothingOfTheirContents() throws IOException {
+  void shouldRestoreTheRuleFromASnapshotWithoutRepublishingItsEntries() throws IOException {
     StateFixture bench = bench(RULE);
     bench.put("a", "1");
     var snapshot = new ByteArrayOutputStream();

@@ -60,7 +60,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldEndOnlyTheLeasesOfLockClientsAndWhatTheyOwn() throws IOException {
+  void shouldEndOnlyLockClientLeasesAndTheirKeys() throws IOException {
     LeaseRef idle = session("idle");
     state.putOwned("nested", new LeaseRef("lock", state.putOwned("lock", session("busy"))));
     state.putOwned("child", state.lease("parent", TTL));
@@ -82,7 +82,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldGrantNothingUntilTheLongestLeaseHasPassed() throws IOException {
+  void shouldGrantNoLockUntilTheLongestLeaseTtlHasPassed() throws IOException {
     session("old");
     restore();
     restore(); // The delay survives although the lease is gone.
@@ -96,7 +96,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldStillDeduplicateAndDropTheMemberList() throws IOException {
+  void shouldKeepDeduplicationRecordsAndDropTheMemberList() throws IOException {
     var put = Operation.Put.of("k", Bytes.EMPTY);
     List<MessageId> ids =
         List.of(new MessageId.Foreign("id"), new MessageId.Request("client", 1, 0));

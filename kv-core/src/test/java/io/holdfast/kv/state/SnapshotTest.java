@@ -32,7 +32,7 @@ class SnapshotTest {
   }
 
   @Test
-  void shouldRestoreWhatWasCapturedThoughTheStateMovedOn() throws IOException {
+  void shouldRestoreTheCapturedStateDespiteLaterWrites() throws IOException {
     CapturedState captured = bench.machine.capture();
     bench.put("a", "3");
     bench.apply(new Command.DeleteBucket(StateFixture.BUCKET));
@@ -43,7 +43,7 @@ class SnapshotTest {
   }
 
   @Test
-  void shouldExpireTheSameAfterARestart() throws IOException {
+  void shouldKeepExpiryDeadlinesAfterARestart() throws IOException {
     var restored = restored(bytes(bench.machine.capture()));
     assertEquals(bench.machine.nextDeadline(), restored.nextDeadline());
     bench.machine.restore(new ByteArrayInputStream(bytes(bench.machine.capture())));
@@ -60,7 +60,7 @@ class SnapshotTest {
   }
 
   @Test
-  void shouldRefuseASnapshotThatIsCutAnywhereAndKeepItsState() throws IOException {
+  void shouldRejectATruncatedSnapshotAndKeepTheCurrentState() throws IOException {
     byte[] whole = bytes(bench.machine.capture());
     long hash = bench.machine.hash();
     for (int length = 0; length < whole.length; length++) {
@@ -73,7 +73,7 @@ class SnapshotTest {
 
   @Test
   @Tag("G19")
-  void shouldNameTheVersionThatItDoesNotKnow() throws IOException {
+  void shouldNameAnUnknownVersionInTheError() throws IOException {
     byte[] newer = bytes(bench.machine.capture());
     newer[8] = 9;
     var error = assertThrows(DamagedException.class, () -> restored(newer));

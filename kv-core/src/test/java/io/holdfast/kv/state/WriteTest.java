@@ -29,7 +29,7 @@ class WriteTest {
   }
 
   @Test
-  void shouldKeepOnlyTheNewestWithHistoryOne() {
+  void shouldKeepOnlyTheNewestEntryWhenHistoryIsOne() {
     long first = bench.put("a", "1");
     bench.put("a", "2");
     assertNull(bench.view().at(first));
@@ -48,7 +48,7 @@ class WriteTest {
   }
 
   @Test
-  void shouldRefuseTheSecondWriterOfOneRevision() {
+  void shouldRejectASecondUpdateWithTheSameExpectedRevision() {
     long revision = bench.put("a", "1");
     var condition = List.<Condition>of(new Condition.KeyAt("a", revision));
     bench.write(condition, MessageId.NONE, Operation.Put.of("a", Bytes.utf8("2")));
@@ -74,7 +74,7 @@ class WriteTest {
   }
 
   @Test
-  void shouldGiveEachLifeOfABucketAGreaterIncarnation() {
+  void shouldGiveARecreatedBucketAGreaterIncarnation() {
     long first = bench.view().id().incarnation();
     bench.apply(new Command.DeleteBucket(StateFixture.BUCKET));
     bench.apply(new Command.CreateBucket(BucketConfig.of(StateFixture.BUCKET)));

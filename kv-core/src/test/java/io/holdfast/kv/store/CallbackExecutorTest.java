@@ -19,7 +19,7 @@ class CallbackExecutorTest {
   private final List<Integer> ran = new ArrayList<>();
 
   @Test
-  void shouldTakeOneThreadForABurst() {
+  void shouldUseOneThreadForABurstOfTasks() {
     for (int i = 0; i < 100; i++) {
       int task = i;
       callbacks.execute(() -> ran.add(task));
@@ -32,7 +32,7 @@ class CallbackExecutorTest {
   }
 
   @Test
-  void shouldHaveASuccessorBeforeATaskThatMayBlock() {
+  void shouldRequestASpareThreadBeforeRunningATaskThatMayBlock() {
     var starting = new ArrayList<Integer>();
     callbacks.execute(() -> starting.add(threads.size()));
     callbacks.execute(() -> starting.add(threads.size()));
@@ -43,7 +43,7 @@ class CallbackExecutorTest {
   }
 
   @Test
-  void shouldGoOnBehindATaskThatBlocks() throws InterruptedException {
+  void shouldRunLaterTasksWhileOneBlocks() throws InterruptedException {
     try (var real = ThreadScheduler.create("callbacks-test")) {
       var behind = new CallbackExecutor(real);
       var release = new CountDownLatch(1);
@@ -59,7 +59,7 @@ class CallbackExecutorTest {
   }
 
   @Test
-  void shouldGoOnAfterATaskThatFailed() {
+  void shouldRunLaterTasksAfterOneThrows() {
     callbacks.execute(
         () -> {
           throw new IllegalStateException("on purpose");
@@ -72,7 +72,7 @@ class CallbackExecutorTest {
   }
 
   @Test
-  void shouldRunTasksHereOnceTheThreadsAreClosed() {
+  void shouldRunTasksOnTheCallingThreadAfterTheExecutorIsClosed() {
     var closed =
         new CallbackExecutor(
             task -> {

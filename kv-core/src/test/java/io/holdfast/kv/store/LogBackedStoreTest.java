@@ -54,7 +54,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldLeaveTheFateOfAWriteOpenWhenItsTimeIsOver() {
+  void shouldReportATimedOutWriteAsIndeterminate() {
     log.hold();
     CompletableFuture<Long> write = put("a", "1");
 
@@ -66,7 +66,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldReportAReadAsUnavailableWhenItsTimeIsOver() {
+  void shouldReportATimedOutReadAsUnavailable() {
     log.hold();
     List<CompletionStage<?>> reads =
         List.of(
@@ -129,7 +129,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldCountTheTimeOfEachRequestFromItsOwnBeginning() {
+  void shouldTimeOutEachRequestFromItsOwnStart() {
     log.hold();
     CompletableFuture<Long> first = put("a", "1");
     time.advance(Duration.ofSeconds(4));
@@ -145,7 +145,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldKeepNoTimerOnceNothingIsUnderWay() {
+  void shouldKeepNoTimerWhenNoRequestIsPending() {
     int idle = time.timers();
     log.hold();
     var write = put("a", "1");
@@ -159,7 +159,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldAnswerOnACallbackThreadWhatTheLogAnswersLater() {
+  void shouldCompleteDelayedRepliesOnACallbackThread() {
     log.hold();
     CompletableFuture<Long> write = put("a", "1");
 
@@ -171,7 +171,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldReadOnlyBehindTheFence() {
+  void shouldReadOnlyAfterTheReadBarrier() {
     log.hold();
     CompletableFuture<Optional<Entry>> read = bucket.getAsync("a").toCompletableFuture();
     CompletableFuture<Optional<Entry>> local =
@@ -186,7 +186,7 @@ class LogBackedStoreTest {
 
   @Test
   @Tag("G3")
-  void shouldWaitForTheRevisionThatAReadAsksFor() throws InterruptedException {
+  void shouldWaitForTheMinimumRevisionOfARead() throws InterruptedException {
     CompletableFuture<Optional<Entry>> read =
         bucket.getAsync("a", Consistency.atLeast(2)).toCompletableFuture();
     bucket.put("a", "1");
@@ -201,7 +201,7 @@ class LogBackedStoreTest {
 
   @Test
   @Tag("G3")
-  void shouldReportARevisionThatDoesNotCome() {
+  void shouldFailAReadWhoseMinimumRevisionIsNeverReached() {
     int idle = time.timers();
     CompletableFuture<Optional<Entry>> read =
         bucket.getAsync("a", Consistency.atLeast(2)).toCompletableFuture();
@@ -213,7 +213,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldBeginAWatchBehindTheFence() throws InterruptedException {
+  void shouldStartAWatchAfterTheReadBarrier() throws InterruptedException {
     bucket.put("a", "1");
     log.hold();
     bucket.watch(WatchOptions.all(), listener);
@@ -227,7 +227,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldMissNoUpdateWhileTheFenceOfAWatchIsUnderWay() throws InterruptedException {
+  void shouldMissNoUpdateWhileAWatchWaitsForTheReadBarrier() throws InterruptedException {
     bucket.put("a", "1");
     log.hold();
     bucket.watch(WatchOptions.all().from(Start.UPDATES), listener);
@@ -239,7 +239,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldEndAWatchWhoseFenceIsNotPassed() {
+  void shouldEndAWatchWhoseReadBarrierFails() {
     log.hold();
     bucket.watch(WatchOptions.all(), listener);
 
@@ -249,7 +249,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldAnswerWhatIsUnderWayWhenClosed() {
+  void shouldCompletePendingRequestsOnClose() {
     log.hold();
     CompletableFuture<Long> write = put("a", "1");
 
@@ -260,7 +260,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldExpireAWaveWithoutWaitingForMoreTicks() throws InterruptedException {
+  void shouldFinishAMassExpiryWithoutWaitingForMoreTicks() throws InterruptedException {
     var ttl = WriteOptions.DEFAULT.ttl(Duration.ofSeconds(1));
     for (int i = 0; i < 3 * Command.Expire.USUALLY; i++) {
       bucket.put("k" + i, Bytes.EMPTY, ttl);
@@ -272,7 +272,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldSiftManyEntriesBesideTheApplyThread() throws InterruptedException {
+  void shouldFilterLargeListingsAsynchronously() throws InterruptedException {
     for (int i = 0; i < 1_000; i++) {
       bucket.put("many." + i, "1");
     }
@@ -290,7 +290,7 @@ class LogBackedStoreTest {
   }
 
   @Test
-  void shouldFindAFewEntriesAtOnceWhereConditionsNeedTheirOrder() throws InterruptedException {
+  void shouldListAFewEntriesSynchronouslyWhenTheirPrefixIsIndexed() throws InterruptedException {
     for (int i = 0; i < 1_000; i++) {
       bucket.put("many." + i, "1");
     }

@@ -29,7 +29,7 @@ class MeterCostTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
   @Test
-  void shouldAllocateNothingForAnAnswerThatIsThere() throws Exception {
+  void shouldAllocateNothingToMeterACompletedRequest() throws Exception {
     var meters = new StoreMeters(registry);
     CompletableFuture<?> there = CompletableFuture.completedFuture(Optional.empty());
 
@@ -40,7 +40,7 @@ class MeterCostTest {
   }
 
   @Test
-  void shouldAllocateNothingMoreForAWaitingGet() throws Exception {
+  void shouldAllocateNothingExtraToMeterABlockingGet() throws Exception {
     double without = bytesPerGet(null);
     double with = bytesPerGet(registry);
 
@@ -50,7 +50,7 @@ class MeterCostTest {
   }
 
   @Test
-  void shouldCountARefusedGetThatNeedsNoFuture() throws Exception {
+  void shouldCountARejectedSynchronousGet() throws Exception {
     try (var store = InMemoryStore.open(new ManualScheduler(), registry)) {
       var bucket = store.createBucket(BucketConfig.of("b"));
       store.deleteBucket("b");

@@ -38,7 +38,7 @@ class SlowWatchTest {
    * is told the newest of every key.
    */
   @Test
-  void shouldTakeNoMoreMemoryTheLongerAListenerHoldsItUp() throws Exception {
+  void shouldUseBoundedMemoryWhileAListenerBlocks() throws Exception {
     var goOn = new CountDownLatch(1);
     var stuck = new AtomicInteger();
     var caughtUp = new CountDownLatch(WATCHES);

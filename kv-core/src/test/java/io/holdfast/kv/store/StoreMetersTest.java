@@ -58,7 +58,7 @@ class StoreMetersTest {
   }
 
   @Test
-  void shouldShowZeroBeforeAnythingWasAsked() {
+  void shouldReportZeroBeforeTheFirstRequest() {
     for (RequestKind kind : RequestKind.values()) {
       if (kind != RequestKind.BUCKET) {
         assertEquals(0, request(kind, RequestOutcome.OK).count(), kind.tag());
@@ -74,7 +74,7 @@ class StoreMetersTest {
   }
 
   @Test
-  void shouldShowTheQuotaAndWhatIsUsedOfIt() throws InterruptedException {
+  void shouldReportTheQuotaAndItsUsage() throws InterruptedException {
     store.submit(new Command.SetQuota(5_000)).join();
     double empty = gauge("holdfast.store.quota.used");
     bucket.put("a", "1");
@@ -138,7 +138,7 @@ class StoreMetersTest {
   }
 
   @Test
-  void shouldTellOverloadFromUnavailability() {
+  void shouldCountOverloadAndUnavailabilitySeparately() {
     assertEquals(
         RequestOutcome.OVERLOADED, RequestOutcome.of(null, new OverloadedException("full")));
     assertEquals(
@@ -148,7 +148,7 @@ class StoreMetersTest {
   }
 
   @Test
-  void shouldShowHowFarTheSlowestWatchIsBehind() throws InterruptedException {
+  void shouldReportTheLagOfTheSlowestWatch() throws InterruptedException {
     var whileBusy = new double[1];
     var slow =
         bucket.watch(
@@ -176,7 +176,7 @@ class StoreMetersTest {
   }
 
   @Test
-  void shouldCountAWatchThatListsAgain() throws InterruptedException {
+  void shouldCountWatchResyncs() throws InterruptedException {
     Bucket aging =
         store.createBucket(BucketConfig.builder("aging").ttl(Duration.ofSeconds(1)).build());
     aging.put("a", Bytes.utf8("1"));
@@ -191,7 +191,7 @@ class StoreMetersTest {
   }
 
   @Test
-  void shouldShowWhatIsKept() throws InterruptedException {
+  void shouldReportTheAmountOfStoredData() throws InterruptedException {
     bucket.put("a", Bytes.utf8("1"));
     bucket.put("b", Bytes.utf8("22"));
 
@@ -201,7 +201,7 @@ class StoreMetersTest {
   }
 
   @Test
-  void shouldTakeItsGaugesAwayWhenItIsClosed() {
+  void shouldRemoveItsGaugesOnClose() {
     store.close();
 
     assertNull(registry.find("holdfast.store.keys").gauge());

@@ -33,7 +33,7 @@ class WatchDispatcherTest {
   }
 
   @Test
-  void shouldDeliverTheNewestThenTellThenFollow() throws InterruptedException {
+  void shouldDeliverCurrentEntriesThenOnSyncedThenUpdates() throws InterruptedException {
     bucket.put("a", "1");
     bucket.put("b", "1");
     bucket.put("a", "2");
@@ -48,7 +48,7 @@ class WatchDispatcherTest {
   }
 
   @Test
-  void shouldTellWhenNothingMatches() {
+  void shouldCallOnSyncedWhenNoKeyMatches() {
     bucket.watch(WatchOptions.key("a"), listener);
     time.runReady();
 
@@ -56,7 +56,7 @@ class WatchDispatcherTest {
   }
 
   @Test
-  void shouldBeginAWatchForUpdatesAtTheCallAndNotLater() throws InterruptedException {
+  void shouldStartAnUpdatesWatchAtTheRevisionOfTheCall() throws InterruptedException {
     bucket.put("a", "before");
     bucket.watch(WatchOptions.all().from(Start.UPDATES), listener);
     bucket.put("a", "after");
@@ -66,7 +66,7 @@ class WatchDispatcherTest {
   }
 
   @Test
-  void shouldSyncOnlyOnceAWholeStateWasDelivered() throws InterruptedException {
+  void shouldCallOnSyncedOnlyAfterAConsistentStateIsDelivered() throws InterruptedException {
     for (int i = 0; i < 600; i++) {
       bucket.put("k" + i, "1");
     }
@@ -96,7 +96,7 @@ class WatchDispatcherTest {
   }
 
   @Test
-  void shouldListAgainWhenHistoryWasLost() throws InterruptedException {
+  void shouldResyncAfterCompaction() throws InterruptedException {
     Bucket aging =
         store.createBucket(BucketConfig.builder("aging").ttl(Duration.ofSeconds(1)).build());
     aging.put("a", "1");
@@ -109,7 +109,7 @@ class WatchDispatcherTest {
   }
 
   @Test
-  void shouldTellThatTheBucketIsGone() throws InterruptedException {
+  void shouldEndTheWatchWhenTheBucketIsDeleted() throws InterruptedException {
     bucket.watch(WatchOptions.all(), listener);
     time.runReady();
     store.deleteBucket("b");
@@ -119,7 +119,7 @@ class WatchDispatcherTest {
   }
 
   @Test
-  void shouldTellThatTheStoreWasClosed() {
+  void shouldEndTheWatchWhenTheStoreIsClosed() {
     bucket.watch(WatchOptions.all(), listener);
     time.runReady();
     store.close();
@@ -129,7 +129,7 @@ class WatchDispatcherTest {
   }
 
   @Test
-  void shouldCallNobodyAfterClose() throws InterruptedException {
+  void shouldNotCallTheListenerAfterClose() throws InterruptedException {
     Watch watch = bucket.watch(WatchOptions.all(), listener);
     bucket.put("a", "1");
     watch.close();
@@ -142,7 +142,7 @@ class WatchDispatcherTest {
   }
 
   @Test
-  void shouldGoOnAfterAListenerFailed() throws InterruptedException {
+  void shouldKeepDeliveringAfterAListenerThrows() throws InterruptedException {
     bucket.put("a", "1");
     bucket.watch(
         WatchOptions.all(),

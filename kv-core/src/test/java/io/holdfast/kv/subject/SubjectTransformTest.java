@@ -21,13 +21,13 @@ class SubjectTransformTest {
     "a, b, a, b",
     "$KV.A.$x, $y, $KV.A.$x, $y"
   })
-  void shouldMapWhatThePatternMatches(String from, String to, String subject, String mapped) {
+  void shouldTransformMatchingSubjects(String from, String to, String subject, String mapped) {
     assertEquals(mapped, SubjectTransform.of(from, to).apply(subject));
   }
 
   @ParameterizedTest
   @CsvSource({"a.>, a", "a.*, a.b.c", "a.*, b.c", "a.b, a.c", "a.*.c.>, a.b.c"})
-  void shouldLeaveAloneWhatItDoesNotMatch(String from, String subject) {
+  void shouldNotTransformSubjectsThatDoNotMatch(String from, String subject) {
     String to = from.endsWith(">") ? "out.>" : "out";
 
     assertNull(SubjectTransform.of(from, to).apply(subject));
@@ -47,12 +47,12 @@ class SubjectTransformTest {
     "a, 'b c'",
     "a, ''"
   })
-  void shouldRefuseWhatFitsNot(String from, String to) {
+  void shouldRejectInvalidTransforms(String from, String to) {
     assertThrows(InvalidArgumentException.class, () -> SubjectTransform.of(from, to));
   }
 
   @Test
-  void shouldTellWhereItCanLead() {
+  void shouldReturnAFilterForAllDestinationSubjects() {
     assertEquals("out.*.x.>", SubjectTransform.of("a.*.*.>", "out.$2.x.>").range());
   }
 }

@@ -21,12 +21,12 @@ class DurationTextTest {
     "PT1.0005S, 1000500000ns",
     "PT-5S, -5s",
   })
-  void shouldUseTheLargestUnitThatSaysItExactly(Duration duration, String text) {
+  void shouldUseTheLargestExactUnit(Duration duration, String text) {
     assertEquals(text, DurationText.of(duration));
   }
 
   @Test
-  void shouldTellWhatNoCountOfMillisecondsHolds() {
+  void shouldFormatDurationsThatOverflowMilliseconds() {
     assertEquals(Long.MAX_VALUE + "s", DurationText.of(Duration.ofSeconds(Long.MAX_VALUE)));
     assertEquals(
         Long.MAX_VALUE + "s", DurationText.of(Duration.ofSeconds(Long.MAX_VALUE, 999_000_000)));

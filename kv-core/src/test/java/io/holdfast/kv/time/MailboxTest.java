@@ -49,7 +49,7 @@ class MailboxTest {
   }
 
   @Test
-  void shouldRunOnTheCallingThreadWhereNothingElseRuns() {
+  void shouldRunOnTheCallingThreadWhenIdle() {
     mailbox.run(() -> ran.add("at once"));
 
     assertEquals(List.of("at once"), ran);
@@ -57,7 +57,7 @@ class MailboxTest {
   }
 
   @Test
-  void shouldRunWhatATaskAddsAfterThatTask() {
+  void shouldRunANestedTaskAfterTheCurrentOne() {
     mailbox.run(
         () -> {
           mailbox.run(() -> ran.add("added"));
@@ -69,7 +69,7 @@ class MailboxTest {
   }
 
   @Test
-  void shouldWaitItsTurnBehindWhatWasGivenBefore() {
+  void shouldRunAfterPreviouslySubmittedTasks() {
     mailbox.execute(() -> ran.add("given before"));
     mailbox.run(() -> ran.add("run"));
     assertEquals(List.of(), ran, "it overtook a task");
@@ -80,7 +80,7 @@ class MailboxTest {
   }
 
   @Test
-  void shouldRunOnTheGivingThreadOnceItsThreadsAreClosed() {
+  void shouldRunOnTheCallingThreadAfterTheExecutorIsClosed() {
     var closed = new Mailbox(MailboxTest::refuse);
 
     closed.execute(() -> ran.add("given"));
@@ -90,7 +90,7 @@ class MailboxTest {
   }
 
   @Test
-  void shouldGoOnWhenItsThreadsCloseAfterALongRun() {
+  void shouldKeepRunningTasksWhenTheExecutorClosesDuringALongBatch() {
     var closed = new Mailbox(MailboxTest::refuse);
     int many = 1_000;
 

@@ -12,7 +12,7 @@ class RepeatingTest {
   private int runs;
 
   @Test
-  void shouldGoOnWhateverTheTaskThrows() {
+  void shouldKeepRepeatingWhenTheTaskThrows() {
     var repeating =
         new Repeating(
             "test",
@@ -36,7 +36,7 @@ class RepeatingTest {
   }
 
   @Test
-  void shouldNotRunOnceClosedNorStartAgain() {
+  void shouldNotRunOrRestartAfterClose() {
     var repeating = new Repeating("test", time, SECOND, () -> runs++);
     repeating.start();
     time.advance(SECOND);

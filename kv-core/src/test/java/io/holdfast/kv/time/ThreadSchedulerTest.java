@@ -29,7 +29,7 @@ class ThreadSchedulerTest {
   }
 
   @Test
-  void shouldOfferATimedTaskAgainUntilItIsTaken() throws InterruptedException {
+  void shouldRetryARejectedTimedTask() throws InterruptedException {
     var ran = new CountDownLatch(1);
     try (var scheduler = ThreadScheduler.on("test", this::fullAtFirst)) {
       scheduler.schedule(Duration.ofMillis(1), ran::countDown);
@@ -40,7 +40,7 @@ class ThreadSchedulerTest {
   }
 
   @Test
-  void shouldOfferATaskAgainUntilItIsTaken() throws InterruptedException {
+  void shouldRetryARejectedTask() throws InterruptedException {
     var ran = new CountDownLatch(1);
     try (var scheduler = ThreadScheduler.on("test", this::fullAtFirst)) {
       scheduler.execute(ran::countDown);
@@ -63,7 +63,7 @@ class ThreadSchedulerTest {
   }
 
   @Test
-  void shouldOfferATimedTaskAgainUntilThereIsAThread() throws InterruptedException {
+  void shouldRetryATimedTaskUntilAThreadCanBeStarted() throws InterruptedException {
     var ran = new CountDownLatch(1);
     try (var scheduler = ThreadScheduler.on("test", this::shortAtFirst)) {
       scheduler.schedule(Duration.ofMillis(1), ran::countDown);
@@ -74,7 +74,7 @@ class ThreadSchedulerTest {
   }
 
   @Test
-  void shouldGoOnWithAMailboxOnceThereIsAThread() throws InterruptedException {
+  void shouldResumeAMailboxOnceAThreadCanBeStarted() throws InterruptedException {
     var ran = new CountDownLatch(2);
     try (var scheduler = ThreadScheduler.on("test", this::shortAtFirst)) {
       var mailbox = new Mailbox(scheduler);
@@ -87,7 +87,7 @@ class ThreadSchedulerTest {
 
   /** With a queue and no thread it queues the task first, and throws then. */
   @Test
-  void shouldRunATaskOnceThatThePoolKeptWithoutAThread() throws InterruptedException {
+  void shouldRunATaskOnceWhenThePoolQueuedItButFailedToStartAThread() throws InterruptedException {
     var pool =
         new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), this::threadLater);
@@ -116,7 +116,7 @@ class ThreadSchedulerTest {
   }
 
   @Test
-  void shouldRefuseATaskWithoutAThreadOnceItCannotOfferItAgain() {
+  void shouldRejectATaskAfterCloseWhenNoThreadCanBeStarted() {
     var scheduler = ThreadScheduler.on("test", this::shortAtFirst);
     scheduler.close();
 
@@ -124,7 +124,7 @@ class ThreadSchedulerTest {
   }
 
   @Test
-  void shouldHaveItsTimerBeforeItIsNeeded() {
+  void shouldStartItsTimerThreadEagerly() {
     var scheduler = ThreadScheduler.create("not used yet");
     try {
       assertTrue(
@@ -137,7 +137,7 @@ class ThreadSchedulerTest {
   }
 
   @Test
-  void shouldTakeDelaysThatAreMoreThanNanosecondsCanCount() throws InterruptedException {
+  void shouldAcceptDelaysThatOverflowNanoseconds() throws InterruptedException {
     var ran = new CountDownLatch(1);
     try (var scheduler = ThreadScheduler.create("test")) {
       var never = scheduler.schedule(ChronoUnit.FOREVER.getDuration(), Assertions::fail);
@@ -149,7 +149,7 @@ class ThreadSchedulerTest {
   }
 
   @Test
-  void shouldSayWhenNothingWillRunAnyMore() {
+  void shouldRejectTasksAfterClose() {
     var scheduler = ThreadScheduler.create("test");
     scheduler.close();
 

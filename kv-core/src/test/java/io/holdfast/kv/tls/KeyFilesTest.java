@@ -51,7 +51,7 @@ class KeyFilesTest {
   }
 
   @Test
-  void shouldReadOnlyWhatHasChanged() throws IOException {
+  void shouldReloadOnlyWhenTheFilesChange() throws IOException {
     KeyFiles<String> files = files();
     assertEquals("one", files.newest());
     assertEquals(1, reads);
@@ -64,7 +64,7 @@ class KeyFilesTest {
   }
 
   @Test
-  void shouldKeepWhatItHasUntilBothAreRenewed() throws IOException {
+  void shouldKeepTheOldKeyPairUntilBothFilesAreRenewed() throws IOException {
     KeyFiles<String> files = files();
     write(certificate, "two", 2);
     assertEquals("one", files.newest());
@@ -76,7 +76,7 @@ class KeyFilesTest {
   }
 
   @Test
-  void shouldKeepWhatItHasWhileAFileIsGone() throws IOException {
+  void shouldKeepTheOldKeyPairWhileAFileIsMissing() throws IOException {
     KeyFiles<String> files = files();
     Files.delete(key);
     assertEquals("one", files.newest());
@@ -87,7 +87,7 @@ class KeyFilesTest {
   }
 
   @Test
-  void shouldRefuseToBeginWithoutThem() throws IOException {
+  void shouldFailToStartWhenTheFilesAreMissing() throws IOException {
     Files.delete(key);
     assertThrows(InvalidArgumentException.class, this::files);
   }

@@ -27,7 +27,7 @@ class EntryTableTest {
 
   /** A change that its writer never ends must not hold its readers for ever. */
   @Test
-  void shouldFailReadersThatWaitForAWriterThatFailed() throws Exception {
+  void shouldFailWaitingReadersWhenTheWriterFails() throws Exception {
     table.insert(Stored.entry("key", 1));
     List<CompletableFuture<?>> waiting =
         List.of(
@@ -49,7 +49,7 @@ class EntryTableTest {
 
   /** Half of a transaction has displaced one key: without its other half, no state is whole. */
   @Test
-  void shouldTellReadersThatMoreComesWhileATransactionIsWritten() {
+  void shouldReportPendingEntriesWhileATransactionIsBeingWritten() {
     table.insert(Stored.entry("a", 1));
     table.insert(Stored.entry("b", 2));
     table.publish(CONFIG, 2);
@@ -73,7 +73,7 @@ class EntryTableTest {
 
   /** The same for whoever is not shown what has displaced it. */
   @Test
-  void shouldTellReadersThatMoreComesWhereAMarkerTheyDoNotSeeIsWritten() {
+  void shouldReportPendingEntriesWhileAFilteredMarkerIsBeingWritten() {
     table.insert(Stored.entry("a", 1));
     table.insert(Stored.entry("b", 2));
     table.publish(CONFIG, 2);
@@ -90,7 +90,7 @@ class EntryTableTest {
 
   /** Who asks before the first read must not take the rest for the whole. */
   @Test
-  void shouldCountWhatIsBeingWritten() {
+  void shouldCountUnpublishedEntriesAsPending() {
     table.insert(Stored.entry("a", 1));
     table.publish(CONFIG, 1);
     try (Cursor cursor = table.open(WatchOptions.all(), () -> {})) {

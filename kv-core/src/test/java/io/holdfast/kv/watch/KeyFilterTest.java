@@ -46,7 +46,7 @@ class KeyFilterTest {
 
   @ParameterizedTest
   @CsvSource({"a.b, a.b", "a.*, a.", "a.b.>, a.b.", "a*.b, a*.b", "a.*.c, a."})
-  void shouldKnowWhatEveryMatchBeginsWith(String filter, String prefix) {
+  void shouldReturnTheCommonPrefixOfAllMatches(String filter, String prefix) {
     assertEquals(prefix, KeyFilter.literalPrefix(filter));
   }
 }

@@ -20,7 +20,7 @@ class KeyTableTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void shouldKeepWhatAHashMapKeeps(long seed) {
+  void shouldBehaveLikeAHashMap(long seed) {
     var random = new Random(seed);
     var map = new HashMap<String, StoredEntry>();
     for (int i = 1; i <= 200_000; i++) {
@@ -42,7 +42,7 @@ class KeyTableTest {
   }
 
   @Test
-  void shouldKeepNothingOfOthers() {
+  void shouldIgnoreGetAndRemoveOfAbsentKeys() {
     for (int i = 0; i < 5_000; i++) {
       table.put(new KeyTrace(Stored.entry("a" + i, i + 1)));
     }
@@ -54,7 +54,7 @@ class KeyTableTest {
   }
 
   @Test
-  void shouldFindKeysThatHaveTheirHashInCommon() {
+  void shouldFindKeysWithCollidingHashes() {
     int keys = 1 << 14;
     assertEquals("Aa".hashCode(), "BB".hashCode());
     for (int i = 0; i < keys; i++) {

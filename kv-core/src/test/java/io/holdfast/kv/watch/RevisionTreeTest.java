@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RevisionTreeTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void shouldFindWhatASortedMapFinds(long seed) {
+  void shouldBehaveLikeASortedMap(long seed) {
     var random = new Random(seed);
     var tree = new RevisionTree();
     var map = new TreeMap<Long, StoredEntry>();
@@ -47,7 +47,7 @@ class RevisionTreeTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void shouldKeepEveryCaptureAsItWasTaken(long seed) {
+  void shouldKeepCapturesUnchangedByLaterWrites(long seed) {
     var random = new Random(seed);
     var tree = new RevisionTree();
     var map = new TreeMap<Long, StoredEntry>();
@@ -78,7 +78,7 @@ class RevisionTreeTest {
 
   /** What an old leaf lacks is found although a walk still stands in it. */
   @Test
-  void shouldFindWhatIsWrittenAfterACaptureFromWhereAWalkStands() {
+  void shouldLetAWalkSeeEntriesWrittenAfterACapture() {
     var tree = new RevisionTree();
     tree.put(stored(1));
     var walk = tree.walk();
@@ -105,7 +105,7 @@ class RevisionTreeTest {
   }
 
   @Test
-  void shouldGoOnAfterItWasEmptied() {
+  void shouldAcceptEntriesAfterBeingEmptied() {
     var tree = new RevisionTree();
     tree.put(stored(1));
     tree.remove(1);

@@ -42,7 +42,7 @@ class ElectionSimulationTest {
 
   @Test
   @Tag("extended")
-  void shouldRepeatAScheduleExactly() {
+  void shouldReplayTheSameScheduleForASeed() {
     for (long seed = 1; seed <= 10; seed++) {
       assertEquals(replay(seed).trace(), replay(seed).trace(), "trace of seed " + seed);
     }

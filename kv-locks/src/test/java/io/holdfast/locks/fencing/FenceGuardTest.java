@@ -17,7 +17,7 @@ class FenceGuardTest {
   private final FenceGuard guard = new FenceGuard("printer");
 
   @Test
-  void shouldAdmitAHolderAsOftenAsItComes() {
+  void shouldAdmitTheSameTokenRepeatedly() {
     guard.admit(FIRST);
     guard.admit(FIRST);
     guard.admit(SECOND);
@@ -26,7 +26,7 @@ class FenceGuardTest {
   }
 
   @Test
-  void shouldSayWhatWasRefusedAndWhy() {
+  void shouldNameTheResourceAndTokensWhenRejecting() {
     guard.admit(SECOND);
 
     var stale = assertThrows(StaleTokenException.class, () -> guard.admit(FIRST));
@@ -52,7 +52,7 @@ class FenceGuardTest {
   }
 
   @Test
-  void shouldLetOthersInAfterASectionThatFailed() {
+  void shouldAdmitOtherHoldersAfterASectionThrows() {
     assertThrows(
         IllegalStateException.class,
         () ->

@@ -64,12 +64,12 @@ class FenceHeadersTest {
 
   /** Names that the store keeps for itself cannot be written by applications. */
   @Test
-  void shouldHaveANameThatEntriesMayCarry() {
+  void shouldUseAHeaderNameThatIsNotReserved() {
     assertEquals(Optional.empty(), Headers.of(FenceHeaders.NAME, "x").firstReserved());
   }
 
   @Test
-  void shouldTellAMissingTokenFromAnUnreadableOne() {
+  void shouldDistinguishAMissingTokenFromAMalformedOne() {
     assertEquals(Optional.empty(), FenceHeaders.read(name -> null));
 
     var missing =
@@ -80,7 +80,7 @@ class FenceHeadersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "7", "1.x", "-1.4", "1.2, 1.3", "99999999999999999999.1"})
-  void shouldQuoteWhatIsNoToken(String value) {
+  void shouldQuoteAMalformedTokenInTheError(String value) {
     var refusal =
         assertThrows(
             InvalidArgumentException.class,
@@ -91,7 +91,7 @@ class FenceHeadersTest {
   }
 
   @Test
-  void shouldNotRepeatALongValue() {
+  void shouldNotEchoALongValueInTheError() {
     var refusal =
         assertThrows(
             InvalidArgumentException.class, () -> FenceHeaders.read(name -> "x".repeat(100_000)));

@@ -31,7 +31,7 @@ class FencedBucketTest {
   private final FencedBucket fenced = new FencedBucket(bucket);
 
   @Test
-  void shouldRefuseAHolderThatAnotherFollowed() {
+  void shouldRejectAStaleTokenAfterALaterHolderHasWritten() {
     get(fenced.putAsync("a", OLD, Bytes.utf8("old")));
     get(fenced.putAsync("a", NEW, Bytes.utf8("new")));
 
@@ -58,7 +58,7 @@ class FencedBucketTest {
 
   /** An earlier holder's last write, which nothing could refuse yet, is not lost. */
   @Test
-  void shouldBeginAgainWithWhatAnotherWroteMeanwhile() {
+  void shouldRetryAnUpdateAfterAConcurrentWrite() {
     var calls = new AtomicInteger();
 
     for (String key : List.of("missing", "there")) {
@@ -83,7 +83,7 @@ class FencedBucketTest {
   }
 
   @Test
-  void shouldGiveUpWhenOthersAreAlwaysFaster() {
+  void shouldFailAnUpdateAfterRepeatedConflicts() {
     var calls = new AtomicInteger();
 
     assertThrows(

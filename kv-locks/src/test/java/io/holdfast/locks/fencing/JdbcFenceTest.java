@@ -50,7 +50,7 @@ class JdbcFenceTest {
   }
 
   @Test
-  void shouldWriteARowThatHasSeenNoToken() throws SQLException {
+  void shouldUpdateARowThatHasNoTokenYet() throws SQLException {
     Database.run(connection, "INSERT INTO invoice (id, state) VALUES (42, 'open')");
 
     assertTrue(invoices.update(connection, 42, OLD, Map.of("state", "paid")));
@@ -59,7 +59,7 @@ class JdbcFenceTest {
   }
 
   @Test
-  void shouldRefuseAHolderThatAnotherFollowed() throws SQLException {
+  void shouldRejectAStaleTokenAfterALaterHolderHasWritten() throws SQLException {
     invoices.put(connection, 42, OLD, Map.of("state", "open"));
     invoices.put(connection, 42, NEW, Map.of("state", "paid"));
 
@@ -80,7 +80,7 @@ class JdbcFenceTest {
 
   /** Some databases go on to show the row as it was when the transaction began to read. */
   @Test
-  void shouldRefuseATransactionThatReadTheRowBefore() throws SQLException {
+  void shouldRejectAStaleTransactionThatReadTheRowEarlier() throws SQLException {
     invoices.put(connection, 42, OLD, Map.of("state", "open"));
     connection.setAutoCommit(false);
     assertEquals("open", state(42));
@@ -104,13 +104,13 @@ class JdbcFenceTest {
   }
 
   @Test
-  void shouldSayThatARowIsMissing() throws SQLException {
+  void shouldReportAMissingRow() throws SQLException {
     assertFalse(invoices.update(connection, 42, OLD, Map.of("state", "paid")));
   }
 
   /** The transaction's other statements are the ones that are fenced. */
   @Test
-  void shouldFenceATransactionByATableOfItsOwn() throws SQLException {
+  void shouldFenceATransactionWithASeparateFenceTable() throws SQLException {
     connection.setAutoCommit(false);
     FenceTable.admit(connection, "month/12", NEW);
     FenceTable.admit(connection, "month/11", OLD);
@@ -122,14 +122,14 @@ class JdbcFenceTest {
   }
 
   @Test
-  void shouldNotPretendToFenceWithoutATransaction() {
+  void shouldRejectFencingOutsideATransaction() {
     assertThrows(
         InvalidArgumentException.class, () -> FenceTable.admit(connection, "month/12", NEW));
   }
 
   /** What violates another constraint is the caller's to know, and its transaction goes on. */
   @Test
-  void shouldPassOnWhatTheDatabaseRefuses() throws SQLException {
+  void shouldPropagateDatabaseErrors() throws SQLException {
     invoices.put(connection, 1, OLD, Map.of("state", "open", "note", "taken"));
     connection.setAutoCommit(false);
 
@@ -143,7 +143,7 @@ class JdbcFenceTest {
   }
 
   @Test
-  void shouldTakeNamesOnly() {
+  void shouldAcceptOnlyValidSqlIdentifiers() {
     assertThrows(
         InvalidArgumentException.class,
         () -> invoices.update(connection, 42, OLD, Map.of("state = 'paid' --", "x")));

@@ -63,7 +63,7 @@ class StaleWritersTest {
 
   /** Each writes on until it is refused; the last one until it has written as much as any. */
   @Test
-  void shouldTakeNothingOfAHolderAfterALaterOne() throws Exception {
+  void shouldRejectAllWritesOfAHolderAfterALaterHolderHasWritten() throws Exception {
     var begun = new ArrayList<CountDownLatch>();
     for (int i = 0; i <= HOLDERS; i++) {
       begun.add(new CountDownLatch(i == 0 ? 0 : ROUNDS));
@@ -100,7 +100,7 @@ class StaleWritersTest {
 
   /** Nobody has written the row yet, so all but one find it inserted by another. */
   @Test
-  void shouldKeepTheNewestOfThoseWhoInsertTheSameRow() throws Exception {
+  void shouldKeepTheNewestTokenAmongConcurrentInserts() throws Exception {
     for (int round = 0; round < ROUNDS; round++) {
       int row = round;
       var together = new CyclicBarrier(HOLDERS);

@@ -107,7 +107,7 @@ class CoordinationSimulationTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldKeepItsPromisesInEverySchedule(Recipe recipe) throws IOException {
+  void shouldKeepItsGuaranteesInEverySchedule(Recipe recipe) throws IOException {
     Long single = Long.getLong("holdfast.seed");
     long first = single == null ? 1 : single;
     long last =
@@ -134,7 +134,7 @@ class CoordinationSimulationTest {
   @ParameterizedTest
   @EnumSource
   @Tag("extended")
-  void shouldRepeatAScheduleExactly(Recipe recipe) {
+  void shouldReplayTheSameScheduleForASeed(Recipe recipe) {
     for (long seed = 1; seed <= 5; seed++) {
       assertEquals(replay(recipe, seed).trace(), replay(recipe, seed).trace(), "seed " + seed);
     }
@@ -142,7 +142,7 @@ class CoordinationSimulationTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldCatchTransactionsThatLackAVitalCondition(Recipe recipe) {
+  void shouldCatchTransactionsThatLackARequiredCondition(Recipe recipe) {
     assertTrue(
         LongStream.rangeClosed(1, ENOUGH_SCHEDULES)
             .mapToObj(seed -> recipe.run(SimulatedWorld.of(seed), recipe::defect).violations())

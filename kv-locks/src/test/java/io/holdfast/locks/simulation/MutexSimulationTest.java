@@ -55,7 +55,7 @@ class MutexSimulationTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {11_485, 146_258})
-  void shouldKeepItsGuaranteesWhereTheyOnceFailed(long seed) throws IOException {
+  void shouldKeepItsGuaranteesForRegressionSeeds(long seed) throws IOException {
     if (!run(SimulatedWorld.of(seed), Backend.HOLDFAST).violations().isEmpty()) {
       fail(explain(seed, Backend.HOLDFAST));
     }
@@ -63,7 +63,7 @@ class MutexSimulationTest {
 
   @Test
   @Tag("extended")
-  void shouldRepeatAScheduleExactly() {
+  void shouldReplayTheSameScheduleForASeed() {
     for (long seed = 1; seed <= 20; seed++) {
       assertEquals(trace(seed), trace(seed), "trace of seed " + seed);
     }

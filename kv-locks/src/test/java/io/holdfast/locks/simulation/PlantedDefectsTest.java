@@ -29,7 +29,7 @@ class PlantedDefectsTest {
   }
 
   @Test
-  void shouldCatchGrantsThatPassTheQueue() {
+  void shouldCatchGrantsThatBypassTheQueue() {
     expectRed("G30", altering(transaction -> without(transaction, PlantedDefectsTest::isOrder)));
   }
 
@@ -41,12 +41,12 @@ class PlantedDefectsTest {
   }
 
   @Test
-  void shouldCatchATermThatOutlivesTheLease() {
+  void shouldCatchAHoldThatOutlivesItsLease() {
     expectRed("G29", FAST_SERVER);
   }
 
   @Test
-  void shouldCatchATermThatOutlivesALockOnAPlainServer() {
+  void shouldCatchAHoldThatOutlivesItsKeyOnPlainNats() {
     expectRed("G29", FAST_SERVER, Backend.NATS_2_9);
   }
 
@@ -69,7 +69,7 @@ class PlantedDefectsTest {
   }
 
   @Test
-  void shouldCatchARestThatIsTooShort() {
+  void shouldCatchAViolatedMinimumHoldTime() {
     expectRed("REST", altering(PlantedDefectsTest::withShorterRests));
   }
 

@@ -19,12 +19,12 @@ class SharedDefectsTest {
   private static final int ENOUGH_SCHEDULES = 300;
 
   @Test
-  void shouldCatchWritersThatForgetReaders() {
+  void shouldCatchWritersThatIgnoreReaders() {
     expectRed("EXCLUSION", Discipline.READ_WRITE, SharedDefectsTest::isAboutAllHolders);
   }
 
   @Test
-  void shouldCatchReadersThatForgetWriters() {
+  void shouldCatchReadersThatIgnoreWriters() {
     expectRed("EXCLUSION", Discipline.READ_WRITE, condition -> isUnder(condition, "writer."));
   }
 
@@ -39,12 +39,12 @@ class SharedDefectsTest {
   }
 
   @Test
-  void shouldCatchWhoeverPassesTheQueue() {
+  void shouldCatchGrantsThatBypassTheQueue() {
     expectRed("ORDER", Discipline.SEMAPHORE, condition -> isUnder(condition, "queue."));
   }
 
   @Test
-  void shouldCatchReadersThatPassAPreferredWriter() {
+  void shouldCatchReadersThatOvertakeAPreferredWriter() {
     expectRed("ORDER", Discipline.READ_WRITE, condition -> isUnder(condition, "passing."));
   }
 
@@ -54,7 +54,7 @@ class SharedDefectsTest {
   }
 
   @Test
-  void shouldCatchATermThatOutlivesTheLease() {
+  void shouldCatchAHoldThatOutlivesItsLease() {
     expectRed("HELD", Discipline.READ_WRITE, PlantedDefectsTest.FAST_SERVER);
   }
 

@@ -25,7 +25,7 @@ class SharedSimulationTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldKeepItsPromisesInEverySchedule(Discipline discipline) throws IOException {
+  void shouldKeepItsGuaranteesInEverySchedule(Discipline discipline) throws IOException {
     Long single = Long.getLong("holdfast.seed");
     long first = single == null ? 1 : single;
     long last =
@@ -53,7 +53,7 @@ class SharedSimulationTest {
   @ParameterizedTest
   @EnumSource
   @Tag("extended")
-  void shouldRepeatAScheduleExactly(Discipline discipline) {
+  void shouldReplayTheSameScheduleForASeed(Discipline discipline) {
     for (long seed = 1; seed <= 10; seed++) {
       assertEquals(
           replay(discipline, seed).trace(), replay(discipline, seed).trace(), "seed " + seed);

@@ -35,7 +35,7 @@ class SmallScopeTest {
   @ParameterizedTest
   @EnumSource
   @Tag("extended")
-  void shouldKeepItsGuaranteesWhateverGoesWrong(Backend backend) {
+  void shouldKeepItsGuaranteesUnderEveryCombinationOfFaults(Backend backend) {
     long runs = 0;
     for (long order = 1; order <= ORDERS; order++) {
       int requests =

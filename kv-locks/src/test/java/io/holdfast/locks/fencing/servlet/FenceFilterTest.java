@@ -30,7 +30,7 @@ class FenceFilterTest {
   private FilterChain service = (request, response) -> served.add("served");
 
   @Test
-  void shouldRefuseAStaleTokenAndSayWhy() throws Exception {
+  void shouldRejectAStaleTokenWithAnExplanation() throws Exception {
     assertEquals(200, send("POST", NEW.toString()).statusCode());
 
     var refusal = send("POST", OLD.toString());
@@ -46,7 +46,7 @@ class FenceFilterTest {
   }
 
   @Test
-  void shouldAskForATokenWhereSomethingIsWritten() throws Exception {
+  void shouldRequireATokenForWriteRequests() throws Exception {
     var refusal = send("PUT", "");
 
     assertEquals(428, refusal.statusCode());
@@ -56,14 +56,14 @@ class FenceFilterTest {
   }
 
   @Test
-  void shouldRefuseWhatIsNoToken() throws Exception {
+  void shouldRejectAMalformedToken() throws Exception {
     assertEquals(400, send("GET", "seven").statusCode());
     assertEquals(List.of(), served);
   }
 
   /** The data's own refusal, as it is or as a framework wraps it. */
   @Test
-  void shouldAnswerForTheDataBehindIt() throws Exception {
+  void shouldReturn412WhenTheHandlerThrowsStaleTokenException() throws Exception {
     var stale = new StaleTokenException("invoice 42", OLD, NEW);
     for (Exception thrown :
         List.of(

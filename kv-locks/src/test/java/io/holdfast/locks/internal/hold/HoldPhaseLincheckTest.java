@@ -55,7 +55,7 @@ public class HoldPhaseLincheckTest {
   }
 
   @Test
-  void shouldAnswerAsIfThreadsCameOneAfterAnother() {
+  void shouldBeLinearizable() {
     LeaseTermLincheckTest.options().check(getClass());
   }
 }

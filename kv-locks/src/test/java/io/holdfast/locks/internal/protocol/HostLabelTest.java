@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HostLabelTest {
   @Test
-  void shouldTakeTheFirstPlaceThatTellsTheName(@TempDir Path folder) throws IOException {
+  void shouldUseTheFirstAvailableSourceOfTheHostName(@TempDir Path folder) throws IOException {
     var kernel = Files.writeString(folder.resolve("hostname"), "machine-7\n");
 
     assertEquals("pod-3", HostLabel.find(Map.of("HOSTNAME", "pod-3"), kernel));

@@ -20,13 +20,13 @@ class LockKeysTest {
   }
 
   @Test
-  void shouldEscapeWhatIsNoPlainCharacter() {
+  void shouldEscapeSpecialCharacters() {
     assertEquals("lock.a=2Eb=3D=C3=A9", LockKeys.of("a.b=é").lock());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"a.b", "*", ">", " ", "=", "=41", "A", "ключ", "a\r\nb", "\u0000", "🔒"})
-  void shouldMakeOneTokenThatDecodesToTheName(String name) {
+  void shouldEncodeANameAsOneReversibleKeyToken(String name) {
     String key = Names.checkKey(LockKeys.of(name).lock());
 
     assertEquals(2, key.split("\\.").length);

@@ -11,7 +11,7 @@ class RequesterIdTest {
   private final SplittableRandom random = new SplittableRandom(1);
 
   @Test
-  void shouldBeKnownAgainByItsAttempts() {
+  void shouldRecoverTheRequesterFromAnAttemptId() {
     var asker = RequesterId.thisThread();
     String first = asker.newId(random);
     String second = asker.newId(random);
@@ -23,7 +23,7 @@ class RequesterIdTest {
 
   /** Threads have the same numbers in every process. */
   @Test
-  void shouldNotBeTakenForTheSameThreadOfAnotherProcess() {
+  void shouldDifferFromTheSameThreadIdInAnotherProcess() {
     var askers = new HashSet<RequesterId>();
     for (int process = 0; process < 100; process++) {
       long drawn = random.nextLong();
@@ -35,7 +35,7 @@ class RequesterIdTest {
   }
 
   @Test
-  void shouldNotBeKnownWhereNobodyWaits() {
+  void shouldNotIdentifyAnUnknownRequester() {
     assertNotEquals(
         RequesterId.of(RequesterId.UNKNOWN.newId(random)),
         RequesterId.of(RequesterId.UNKNOWN.newId(random)));

@@ -35,7 +35,7 @@ class KeyWatcherTest {
   }
 
   @Test
-  void shouldTellAgainWhatWasHeardBeforeAnOlderLookWasAnswered() {
+  void shouldRedeliverAnEventWhenWaitingFromAnOlderRevision() {
     waitSince(0);
     long before = world.lastRevision();
     long changed = change();
@@ -47,7 +47,7 @@ class KeyWatcherTest {
   }
 
   @Test
-  void shouldNotTellWhatTheLastLookHasFound() {
+  void shouldIgnoreEventsAtOrBeforeTheReadRevision() {
     waitSince(0);
     long changed = change();
 

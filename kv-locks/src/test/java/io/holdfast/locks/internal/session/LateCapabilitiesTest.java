@@ -18,7 +18,7 @@ class LateCapabilitiesTest {
   private volatile boolean connected;
 
   @Test
-  void shouldCreateTheBucketForTheServerThatAnswers() throws Exception {
+  void shouldCreateTheBucketWithTheCapabilitiesOfTheConnectedServer() throws Exception {
     try (var scheduler = ThreadScheduler.create("test");
         var server = InMemoryStore.open()) {
       var store =

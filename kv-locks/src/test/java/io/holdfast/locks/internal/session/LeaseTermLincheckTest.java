@@ -51,7 +51,7 @@ public class LeaseTermLincheckTest {
   }
 
   @Test
-  void shouldAnswerAsIfThreadsCameOneAfterAnother() {
+  void shouldBeLinearizable() {
     options().check(getClass());
   }
 

@@ -28,7 +28,7 @@ class LeaseTermTest {
   }
 
   @Test
-  void shouldBeHeldUntilTheMarginBeforeTheTtl() {
+  void shouldBeHeldForTheTtlMinusTheSafetyMargin() {
     pass(89);
     assertTrue(term.held());
     assertEquals(Duration.ofMillis(1), term.remaining());
@@ -38,7 +38,7 @@ class LeaseTermTest {
   }
 
   @Test
-  void shouldCountFromTheSendingOfTheConfirmedRenewal() {
+  void shouldMeasureTheDeadlineFromWhenTheRenewalWasSent() {
     pass(30);
     var sent = Timestamp.now(time.clock());
     pass(50);
@@ -49,7 +49,7 @@ class LeaseTermTest {
   }
 
   @Test
-  void shouldNotCountAConfirmationThatComesAfterTheDeadline() {
+  void shouldIgnoreAConfirmationAfterTheDeadline() {
     pass(50);
     var sent = Timestamp.now(time.clock());
     pass(40);
@@ -71,7 +71,7 @@ class LeaseTermTest {
   }
 
   @Test
-  void shouldEndOnceForTheFirstReason() {
+  void shouldEndOnceAndKeepTheFirstReason() {
     assertTrue(term.end(new LossReason.Forced()));
     assertFalse(term.end(new LossReason.Closed()));
     pass(200);
@@ -82,7 +82,7 @@ class LeaseTermTest {
   }
 
   @Test
-  void shouldDoubtWhileWallTimeRanAhead() {
+  void shouldBeInDoubtAfterTheWallClockJumpsAhead() {
     time.setWallTime(time.clock().wallTime().plusMillis(6));
     assertFalse(term.held(), "half of the margin is left for clocks of different rates");
 

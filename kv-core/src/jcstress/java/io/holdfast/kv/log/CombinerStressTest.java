@@ -12,7 +12,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
 
 /**
  * Claim: tasks of a {@link Combiner} never overlap, none is lost, and those of one thread keep
- * their order. The broken twin is {@link CombinerBrokenTest}.
+ * their order.
  */
 @JCStressTest
 @Outcome(

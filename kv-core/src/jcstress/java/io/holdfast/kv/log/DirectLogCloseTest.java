@@ -16,7 +16,7 @@ import org.openjdk.jcstress.infra.results.LI_Result;
 
 /**
  * Claim: whatever a {@link DirectLog}'s close meets, each command is answered, and the answer is
- * true (guarantee G6). The broken twin is {@link DirectLogCloseBrokenTest}.
+ * true (guarantee G6).
  */
 @JCStressTest
 @Outcome(id = "applied, 1", expect = ACCEPTABLE, desc = "applied before the close, and said so")

@@ -12,8 +12,7 @@ import org.openjdk.jcstress.infra.results.I_Result;
 
 /**
  * Claim: tasks of a {@link Mailbox} never overlap and none is lost, whoever runs them. The count is
- * plain, so an overlap loses an increment as surely as a lost task does. The broken twin is {@link
- * MailboxBrokenTest}.
+ * plain, so an overlap loses an increment as surely as a lost task does.
  */
 @JCStressTest
 @Outcome(id = "3", expect = ACCEPTABLE, desc = "every task ran, one after the other")

@@ -14,8 +14,7 @@ import org.openjdk.jcstress.infra.results.I_Result;
 
 /**
  * Claim: a task of an {@link Offer} either runs or is refused, though the pool has queued it and
- * finds a thread for it while it still says that there is none. The broken twin is {@link
- * OfferBrokenTest}.
+ * finds a thread for it while it still says that there is none.
  */
 @JCStressTest
 @Outcome(id = "1", expect = ACCEPTABLE, desc = "it ran, or was refused")

@@ -16,7 +16,7 @@ import org.openjdk.jcstress.infra.results.I_Result;
 
 /**
  * Claim: who waits for room in a client's backlog is told, once, also when the room comes while it
- * begins to wait. The twin is {@link ConnectionRoomBrokenTest}.
+ * begins to wait.
  */
 @JCStressTest
 @Outcome(id = "1", expect = ACCEPTABLE, desc = "told once")

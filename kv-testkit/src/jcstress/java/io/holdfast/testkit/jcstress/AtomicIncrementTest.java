@@ -11,7 +11,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.I_Result;
 
-/** Shows that the gate lets a correct test pass; its twin is {@link BrokenIncrementTest}. */
+/** Shows that the gate lets a correct test pass; {@link BrokenIncrementTest} must fail. */
 @JCStressTest
 @Outcome(id = "2", expect = ACCEPTABLE, desc = "both increments count")
 @Outcome(expect = FORBIDDEN, desc = "an increment was lost")

@@ -10,10 +10,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.Z_Result;
 
-/**
- * Claim: what begins while its view is closed is ended, by one or by both. The twin is {@link
- * CancellationSlotBrokenTest}.
- */
+/** Claim: what begins while its view is closed is ended, by one or by both. */
 @JCStressTest
 @Outcome(id = "true", expect = ACCEPTABLE, desc = "it was ended")
 @Outcome(expect = FORBIDDEN, desc = "the watch of a closed view goes on")

@@ -20,10 +20,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.LL_Result;
 
-/**
- * Claim: whoever listens and then reads the old value is told of the new one. The twin is {@link
- * BoundValueBrokenTest}.
- */
+/** Claim: whoever listens and then reads the old value is told of the new one. */
 @JCStressTest
 @Outcome(id = "old, new", expect = ACCEPTABLE, desc = "read before the change, and told of it")
 @Outcome(id = "new, new", expect = ACCEPTABLE, desc = "read after the change, and told as well")

@@ -12,8 +12,7 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
 
 /**
  * Two writers take numbers, one of them after settling an older number: neither is ever told that a
- * number still open is settled, and no number is given twice. Its twin is {@link
- * BrokenRequestNumbersTest}.
+ * number still open is settled, and no number is given twice.
  */
 @JCStressTest
 @Outcome(id = "true, true", expect = ACCEPTABLE, desc = "no open number was called settled")

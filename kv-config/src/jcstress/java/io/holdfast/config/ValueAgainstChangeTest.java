@@ -25,8 +25,8 @@ import org.openjdk.jcstress.infra.results.LLL_Result;
  * the view.
  */
 @JCStressTest
-@Outcome(id = "1, 2, 2", expect = ACCEPTABLE, desc = "asked for before the change")
-@Outcome(id = "2, 2, 2", expect = ACCEPTABLE, desc = "asked for after the change")
+@Outcome(id = "1, 2, 2", expect = ACCEPTABLE, desc = "bound before the change")
+@Outcome(id = "2, 2, 2", expect = ACCEPTABLE, desc = "bound after the change")
 @Outcome(expect = FORBIDDEN, desc = "the change was missed")
 @State
 public class ValueAgainstChangeTest {

@@ -21,7 +21,9 @@ import org.openjdk.jcstress.infra.results.ZL_Result;
 @JCStressTest
 @Outcome(id = "true, vacant", expect = Expect.ACCEPTABLE, desc = "withdrawn, and nobody leads")
 @Outcome(id = "false, second", expect = Expect.ACCEPTABLE, desc = "elected, too late to withdraw")
-@Outcome(expect = Expect.FORBIDDEN, desc = "a leader that nobody knows, or none although elected")
+@Outcome(
+    expect = Expect.FORBIDDEN,
+    desc = "a cancelled candidate leads, or an elected one does not")
 @State
 public class CampaignCancelTest {
   private final CallingThreads threads = new CallingThreads();

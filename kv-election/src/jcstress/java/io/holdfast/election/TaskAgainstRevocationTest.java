@@ -18,8 +18,11 @@ import org.openjdk.jcstress.infra.results.ZL_Result;
  * and the end of the candidacy waits for the task and comes.
  */
 @JCStressTest
-@Outcome(id = "false, Closed", expect = Expect.ACCEPTABLE, desc = "all over, nothing left behind")
-@Outcome(expect = Expect.FORBIDDEN, desc = "an interruption left to the thread, or no end")
+@Outcome(
+    id = "false, Closed",
+    expect = Expect.ACCEPTABLE,
+    desc = "the task and the candidacy ended cleanly")
+@Outcome(expect = Expect.FORBIDDEN, desc = "a leaked interrupt, or the candidacy never ends")
 @State
 public class TaskAgainstRevocationTest {
   private final CallingThreads threads = new CallingThreads();

@@ -19,8 +19,8 @@ import org.openjdk.jcstress.infra.results.IL_Result;
  * is revoked once, and the candidacy stands back.
  */
 @JCStressTest
-@Outcome(id = "1, Paused", expect = Expect.ACCEPTABLE, desc = "told once, and it stands back")
-@Outcome(expect = Expect.FORBIDDEN, desc = "told twice or never, or a pause that was lost")
+@Outcome(id = "1, Paused", expect = Expect.ACCEPTABLE, desc = "revoked once, and paused")
+@Outcome(expect = Expect.FORBIDDEN, desc = "revoked twice or never, or not paused")
 @State
 public class TermEndsOnceTest {
   private final CallingThreads threads = new CallingThreads();

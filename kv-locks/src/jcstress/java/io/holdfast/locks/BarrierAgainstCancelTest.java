@@ -18,13 +18,13 @@ import org.openjdk.jcstress.infra.results.LL_Result;
  * new round.
  */
 @JCStressTest
-@Outcome(id = "passed, passed", expect = Expect.ACCEPTABLE, desc = "came first")
+@Outcome(id = "passed, passed", expect = Expect.ACCEPTABLE, desc = "the last party arrived first")
 @Outcome(
     id = "cancelled, passed",
     expect = Expect.ACCEPTABLE,
-    desc = "all had come when the first one gave up, but it had not been told yet")
-@Outcome(id = "cancelled, waits", expect = Expect.ACCEPTABLE, desc = "gave up first")
-@Outcome(expect = Expect.FORBIDDEN, desc = "one has gone on without the other")
+    desc = "cancelled after the barrier tripped, before the notification")
+@Outcome(id = "cancelled, waits", expect = Expect.ACCEPTABLE, desc = "cancelled first")
+@Outcome(expect = Expect.FORBIDDEN, desc = "one party passed without the other")
 @State
 public class BarrierAgainstCancelTest {
   private final CallingThreads threads = new CallingThreads();

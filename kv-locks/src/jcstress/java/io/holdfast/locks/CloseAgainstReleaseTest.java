@@ -25,7 +25,7 @@ import org.openjdk.jcstress.infra.results.LL_Result;
     expect = Expect.ACCEPTABLE,
     desc = "released, closed after the acquisition")
 @Outcome(id = "LOST, refused", expect = Expect.ACCEPTABLE, desc = "closed first")
-@Outcome(expect = Expect.FORBIDDEN, desc = "something is left undone or held")
+@Outcome(expect = Expect.FORBIDDEN, desc = "a call is pending, or the lock is still held")
 @State
 public class CloseAgainstReleaseTest {
   private final CallingThreads threads = new CallingThreads();

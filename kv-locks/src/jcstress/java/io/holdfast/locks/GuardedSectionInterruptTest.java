@@ -19,8 +19,11 @@ import org.openjdk.jcstress.infra.results.ZL_Result;
  */
 @JCStressTest
 @Outcome(id = "false, done", expect = Expect.ACCEPTABLE, desc = "the task ended first")
-@Outcome(id = "false, lost", expect = Expect.ACCEPTABLE, desc = "lost, and told by the exception")
-@Outcome(expect = Expect.FORBIDDEN, desc = "an interruption was left to the caller's thread")
+@Outcome(
+    id = "false, lost",
+    expect = Expect.ACCEPTABLE,
+    desc = "lost, and reported by the exception")
+@Outcome(expect = Expect.FORBIDDEN, desc = "an interrupt leaked to the caller")
 @State
 public class GuardedSectionInterruptTest {
   private final CallingThreads threads = new CallingThreads();

@@ -21,7 +21,7 @@ import org.openjdk.jcstress.infra.results.LZ_Result;
 @Outcome(id = "RELEASED, false", expect = Expect.ACCEPTABLE, desc = "released first")
 @Outcome(id = "LOST, true", expect = Expect.ACCEPTABLE, desc = "closed first")
 @Outcome(id = "LOST, false", expect = Expect.ACCEPTABLE, desc = "the release noticed the loss")
-@Outcome(expect = Expect.FORBIDDEN, desc = "not ended, or told of a loss that was none")
+@Outcome(expect = Expect.FORBIDDEN, desc = "still held, or a false loss was reported")
 @State
 public class MultiHoldEndTest {
   private final CallingThreads threads = new CallingThreads();

@@ -16,7 +16,7 @@ import org.openjdk.jcstress.infra.results.IZ_Result;
 /** Two threads count one latch down at the same time: both count, and who waits goes on. */
 @JCStressTest
 @Outcome(id = "0, true", expect = Expect.ACCEPTABLE, desc = "both have counted")
-@Outcome(expect = Expect.FORBIDDEN, desc = "one was not counted, or nobody was told")
+@Outcome(expect = Expect.FORBIDDEN, desc = "a count-down was lost, or the waiter was not woken")
 @State
 public class TwoCountDownsTest {
   private final CallingThreads threads = new CallingThreads();

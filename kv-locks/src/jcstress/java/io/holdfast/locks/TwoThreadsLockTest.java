@@ -19,7 +19,7 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
     id = {"true, false", "false, true"},
     expect = Expect.ACCEPTABLE,
     desc = "one owns it")
-@Outcome(expect = Expect.FORBIDDEN, desc = "both or none, or one does not know")
+@Outcome(expect = Expect.FORBIDDEN, desc = "two owners or none, or a thread sees the wrong owner")
 @State
 public class TwoThreadsLockTest {
   private final CallingThreads threads = new CallingThreads();

@@ -20,9 +20,12 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
  * next on that thread is not interrupted.
  */
 @JCStressTest
-@Outcome(id = "false, false", expect = Expect.ACCEPTABLE, desc = "told before or after the work")
+@Outcome(
+    id = "false, false",
+    expect = Expect.ACCEPTABLE,
+    desc = "interrupted before or after the work")
 @Outcome(id = "true, false", expect = Expect.ACCEPTABLE, desc = "the work saw it")
-@Outcome(expect = Expect.FORBIDDEN, desc = "an interruption was left to the thread")
+@Outcome(expect = Expect.FORBIDDEN, desc = "an interrupt leaked to the thread")
 @State
 public class InterruptedWorkTest {
   private static final Run RUN =

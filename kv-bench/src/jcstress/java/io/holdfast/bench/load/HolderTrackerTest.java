@@ -12,8 +12,11 @@ import org.openjdk.jcstress.infra.results.II_Result;
 
 /** Claim: two who hold at once are noticed, whoever comes first, and each hand-over is counted. */
 @JCStressTest
-@Outcome(id = "1, 2", expect = ACCEPTABLE, desc = "noticed once, two hand-overs")
-@Outcome(expect = FORBIDDEN, desc = "overlooked, or miscounted")
+@Outcome(
+    id = "1, 2",
+    expect = ACCEPTABLE,
+    desc = "the overlap is detected once, with two hand-overs")
+@Outcome(expect = FORBIDDEN, desc = "the overlap is missed or miscounted")
 @State
 public class HolderTrackerTest {
   private final HolderTracker holders = new HolderTracker();

@@ -11,9 +11,9 @@ import org.openjdk.jcstress.infra.results.II_Result;
 
 /** Claim: what was started is known to whoever closes; nothing is started after a close. */
 @JCStressTest
-@Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "started, and told")
+@Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "started, and the closer sees it")
 @Outcome(id = "0, 0", expect = ACCEPTABLE, desc = "closed first, not started")
-@Outcome(expect = FORBIDDEN, desc = "started, and nobody will end it")
+@Outcome(expect = FORBIDDEN, desc = "started after the close, so never stopped")
 @State
 public class StartGateTest {
   private final StartGate<Integer> gate = new StartGate<>();

@@ -19,7 +19,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
     id = "3, 12",
     expect = ACCEPTABLE,
     desc = "every task ran, one after the other, in its thread's order")
-@Outcome(expect = FORBIDDEN, desc = "a task was lost, two overlapped, or they changed places")
+@Outcome(expect = FORBIDDEN, desc = "a task was lost, overlapped another or was reordered")
 @State
 public class CombinerStressTest {
   private final Combiner combiner = new Combiner(Runnable::run);

@@ -19,9 +19,12 @@ import org.openjdk.jcstress.infra.results.LI_Result;
  * true (guarantee G6).
  */
 @JCStressTest
-@Outcome(id = "applied, 1", expect = ACCEPTABLE, desc = "applied before the close, and said so")
+@Outcome(
+    id = "applied, 1",
+    expect = ACCEPTABLE,
+    desc = "applied before the close, and acknowledged")
 @Outcome(id = "refused, 0", expect = ACCEPTABLE, desc = "refused after the close, and not applied")
-@Outcome(expect = FORBIDDEN, desc = "never answered, or answered untruly")
+@Outcome(expect = FORBIDDEN, desc = "no reply, or a reply that contradicts the state")
 @State
 public class DirectLogCloseTest {
   private final CountingState state = new CountingState();

@@ -24,7 +24,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
     id = "1, 1",
     expect = ACCEPTABLE,
     desc = "one timer is set, and the request is ended by it")
-@Outcome(expect = FORBIDDEN, desc = "nobody looks at the request, or two timers do")
+@Outcome(expect = FORBIDDEN, desc = "the request has no timer, or two")
 @State
 public class RequestSweepTest implements Scheduler, Clock {
   private final Queue<Runnable> timers = new ConcurrentLinkedQueue<>();

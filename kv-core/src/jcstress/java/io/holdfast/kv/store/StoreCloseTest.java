@@ -21,8 +21,8 @@ import org.openjdk.jcstress.infra.results.I_Result;
 
 /** Claim: a watch that begins while its store is closed is told of the end, once. */
 @JCStressTest
-@Outcome(id = "1", expect = ACCEPTABLE, desc = "told once")
-@Outcome(expect = FORBIDDEN, desc = "left behind by the close, or told twice")
+@Outcome(id = "1", expect = ACCEPTABLE, desc = "notified once")
+@Outcome(expect = FORBIDDEN, desc = "never notified, or notified twice")
 @State
 public class StoreCloseTest {
   private final LocalStore store = InMemoryStore.open(new InlineScheduler());

@@ -17,7 +17,7 @@ import org.openjdk.jcstress.infra.results.LL_Result;
 @Outcome(id = "0=0@2, 0=0@2", expect = ACCEPTABLE, desc = "both before the transaction")
 @Outcome(id = "0=0@2, 1=1@4", expect = ACCEPTABLE, desc = "committed between the two lists")
 @Outcome(id = "1=1@4, 1=1@4", expect = ACCEPTABLE, desc = "both after the transaction")
-@Outcome(expect = FORBIDDEN, desc = "a list of two revisions")
+@Outcome(expect = FORBIDDEN, desc = "a listing that mixes two revisions")
 @State
 public class TransactionListingTest {
   private final PairStore pair = new PairStore();

@@ -25,10 +25,8 @@ import org.openjdk.jcstress.infra.results.II_Result;
  */
 @JCStressTest
 @Outcome(id = "0, 0", expect = ACCEPTABLE, desc = "the close came before the delivery")
-@Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "the delivery had its turn before the close")
-@Outcome(
-    expect = FORBIDDEN,
-    desc = "an entry written after the close was told, or one was told twice")
+@Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "delivered before the close")
+@Outcome(expect = FORBIDDEN, desc = "an entry was delivered after the close, or twice")
 @State
 public class WatchCloseTest {
   private final AtomicInteger before = new AtomicInteger();

@@ -24,9 +24,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
  */
 @JCStressTest
 @Outcome(id = "2, 12", expect = ACCEPTABLE, desc = "both entries, in order")
-@Outcome(
-    expect = FORBIDDEN,
-    desc = "an entry was lost, told twice, out of order, or calls overlapped")
+@Outcome(expect = FORBIDDEN, desc = "an entry was lost, repeated or reordered, or calls overlapped")
 @State
 public class WatchDeliveryTest {
   private final LocalStore store = InMemoryStore.open(new InlineScheduler());

@@ -22,10 +22,10 @@ import org.openjdk.jcstress.infra.results.III_Result;
  * the listener was called; and once all is quiet the watch is not behind.
  */
 @JCStressTest
-@Outcome(id = "1, 0, 0", expect = ACCEPTABLE, desc = "behind: to be delivered yet")
-@Outcome(id = "1, 1, 0", expect = ACCEPTABLE, desc = "behind, and delivered since")
-@Outcome(id = "0, 1, 0", expect = ACCEPTABLE, desc = "not behind, since it was delivered")
-@Outcome(expect = FORBIDDEN, desc = "not behind, yet not delivered; or behind for ever")
+@Outcome(id = "1, 0, 0", expect = ACCEPTABLE, desc = "lag reported, delivery pending")
+@Outcome(id = "1, 1, 0", expect = ACCEPTABLE, desc = "lag reported, then delivered")
+@Outcome(id = "0, 1, 0", expect = ACCEPTABLE, desc = "no lag, delivered")
+@Outcome(expect = FORBIDDEN, desc = "no lag before delivery, or lag that never clears")
 @State
 public class WatchLagTest {
   private final InlineScheduler threads = new InlineScheduler();

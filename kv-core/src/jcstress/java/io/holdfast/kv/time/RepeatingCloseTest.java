@@ -15,7 +15,7 @@ import org.openjdk.jcstress.infra.results.I_Result;
 /** A start, or the one that a run ends with, against a close: nothing stays pending behind it. */
 @JCStressTest
 @Outcome(id = "0", expect = ACCEPTABLE, desc = "nothing is pending")
-@Outcome(expect = FORBIDDEN, desc = "it would run after its close")
+@Outcome(expect = FORBIDDEN, desc = "a timer remains after the close")
 @State
 public class RepeatingCloseTest {
   private final AtomicInteger pending = new AtomicInteger();

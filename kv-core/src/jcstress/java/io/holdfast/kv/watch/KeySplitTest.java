@@ -22,7 +22,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
  * whichever half it goes to.
  */
 @JCStressTest
-@Outcome(id = "2, 2", expect = ACCEPTABLE, desc = "all found at both looks")
+@Outcome(id = "2, 2", expect = ACCEPTABLE, desc = "both reads found every key")
 @Outcome(expect = FORBIDDEN, desc = "a key was lost while the table split")
 @State
 public class KeySplitTest {

@@ -12,7 +12,7 @@ import org.openjdk.jcstress.infra.results.J_Result;
 /** Two holders come at once: the guard remembers the later one, whoever came first. */
 @JCStressTest
 @Outcome(id = "2", expect = Expect.ACCEPTABLE, desc = "the later token is remembered")
-@Outcome(expect = Expect.FORBIDDEN, desc = "the fence went back")
+@Outcome(expect = Expect.FORBIDDEN, desc = "the remembered token decreased")
 @State
 public class FenceAdmissionTest {
   private final FenceGuard guard = new FenceGuard("resource");

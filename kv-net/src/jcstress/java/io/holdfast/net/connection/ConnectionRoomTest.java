@@ -19,8 +19,8 @@ import org.openjdk.jcstress.infra.results.I_Result;
  * begins to wait.
  */
 @JCStressTest
-@Outcome(id = "1", expect = ACCEPTABLE, desc = "told once")
-@Outcome(expect = FORBIDDEN, desc = "waits for ever, or told twice")
+@Outcome(id = "1", expect = ACCEPTABLE, desc = "notified once")
+@Outcome(expect = FORBIDDEN, desc = "lost wake-up, or notified twice")
 @State
 public class ConnectionRoomTest {
   private final EmbeddedChannel channel = new EmbeddedChannel();

@@ -14,9 +14,15 @@ import org.openjdk.jcstress.infra.results.III_Result;
  * Two violations at once: one is named, and the other is counted once, by this line or the next.
  */
 @JCStressTest
-@Outcome(id = "1, 0, 1", expect = ACCEPTABLE, desc = "the other one is counted by the next line")
-@Outcome(id = "1, 1, 0", expect = ACCEPTABLE, desc = "the other one is counted by this line")
-@Outcome(expect = FORBIDDEN, desc = "both or none named, or one not counted, or counted twice")
+@Outcome(
+    id = "1, 0, 1",
+    expect = ACCEPTABLE,
+    desc = "the suppressed violation is counted in the next log line")
+@Outcome(
+    id = "1, 1, 0",
+    expect = ACCEPTABLE,
+    desc = "the suppressed violation is counted in this log line")
+@Outcome(expect = FORBIDDEN, desc = "both or neither logged, or miscounted")
 @State
 public class ViolationTurnTest {
   private final ViolationLog log = new ViolationLog();

@@ -13,9 +13,9 @@ import org.openjdk.jcstress.infra.results.II_Result;
 
 /** A task that is given during the close is done in its turn, or ends as late, and once. */
 @JCStressTest
-@Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "given in time, and done")
-@Outcome(id = "0, 1", expect = ACCEPTABLE, desc = "given too late, as its giver sees")
-@Outcome(expect = FORBIDDEN, desc = "lost, and nobody knows, or answered twice")
+@Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "submitted in time, and run")
+@Outcome(id = "0, 1", expect = ACCEPTABLE, desc = "submitted too late, and rejected")
+@Outcome(expect = FORBIDDEN, desc = "silently lost, or completed twice")
 @State
 public class TaskQueueCloseTest {
   private final TaskQueue tasks = new TaskQueue();

@@ -11,13 +11,13 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
 
 /** A task that is given while the taker goes to rest is taken, or its giver wakes the taker. */
 @JCStressTest
-@Outcome(id = "true, true", expect = ACCEPTABLE, desc = "rests, and is woken")
+@Outcome(id = "true, true", expect = ACCEPTABLE, desc = "parks, and is woken")
 @Outcome(id = "false, false", expect = ACCEPTABLE, desc = "takes it at once")
 @Outcome(
     id = "true, false",
     expect = ACCEPTABLE,
-    desc = "takes it at once, and is woken for nothing")
-@Outcome(id = "false, true", expect = FORBIDDEN, desc = "rests for ever beside a task")
+    desc = "takes it at once, with a spurious wake-up")
+@Outcome(id = "false, true", expect = FORBIDDEN, desc = "lost wake-up")
 @State
 public class TaskQueueTest {
   private final TaskQueue tasks = new TaskQueue();

@@ -15,8 +15,8 @@ import org.openjdk.jcstress.infra.results.III_Result;
  * impossible age, and none is left afterwards (guarantee G17).
  */
 @JCStressTest
-@Outcome(id = "0, 0, 0", expect = ACCEPTABLE, desc = "known while they last, forgotten after")
-@Outcome(expect = FORBIDDEN, desc = "a call that was missed, of an impossible age, or left behind")
+@Outcome(id = "0, 0, 0", expect = ACCEPTABLE, desc = "tracked while pending, then removed")
+@Outcome(expect = FORBIDDEN, desc = "a call was missed, had an impossible age or was never removed")
 @State
 public class WatchedDiskCallsTest {
   private final WatchedCalls calls = new WatchedCalls();

@@ -11,10 +11,10 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
 
 /** A write while the keeper goes to rest: the keeper sees it, or whoever wrote wakes the keeper. */
 @JCStressTest
-@Outcome(id = "true, true", expect = ACCEPTABLE, desc = "rests, and is woken")
-@Outcome(id = "false, false", expect = ACCEPTABLE, desc = "sees the write and goes on")
-@Outcome(id = "true, false", expect = ACCEPTABLE, desc = "goes on, and is woken for nothing")
-@Outcome(id = "false, true", expect = FORBIDDEN, desc = "rests beside a write that nobody keeps")
+@Outcome(id = "true, true", expect = ACCEPTABLE, desc = "parks, and is woken")
+@Outcome(id = "false, false", expect = ACCEPTABLE, desc = "sees the write and continues")
+@Outcome(id = "true, false", expect = ACCEPTABLE, desc = "continues, with a spurious wake-up")
+@Outcome(id = "false, true", expect = FORBIDDEN, desc = "lost wake-up")
 @State
 public class WriteCountTest {
   private final WriteCount writes = new WriteCount();

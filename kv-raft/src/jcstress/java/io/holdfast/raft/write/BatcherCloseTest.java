@@ -33,7 +33,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
       desc = "both after the stop"),
   @org.openjdk.jcstress.annotations.Outcome(
       expect = FORBIDDEN,
-      desc = "no answer, or somebody else's")
+      desc = "no reply, or another command's reply")
 })
 @State
 public class BatcherCloseTest {

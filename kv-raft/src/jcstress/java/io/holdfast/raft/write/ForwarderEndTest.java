@@ -24,7 +24,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
  */
 @JCStressTest
 @Outcome(id = "2, 0", expect = ACCEPTABLE, desc = "nothing was written, and nothing waits")
-@Outcome(expect = FORBIDDEN, desc = "no answer, or a command that counts for ever")
+@Outcome(expect = FORBIDDEN, desc = "no reply, or a command stays counted as pending")
 @State
 public class ForwarderEndTest {
   private volatile PeerAnswer asked;

@@ -12,8 +12,8 @@ import org.openjdk.jcstress.infra.results.Z_Result;
 
 /** Claim: what begins while its view is closed is ended, by one or by both. */
 @JCStressTest
-@Outcome(id = "true", expect = ACCEPTABLE, desc = "it was ended")
-@Outcome(expect = FORBIDDEN, desc = "the watch of a closed view goes on")
+@Outcome(id = "true", expect = ACCEPTABLE, desc = "the watch was cancelled")
+@Outcome(expect = FORBIDDEN, desc = "the watch outlives its closed view")
 @State
 public class CancellationSlotTest {
   private final CancellationSlot running = new CancellationSlot();

@@ -22,8 +22,8 @@ import org.openjdk.jcstress.infra.results.LL_Result;
 
 /** Claim: whoever listens and then reads the old value is told of the new one. */
 @JCStressTest
-@Outcome(id = "old, new", expect = ACCEPTABLE, desc = "read before the change, and told of it")
-@Outcome(id = "new, new", expect = ACCEPTABLE, desc = "read after the change, and told as well")
+@Outcome(id = "old, new", expect = ACCEPTABLE, desc = "read before the change, and notified")
+@Outcome(id = "new, new", expect = ACCEPTABLE, desc = "read after the change, and notified")
 @Outcome(id = "new, nothing", expect = ACCEPTABLE, desc = "read after the change")
 @Outcome(expect = FORBIDDEN, desc = "the change was missed")
 @State

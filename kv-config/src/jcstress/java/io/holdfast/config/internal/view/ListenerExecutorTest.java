@@ -17,8 +17,8 @@ import org.openjdk.jcstress.infra.results.I_Result;
  * run, whichever of them empties which mailbox.
  */
 @JCStressTest
-@Outcome(id = "4", expect = ACCEPTABLE, desc = "all of it was run")
-@Outcome(expect = FORBIDDEN, desc = "some was lost, or run twice")
+@Outcome(id = "4", expect = ACCEPTABLE, desc = "every task ran once")
+@Outcome(expect = FORBIDDEN, desc = "a task was lost or ran twice")
 @State
 public class ListenerExecutorTest {
   private final ListenerExecutor threads = new ListenerExecutor(Runnable::run);

@@ -16,8 +16,8 @@ import org.openjdk.jcstress.infra.results.II_Result;
 /** A cursor that is closed while a key is written is told at most once, and never again. */
 @JCStressTest
 @Outcome(id = "0, 0", expect = ACCEPTABLE, desc = "closed first")
-@Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "told first")
-@Outcome(expect = FORBIDDEN, desc = "told after it was closed, or twice")
+@Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "notified first")
+@Outcome(expect = FORBIDDEN, desc = "notified after the close, or twice")
 @State
 public class CursorCloseTest {
   private final WatchFixture stage = new WatchFixture();

@@ -12,7 +12,7 @@ import org.openjdk.jcstress.infra.results.JI_Result;
 /** Publishes the revision before the entry; the gate fails unless this test fails. */
 @JCStressTest
 @Outcome(id = "0, 0", expect = ACCEPTABLE, desc = "read before the write")
-@Outcome(id = "0, 1", expect = ACCEPTABLE, desc = "published between the two looks")
+@Outcome(id = "0, 1", expect = ACCEPTABLE, desc = "published between the two reads")
 @Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "read after the write")
 @Outcome(id = "1, 0", expect = FORBIDDEN, desc = "a revision without its entry")
 @State

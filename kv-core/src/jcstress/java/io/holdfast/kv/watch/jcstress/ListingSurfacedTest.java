@@ -17,9 +17,9 @@ import org.openjdk.jcstress.infra.results.II_Result;
  * may have passed over, is the newest again.
  */
 @JCStressTest
-@Outcome(id = "[12], .", expect = ACCEPTABLE, desc = "the read found the one or the other")
-@Outcome(id = "3, .", expect = ACCEPTABLE, desc = "it has to list again")
-@Outcome(expect = FORBIDDEN, desc = "a live key was left out, and nobody said so")
+@Outcome(id = "[12], .", expect = ACCEPTABLE, desc = "the read found the old or the new entry")
+@Outcome(id = "3, .", expect = ACCEPTABLE, desc = "compaction reported")
+@Outcome(expect = FORBIDDEN, desc = "a live key was skipped without a compaction report")
 @State
 public class ListingSurfacedTest {
   private final WatchFixture stage = new WatchFixture();

@@ -16,9 +16,9 @@ import org.openjdk.jcstress.infra.results.II_Result;
 /** A watch that goes on reads an entry, or is told that it went before it could. */
 @JCStressTest
 @Outcome(id = "1, .", expect = ACCEPTABLE, desc = "the read found it")
-@Outcome(id = "2, .", expect = ACCEPTABLE, desc = "the read was told")
-@Outcome(id = "0, 2", expect = ACCEPTABLE, desc = "the next read was told")
-@Outcome(expect = FORBIDDEN, desc = "an entry was left out, and nobody said so")
+@Outcome(id = "2, .", expect = ACCEPTABLE, desc = "this read reported compaction")
+@Outcome(id = "0, 2", expect = ACCEPTABLE, desc = "the next read reported compaction")
+@Outcome(expect = FORBIDDEN, desc = "an entry was skipped without a compaction report")
 @State
 public class LossWhileReadingTest {
   private final WatchFixture stage = new WatchFixture();

@@ -15,7 +15,7 @@ import org.openjdk.jcstress.infra.results.JJ_Result;
  */
 @JCStressTest
 @Outcome(id = "2, 2", expect = ACCEPTABLE, desc = "read before the snapshot")
-@Outcome(id = "2, 6", expect = ACCEPTABLE, desc = "installed between the two looks")
+@Outcome(id = "2, 6", expect = ACCEPTABLE, desc = "installed between the two reads")
 @Outcome(id = "6, 6", expect = ACCEPTABLE, desc = "read after the snapshot")
 @Outcome(expect = FORBIDDEN, desc = "a key that both states have was missed, or seen too old")
 @State

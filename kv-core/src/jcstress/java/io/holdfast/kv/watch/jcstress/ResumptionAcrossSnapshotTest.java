@@ -15,8 +15,8 @@ import org.openjdk.jcstress.infra.results.I_Result;
 
 /** A watch that goes on while a snapshot is installed is told that it has missed something. */
 @JCStressTest
-@Outcome(id = "1", expect = ACCEPTABLE, desc = "told")
-@Outcome(id = "0", expect = FORBIDDEN, desc = "goes on behind a gap")
+@Outcome(id = "1", expect = ACCEPTABLE, desc = "compaction reported")
+@Outcome(id = "0", expect = FORBIDDEN, desc = "resumed past a gap without reporting it")
 @State
 public class ResumptionAcrossSnapshotTest {
   private final WatchFixture stage = new WatchFixture();

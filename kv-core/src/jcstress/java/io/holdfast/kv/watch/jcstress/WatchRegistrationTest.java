@@ -16,9 +16,9 @@ import org.openjdk.jcstress.infra.results.II_Result;
 /** A watch that is opened while a key is written reads the entry or is told of it. */
 @JCStressTest
 @Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "the first read found it")
-@Outcome(id = "0, 1", expect = ACCEPTABLE, desc = "told of it")
-@Outcome(id = "0, 0", expect = FORBIDDEN, desc = "waits for ever")
-@Outcome(id = "1, 1", expect = FORBIDDEN, desc = "told of what was read")
+@Outcome(id = "0, 1", expect = ACCEPTABLE, desc = "notified of the entry")
+@Outcome(id = "0, 0", expect = FORBIDDEN, desc = "lost wake-up")
+@Outcome(id = "1, 1", expect = FORBIDDEN, desc = "notified of an entry that was already read")
 @State
 public class WatchRegistrationTest {
   private final WatchFixture stage = new WatchFixture();

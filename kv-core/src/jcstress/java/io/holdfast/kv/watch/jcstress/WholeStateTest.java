@@ -19,8 +19,8 @@ import org.openjdk.jcstress.infra.results.III_Result;
 @JCStressTest
 @Outcome(id = "1, 2, 0", expect = ACCEPTABLE, desc = "all of the first transaction")
 @Outcome(id = "3, 4, 0", expect = ACCEPTABLE, desc = "all of the second transaction")
-@Outcome(id = "., ., [12]", expect = ACCEPTABLE, desc = "it says that more is to come")
-@Outcome(expect = FORBIDDEN, desc = "a part of a transaction, told as a whole state")
+@Outcome(id = "., ., [12]", expect = ACCEPTABLE, desc = "more entries are reported as pending")
+@Outcome(expect = FORBIDDEN, desc = "a partial transaction reported as a complete state")
 @State
 public class WholeStateTest {
   private final WatchFixture stage = new WatchFixture();

@@ -12,9 +12,9 @@ import org.openjdk.jcstress.infra.results.L_Result;
 
 /** A listener comes while the hold ends: it hears the end once, and nothing after it. */
 @JCStressTest
-@Outcome(id = " Held Released", expect = Expect.ACCEPTABLE, desc = "came before the end")
-@Outcome(id = " Released", expect = Expect.ACCEPTABLE, desc = "came after the end")
-@Outcome(expect = Expect.FORBIDDEN, desc = "missed the end, or heard it twice or out of order")
+@Outcome(id = " Held Released", expect = Expect.ACCEPTABLE, desc = "registered before the end")
+@Outcome(id = " Released", expect = Expect.ACCEPTABLE, desc = "registered after the end")
+@Outcome(expect = Expect.FORBIDDEN, desc = "the final state was missed, repeated or reordered")
 @State
 public class StateCallbacksTest {
   private final CallingThreads threads = new CallingThreads();

@@ -11,9 +11,12 @@ import org.openjdk.jcstress.infra.results.L_Result;
 
 /** A caller begins to wait while the client ends: it is told in any case. */
 @JCStressTest
-@Outcome(id = "IndeterminateException", expect = Expect.ACCEPTABLE, desc = "came before the end")
-@Outcome(id = "UnavailableException", expect = Expect.ACCEPTABLE, desc = "came after the end")
-@Outcome(expect = Expect.FORBIDDEN, desc = "waits for ever")
+@Outcome(
+    id = "IndeterminateException",
+    expect = Expect.ACCEPTABLE,
+    desc = "registered before the end")
+@Outcome(id = "UnavailableException", expect = Expect.ACCEPTABLE, desc = "registered after the end")
+@Outcome(expect = Expect.FORBIDDEN, desc = "the future never completes")
 @State
 public class PendingFuturesTest {
   private final PendingFutures promises = new PendingFutures();

@@ -19,8 +19,8 @@ import org.openjdk.jcstress.infra.results.IZ_Result;
 @Outcome(
     id = {"0, true", "2, true", "4, true"},
     expect = ACCEPTABLE,
-    desc = "looked between two steps")
-@Outcome(expect = FORBIDDEN, desc = "never answered, or looked into the middle of a step")
+    desc = "read between two steps")
+@Outcome(expect = FORBIDDEN, desc = "the read hangs, or sees a partial step")
 @State
 public class ApplyLockStressTest {
   private final ApplyLock turn = new ApplyLock();

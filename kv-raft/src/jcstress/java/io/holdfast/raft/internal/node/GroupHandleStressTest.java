@@ -15,7 +15,10 @@ import org.openjdk.jcstress.infra.results.II_Result;
 /** A node stops while it joins: whoever comes first, the group is closed, once. */
 @JCStressTest
 @Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "joined, and left")
-@Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "closed as it opened, as its opener is told")
+@Outcome(
+    id = "1, 1",
+    expect = ACCEPTABLE,
+    desc = "closed while opening, and the opener is notified")
 @Outcome(expect = FORBIDDEN, desc = "a node that has stopped stays in its group")
 @State
 public class GroupHandleStressTest {

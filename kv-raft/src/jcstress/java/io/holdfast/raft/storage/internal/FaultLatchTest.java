@@ -19,8 +19,11 @@ import org.openjdk.jcstress.infra.results.ZZI_Result;
  * G16).
  */
 @JCStressTest
-@Outcome(id = "false, false, 1", expect = ACCEPTABLE, desc = "both are stopped, one is told")
-@Outcome(expect = FORBIDDEN, desc = "one went on, or the listener was told twice or never")
+@Outcome(
+    id = "false, false, 1",
+    expect = ACCEPTABLE,
+    desc = "both fail, and the listener is notified once")
+@Outcome(expect = FORBIDDEN, desc = "one continued, or the listener was notified twice or never")
 @State
 public class FaultLatchTest {
   private static final Path FILE = Path.of("file");

@@ -14,10 +14,10 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
  * asks for another one.
  */
 @JCStressTest
-@Outcome(id = "false, true", expect = ACCEPTABLE, desc = "found by the look")
-@Outcome(id = "true, false", expect = ACCEPTABLE, desc = "to be found by another")
-@Outcome(id = "true, true", expect = ACCEPTABLE, desc = "found, and another looks in vain")
-@Outcome(expect = FORBIDDEN, desc = "nobody will look")
+@Outcome(id = "false, true", expect = ACCEPTABLE, desc = "found by the current scan")
+@Outcome(id = "true, false", expect = ACCEPTABLE, desc = "another scan is scheduled")
+@Outcome(id = "true, true", expect = ACCEPTABLE, desc = "found, and a redundant scan is scheduled")
+@Outcome(expect = FORBIDDEN, desc = "missed, and no scan is scheduled")
 @State
 public class ConsumerChangesRaceTest {
   private final ConsumerChanges<String> changes = new ConsumerChanges<>();

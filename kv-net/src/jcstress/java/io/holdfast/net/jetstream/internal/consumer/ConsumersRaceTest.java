@@ -22,9 +22,9 @@ import org.openjdk.jcstress.infra.results.II_Result;
  * its deliver subject, or under neither.
  */
 @JCStressTest
-@Outcome(id = "0, 0", expect = ACCEPTABLE, desc = "taken out")
-@Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "added after the others were taken out")
-@Outcome(expect = FORBIDDEN, desc = "left behind under one of the two")
+@Outcome(id = "0, 0", expect = ACCEPTABLE, desc = "removed")
+@Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "added after the removal")
+@Outcome(expect = FORBIDDEN, desc = "left in one of the two indexes")
 @State
 public class ConsumersRaceTest {
   private static final StreamName STREAM = new StreamName("b");

@@ -21,8 +21,8 @@ import org.openjdk.jcstress.infra.results.I_Result;
  * ring of its own, so that nobody is left without one.
  */
 @JCStressTest
-@Outcome(id = "1", expect = ACCEPTABLE, desc = "it rang after the deadline was given")
-@Outcome(expect = FORBIDDEN, desc = "nothing rings any more for a deadline that was given")
+@Outcome(id = "1", expect = ACCEPTABLE, desc = "the timer fired after the deadline was added")
+@Outcome(expect = FORBIDDEN, desc = "a deadline has no timer")
 @State
 public class DeadlineTimerTest {
   private final Queue<Runnable> timers = new ConcurrentLinkedQueue<>();

@@ -21,7 +21,7 @@ import org.openjdk.jcstress.infra.results.L_Result;
 /** Claim: a call that is made while its store is closed has an outcome; none is left behind. */
 @JCStressTest
 @Outcome(id = "unavailable", expect = ACCEPTABLE, desc = "refused, or ended by the close")
-@Outcome(expect = FORBIDDEN, desc = "waits for ever, or ended otherwise")
+@Outcome(expect = FORBIDDEN, desc = "the call hangs, or fails for another reason")
 @State
 public class RequesterCloseTest {
   private static final Call READ =

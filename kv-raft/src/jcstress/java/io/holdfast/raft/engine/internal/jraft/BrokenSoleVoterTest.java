@@ -14,9 +14,9 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
 /** A configuration that is noted after its append: a read in between trusts this node alone. */
 @JCStressTest
 @Outcome(id = "false, true", expect = ACCEPTABLE, desc = "before the append")
-@Outcome(id = "false, false", expect = ACCEPTABLE, desc = "appended and met between the looks")
+@Outcome(id = "false, false", expect = ACCEPTABLE, desc = "appended and seen between the two reads")
 @Outcome(id = "true, false", expect = ACCEPTABLE, desc = "after the append")
-@Outcome(expect = FORBIDDEN, desc = "alone although another voter's configuration is in the log")
+@Outcome(expect = FORBIDDEN, desc = "sole voter although the log names another voter")
 @State
 public class BrokenSoleVoterTest {
   private static final PeerId SELF = new PeerId("node-1", 0);

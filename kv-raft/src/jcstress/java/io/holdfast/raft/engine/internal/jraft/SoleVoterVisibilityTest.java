@@ -17,9 +17,9 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
  */
 @JCStressTest
 @Outcome(id = "false, true", expect = ACCEPTABLE, desc = "before the append")
-@Outcome(id = "false, false", expect = ACCEPTABLE, desc = "met, not yet appended")
+@Outcome(id = "false, false", expect = ACCEPTABLE, desc = "seen, not yet appended")
 @Outcome(id = "true, false", expect = ACCEPTABLE, desc = "after the append")
-@Outcome(expect = FORBIDDEN, desc = "alone although another voter's configuration is in the log")
+@Outcome(expect = FORBIDDEN, desc = "sole voter although the log names another voter")
 @State
 public class SoleVoterVisibilityTest {
   private static final PeerId SELF = new PeerId("node-1", 0);

@@ -22,8 +22,8 @@ import org.openjdk.jcstress.infra.results.Z_Result;
  * last knows what is free now.
  */
 @JCStressTest
-@Outcome(id = "true", expect = ACCEPTABLE, desc = "there is room")
-@Outcome(id = "false", expect = FORBIDDEN, desc = "full for what has been given back")
+@Outcome(id = "true", expect = ACCEPTABLE, desc = "space is available")
+@Outcome(id = "false", expect = FORBIDDEN, desc = "still full after space was freed")
 @State
 public class DiskHeadroomStressTest {
   static final int SEGMENT = 8 << 10;

@@ -19,11 +19,13 @@ import org.openjdk.jcstress.infra.results.JJ_Result;
 @JCStressTest
 @Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "before the truncation")
 @Outcome(id = "0, 0", expect = ACCEPTABLE, desc = "between truncation and replacement")
-@Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "truncated between the two looks")
-@Outcome(id = "0, 2", expect = ACCEPTABLE, desc = "replaced between the two looks")
-@Outcome(id = "1, 2", expect = ACCEPTABLE, desc = "truncated and replaced between the two looks")
+@Outcome(id = "1, 0", expect = ACCEPTABLE, desc = "truncated between the two reads")
+@Outcome(id = "0, 2", expect = ACCEPTABLE, desc = "replaced between the two reads")
+@Outcome(id = "1, 2", expect = ACCEPTABLE, desc = "truncated and replaced between the two reads")
 @Outcome(id = "2, 2", expect = ACCEPTABLE, desc = "after the replacement")
-@Outcome(expect = FORBIDDEN, desc = "a record that never was, or the older after the newer")
+@Outcome(
+    expect = FORBIDDEN,
+    desc = "a record that was never written, or the old one after the new one")
 @State
 public class LogIndexPublicationTest {
   private static final Segment SEGMENT =

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -26,40 +27,11 @@ public final class LocksOptions {
   private static final Duration SHORTEST_TTL = Duration.ofMillis(100);
 
   private final Scheduler scheduler;
+  private final Values values;
 
-  /** Null selects the default bucket of the recipe. */
-  private final @Nullable String bucket;
-
-  private final String owner;
-  private final Duration leaseTtl;
-  private final double safetyMargin;
-  private final Duration closeTimeout;
-  private final RandomGenerator random;
-  private final @Nullable MeterRegistry meters;
-  private final CallerContext context;
-  private final int replicas;
-
-  private LocksOptions(
-      Scheduler scheduler,
-      @Nullable String bucket,
-      String owner,
-      Duration leaseTtl,
-      double safetyMargin,
-      Duration closeTimeout,
-      RandomGenerator random,
-      @Nullable MeterRegistry meters,
-      CallerContext context,
-      int replicas) {
-    this.replicas = replicas;
+  private LocksOptions(Scheduler scheduler, Values values) {
     this.scheduler = scheduler;
-    this.bucket = bucket;
-    this.owner = owner;
-    this.leaseTtl = leaseTtl;
-    this.safetyMargin = safetyMargin;
-    this.closeTimeout = closeTimeout;
-    this.random = random;
-    this.meters = meters;
-    this.context = context;
+    this.values = values;
   }
 
   /**
@@ -69,17 +41,7 @@ public final class LocksOptions {
    * @return the default options
    */
   public static LocksOptions on(Scheduler scheduler) {
-    return new LocksOptions(
-        scheduler,
-        null,
-        "pid-" + ProcessHandle.current().pid(),
-        Duration.ofSeconds(10),
-        0.1,
-        Duration.ofSeconds(5),
-        new SecureRandom(),
-        null,
-        CallerContext.NONE,
-        0);
+    return new LocksOptions(scheduler, new Values());
   }
 
   /**
@@ -90,17 +52,7 @@ public final class LocksOptions {
    * @return the updated options
    */
   public LocksOptions bucket(String name) {
-    return new LocksOptions(
-        scheduler,
-        Names.checkBucket(name),
-        owner,
-        leaseTtl,
-        safetyMargin,
-        closeTimeout,
-        random,
-        meters,
-        context,
-        replicas);
+    return with(copy -> copy.bucket = Names.checkBucket(name));
   }
 
   /**
@@ -110,7 +62,7 @@ public final class LocksOptions {
    * @return the updated options
    */
   public LocksOptions bucketUnlessSet(String name) {
-    return bucket == null ? bucket(name) : this;
+    return values.bucket == null ? bucket(name) : this;
   }
 
   /**
@@ -124,17 +76,7 @@ public final class LocksOptions {
       throw new InvalidArgumentException(
           "owner label must have 1 to 200 characters, got " + label.length());
     }
-    return new LocksOptions(
-        scheduler,
-        bucket,
-        label,
-        leaseTtl,
-        safetyMargin,
-        closeTimeout,
-        random,
-        meters,
-        context,
-        replicas);
+    return with(copy -> copy.owner = label);
   }
 
   /**
@@ -150,17 +92,7 @@ public final class LocksOptions {
       throw new InvalidArgumentException(
           "lease ttl must be 100 ms to one day, got " + DurationText.of(ttl));
     }
-    return new LocksOptions(
-        scheduler,
-        bucket,
-        owner,
-        ttl,
-        safetyMargin,
-        closeTimeout,
-        random,
-        meters,
-        context,
-        replicas);
+    return with(copy -> copy.leaseTtl = ttl);
   }
 
   /**
@@ -175,17 +107,7 @@ public final class LocksOptions {
       throw new InvalidArgumentException(
           "safety margin must be 0.02 to 0.5 of the lease ttl, got " + fraction);
     }
-    return new LocksOptions(
-        scheduler,
-        bucket,
-        owner,
-        leaseTtl,
-        fraction,
-        closeTimeout,
-        random,
-        meters,
-        context,
-        replicas);
+    return with(copy -> copy.safetyMargin = fraction);
   }
 
   /**
@@ -200,17 +122,7 @@ public final class LocksOptions {
       throw new InvalidArgumentException(
           "close timeout must not be negative, got " + DurationText.of(longest));
     }
-    return new LocksOptions(
-        scheduler,
-        bucket,
-        owner,
-        leaseTtl,
-        safetyMargin,
-        Session.clamp(longest),
-        random,
-        meters,
-        context,
-        replicas);
+    return with(copy -> copy.closeTimeout = Session.clamp(longest));
   }
 
   /**
@@ -222,17 +134,7 @@ public final class LocksOptions {
    * @return the updated options
    */
   public LocksOptions random(RandomGenerator source) {
-    return new LocksOptions(
-        scheduler,
-        bucket,
-        owner,
-        leaseTtl,
-        safetyMargin,
-        closeTimeout,
-        new SynchronizedRandom(source),
-        meters,
-        context,
-        replicas);
+    return with(copy -> copy.random = new SynchronizedRandom(source));
   }
 
   /**
@@ -242,17 +144,7 @@ public final class LocksOptions {
    * @return the updated options
    */
   public LocksOptions meters(MeterRegistry registry) {
-    return new LocksOptions(
-        scheduler,
-        bucket,
-        owner,
-        leaseTtl,
-        safetyMargin,
-        closeTimeout,
-        random,
-        Objects.requireNonNull(registry),
-        context,
-        replicas);
+    return with(copy -> copy.meters = Objects.requireNonNull(registry));
   }
 
   /**
@@ -265,17 +157,7 @@ public final class LocksOptions {
    * @return the updated options
    */
   public LocksOptions context(UnaryOperator<Runnable> wrapper) {
-    return new LocksOptions(
-        scheduler,
-        bucket,
-        owner,
-        leaseTtl,
-        safetyMargin,
-        closeTimeout,
-        random,
-        meters,
-        new CallerContext(Objects.requireNonNull(wrapper)),
-        replicas);
+    return with(copy -> copy.context = new CallerContext(Objects.requireNonNull(wrapper)));
   }
 
   /**
@@ -290,22 +172,12 @@ public final class LocksOptions {
     if (count < 1 || count > 5) {
       throw new InvalidArgumentException("replicas must be 1 to 5, got " + count);
     }
-    return new LocksOptions(
-        scheduler,
-        bucket,
-        owner,
-        leaseTtl,
-        safetyMargin,
-        closeTimeout,
-        random,
-        meters,
-        context,
-        count);
+    return with(copy -> copy.replicas = count);
   }
 
   /** {@return the number of replicas on a NATS server, or empty for the default} */
   public OptionalInt replicas() {
-    return replicas == 0 ? OptionalInt.empty() : OptionalInt.of(replicas);
+    return values.replicas == 0 ? OptionalInt.empty() : OptionalInt.of(values.replicas);
   }
 
   /** {@return the source of time and threads} */
@@ -315,41 +187,81 @@ public final class LocksOptions {
 
   /** {@return the bucket name} */
   public String bucket() {
-    return bucket == null ? Locks.BUCKET : bucket;
+    return values.bucket == null ? Locks.BUCKET : values.bucket;
   }
 
   /** {@return the owner label} */
   public String owner() {
-    return owner;
+    return values.owner;
   }
 
   /** {@return the lease TTL} */
   public Duration leaseTtl() {
-    return leaseTtl;
+    return values.leaseTtl;
   }
 
   /** {@return the safety margin as a fraction of the lease TTL} */
   public double safetyMargin() {
-    return safetyMargin;
+    return values.safetyMargin;
   }
 
   /** {@return how long closing waits for the store} */
   public Duration closeTimeout() {
-    return closeTimeout;
+    return values.closeTimeout;
   }
 
   /** {@return a thread-safe source of IDs and jitter} */
   public RandomGenerator random() {
-    return random;
+    return values.random;
   }
 
   /** {@return the meter registry, or empty if metrics are off} */
   public Optional<MeterRegistry> meters() {
-    return Optional.ofNullable(meters);
+    return Optional.ofNullable(values.meters);
   }
 
   /** {@return the wrapper that propagates the caller's context} */
   public UnaryOperator<Runnable> contextWrapper() {
-    return context.wrapper();
+    return values.context.wrapper();
+  }
+
+  private LocksOptions with(Consumer<Values> change) {
+    Values copy = new Values(values);
+    change.accept(copy);
+    return new LocksOptions(scheduler, copy);
+  }
+
+  /** Changed only before it is published through the final field of the options. */
+  private static final class Values {
+    /** Null selects the default bucket of the recipe. */
+    @Nullable String bucket;
+
+    String owner;
+    Duration leaseTtl = Duration.ofSeconds(10);
+    double safetyMargin = 0.1;
+    Duration closeTimeout = Duration.ofSeconds(5);
+    RandomGenerator random;
+    @Nullable MeterRegistry meters;
+    CallerContext context = CallerContext.NONE;
+
+    /** Zero if not set. */
+    int replicas;
+
+    Values() {
+      owner = "pid-" + ProcessHandle.current().pid();
+      random = new SecureRandom();
+    }
+
+    Values(Values other) {
+      bucket = other.bucket;
+      owner = other.owner;
+      leaseTtl = other.leaseTtl;
+      safetyMargin = other.safetyMargin;
+      closeTimeout = other.closeTimeout;
+      random = other.random;
+      meters = other.meters;
+      context = other.context;
+      replicas = other.replicas;
+    }
   }
 }

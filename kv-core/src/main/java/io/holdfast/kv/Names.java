@@ -29,11 +29,8 @@ public final class Names {
   public static String checkBucket(String name) {
     if (name.isEmpty() || name.length() > MAX_BUCKET_LENGTH || !isBucketName(name)) {
       throw new InvalidArgumentException(
-          "bucket name '"
-              + name
-              + "' must be 1 to "
-              + MAX_BUCKET_LENGTH
-              + " letters, digits, '_' or '-'");
+          "bucket name '%s' must be 1 to %s letters, digits, '_' or '-'"
+              .formatted(name, MAX_BUCKET_LENGTH));
     }
     return name;
   }
@@ -94,13 +91,8 @@ public final class Names {
       }
       if (c <= ' ' || c == 0x7f) {
         throw new InvalidArgumentException(
-            what
-                + " '"
-                + text
-                + "' has a blank or control character at index "
-                + i
-                + ": "
-                + KEY_CHARACTERS);
+            "%s '%s' has a blank or control character at index %s: %s"
+                .formatted(what, text, i, KEY_CHARACTERS));
       }
       if (c == '.') {
         tokens++;
@@ -121,18 +113,14 @@ public final class Names {
     int bytes = ascii ? text.length() : text.getBytes(StandardCharsets.UTF_8).length;
     if (bytes > MAX_KEY_BYTES || tokens > MAX_KEY_TOKENS) {
       throw new InvalidArgumentException(
-          what
-              + " of "
-              + bytes
-              + " bytes and "
-              + tokens
-              + " tokens is longer than "
-              + MAX_KEY_BYTES
-              + " bytes or "
-              + MAX_KEY_TOKENS
-              + " tokens: '"
-              + text.substring(0, Math.min(40, text.length()))
-              + "…'");
+          "%s of %s bytes and %s tokens is longer than %s bytes or %s tokens: '%s…'"
+              .formatted(
+                  what,
+                  bytes,
+                  tokens,
+                  MAX_KEY_BYTES,
+                  MAX_KEY_TOKENS,
+                  text.substring(0, Math.min(40, text.length()))));
     }
     return text;
   }
@@ -144,15 +132,14 @@ public final class Names {
         (at == 0 || text.charAt(at - 1) == '.') && (last || text.charAt(at + 1) == '.');
     if (wholeToken && (!allowed || (text.charAt(at) == '>' && !last))) {
       throw new InvalidArgumentException(
-          what
-              + " '"
-              + text
-              + "' has the wildcard '"
-              + text.charAt(at)
-              + "' where "
-              + (allowed
-                  ? "only the last token may be '>'"
-                  : "none is allowed: " + KEY_CHARACTERS));
+          "%s '%s' has the wildcard '%s' where %s"
+              .formatted(
+                  what,
+                  text,
+                  text.charAt(at),
+                  allowed
+                      ? "only the last token may be '>'"
+                      : "none is allowed: " + KEY_CHARACTERS));
     }
   }
 

@@ -65,12 +65,8 @@ public record CommandRules(int maxCommandBytes) {
   public static void checkMaxCommandBytes(int maxCommandBytes) {
     if (maxCommandBytes < MIN_COMMAND_BYTES || maxCommandBytes > MOST_COMMAND_BYTES) {
       throw new InvalidArgumentException(
-          "max command bytes must be "
-              + MIN_COMMAND_BYTES
-              + " to "
-              + MOST_COMMAND_BYTES
-              + ", got "
-              + maxCommandBytes);
+          "max command bytes must be %s to %s, got %s"
+              .formatted(MIN_COMMAND_BYTES, MOST_COMMAND_BYTES, maxCommandBytes));
     }
   }
 
@@ -99,11 +95,8 @@ public record CommandRules(int maxCommandBytes) {
     long bytes = CommandSize.of(command);
     if (bytes > maxCommandBytes) {
       throw new LimitExceededException(
-          "a command of "
-              + bytes
-              + " bytes exceeds the store's limit of "
-              + maxCommandBytes
-              + ": split it into smaller writes",
+          "a command of %s bytes exceeds the store's limit of %s: split it into smaller writes"
+              .formatted(bytes, maxCommandBytes),
           maxCommandBytes,
           bytes);
     }
@@ -122,13 +115,9 @@ public record CommandRules(int maxCommandBytes) {
       Operation operation = check(operations.get(i));
       if (operation instanceof Operation.HandOver && i + 1 < operations.size()) {
         throw new InvalidArgumentException(
-            "the hand-over of key '"
-                + operation.key()
-                + "' is operation "
-                + (i + 1)
-                + " of "
-                + operations.size()
-                + ": it must be the last, since it takes one revision or two");
+            ("the hand-over of key '%s' is operation %s of %s:"
+                    + " it must be the last, since it takes one revision or two")
+                .formatted(operation.key(), i + 1, operations.size()));
       }
     }
   }
@@ -139,13 +128,8 @@ public record CommandRules(int maxCommandBytes) {
     int headerBytes = operation.headers().block().length();
     if (headerBytes > Headers.MAX_BLOCK_BYTES) {
       throw new LimitExceededException(
-          "headers of key '"
-              + operation.key()
-              + "' take "
-              + headerBytes
-              + " bytes, at most "
-              + Headers.MAX_BLOCK_BYTES
-              + " are allowed",
+          "headers of key '%s' take %s bytes, at most %s are allowed"
+              .formatted(operation.key(), headerBytes, Headers.MAX_BLOCK_BYTES),
           Headers.MAX_BLOCK_BYTES,
           headerBytes);
     }
@@ -158,11 +142,8 @@ public record CommandRules(int maxCommandBytes) {
       checkText("key prefix", handOver.queue(), Names.MAX_KEY_BYTES);
       if (handOver.key().startsWith(handOver.queue())) {
         throw new InvalidArgumentException(
-            "cannot hand over key '"
-                + handOver.key()
-                + "': it lies under its own queue prefix '"
-                + handOver.queue()
-                + "'");
+            "cannot hand over key '%s': it lies under its own queue prefix '%s'"
+                .formatted(handOver.key(), handOver.queue()));
       }
     }
     return operation;
@@ -198,11 +179,9 @@ public record CommandRules(int maxCommandBytes) {
   private static void checkCount(Condition.FewerUnder fewer) {
     if (fewer.count() < 1) {
       throw new InvalidArgumentException(
-          "the condition 'fewer than "
-              + fewer.count()
-              + " live keys' under '"
-              + fewer.prefix()
-              + "' can never hold: the count must be at least 1");
+          ("the condition 'fewer than %s live keys' under '%s' can never hold:"
+                  + " the count must be at least 1")
+              .formatted(fewer.count(), fewer.prefix()));
     }
   }
 
@@ -210,11 +189,8 @@ public record CommandRules(int maxCommandBytes) {
   public static long checkRevision(String key, long revision) {
     if (revision < 1) {
       throw new InvalidArgumentException(
-          "expected revision "
-              + revision
-              + " of key '"
-              + key
-              + "' must be at least 1; use create for a new key");
+          "expected revision %s of key '%s' must be at least 1; use create for a new key"
+              .formatted(revision, key));
     }
     return revision;
   }
@@ -240,11 +216,11 @@ public record CommandRules(int maxCommandBytes) {
     check(bucket, config.sources());
     if (config.duplicateWindow().compareTo(MAX_DUPLICATE_WINDOW) > 0) {
       throw new InvalidArgumentException(
-          bucket
-              + "duplicate window must not be longer than "
-              + DurationText.of(MAX_DUPLICATE_WINDOW)
-              + ", got "
-              + DurationText.of(config.duplicateWindow()));
+          "%sduplicate window must not be longer than %s, got %s"
+              .formatted(
+                  bucket,
+                  DurationText.of(MAX_DUPLICATE_WINDOW),
+                  DurationText.of(config.duplicateWindow())));
     }
     return config;
   }
@@ -264,10 +240,8 @@ public record CommandRules(int maxCommandBytes) {
       }
       if (ids.size() > MAX_SOURCES || source.mappings().size() > MAX_SOURCES) {
         throw new InvalidArgumentException(
-            bucket
-                + "more than "
-                + MAX_SOURCES
-                + " sources, or mappings per source, are not allowed");
+            "%smore than %s sources, or mappings per source, are not allowed"
+                .formatted(bucket, MAX_SOURCES));
       }
     }
   }

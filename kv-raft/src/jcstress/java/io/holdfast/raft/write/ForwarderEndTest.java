@@ -4,11 +4,9 @@ import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
 import io.holdfast.kv.command.Origin;
-import io.holdfast.kv.time.Clock;
-import io.holdfast.kv.time.Scheduler;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.PeerAnswer;
-import java.time.Duration;
+import io.holdfast.testkit.CallingThreads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.openjdk.jcstress.annotations.Actor;
@@ -36,27 +34,9 @@ public class ForwarderEndTest {
           batcher,
           this::ask,
           (leader, term, committed) -> {},
-          new NeverLater(),
+          new CallingThreads(),
           BatcherActors.WAIT_LIMIT,
           1);
-
-  /** What is tried again later is not this test's. */
-  private static final class NeverLater implements Scheduler {
-    @Override
-    public Clock clock() {
-      return Clock.SYSTEM;
-    }
-
-    @Override
-    public Cancellation schedule(Duration delay, Runnable task) {
-      return () -> {};
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      task.run();
-    }
-  }
 
   private volatile CompletableFuture<io.holdfast.kv.command.Outcome> answer;
 

@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Three processes that each take two locks, one after the other, while chosen requests meet with
- * chosen mishaps. Everything else is as every time, so that all choices can be tried.
+ * Three processes that each take two locks, one after the other, while chosen requests suffer
+ * chosen faults. Everything else is deterministic, so that all combinations can be tried.
  */
-final class SmallScope {
+final class FaultScenario {
   /** What may happen to a request or to its sender. */
-  enum Mishap {
+  enum Fault {
     LOST(Fate.LOST),
     LATE(Fate.LATE),
     UNANSWERED(Fate.UNANSWERED),
@@ -32,7 +32,7 @@ final class SmallScope {
 
     private final Fate fate;
 
-    Mishap(Fate fate) {
+    Fault(Fate fate) {
       this.fate = fate;
     }
   }
@@ -61,7 +61,7 @@ final class SmallScope {
           Duration.ofMillis(400));
 
   private final SimulatedWorld world;
-  private final Map<Integer, Mishap> mishaps;
+  private final Map<Integer, Fault> faults;
   private final Sabotage sabotage;
   private final Backend backend;
   private final SplittableRandom random;
@@ -69,12 +69,12 @@ final class SmallScope {
   private final List<Player> players = new ArrayList<>();
   private int requests;
 
-  private SmallScope(
-      SimulatedWorld world, Map<Integer, Mishap> mishaps, Sabotage sabotage, Backend backend) {
+  private FaultScenario(
+      SimulatedWorld world, Map<Integer, Fault> faults, Sabotage sabotage, Backend backend) {
     this.backend = backend;
     this.sabotage = sabotage;
     this.world = world;
-    this.mishaps = mishaps;
+    this.faults = faults;
     this.random = world.randomForScript();
     this.witnesses = new Witnesses(world, MutexSimulation.BUCKET, backend);
     world.faults(NETWORK);
@@ -84,19 +84,19 @@ final class SmallScope {
     players.add(new Player("c2", List.of("L0", "L1")));
   }
 
-  /** Plays it; {@code mishaps} by the number of the request that meets with them, from 1. */
+  /** Runs the scenario. The keys of {@code faults} are request numbers, starting at 1. */
   static Report run(
-      SimulatedWorld world, Map<Integer, Mishap> mishaps, Sabotage sabotage, Backend backend) {
-    return new SmallScope(world, mishaps, sabotage, backend).run();
+      SimulatedWorld world, Map<Integer, Fault> faults, Sabotage sabotage, Backend backend) {
+    return new FaultScenario(world, faults, sabotage, backend).run();
   }
 
   private Optional<Fate> next(ClientScheduler sender) {
-    Mishap mishap = mishaps.get(++requests);
-    if (mishap == Mishap.PAUSED) {
+    Fault fault = faults.get(++requests);
+    if (fault == Fault.PAUSED) {
       sender.pause();
       world.time().schedule(PAUSE, sender::resume);
     }
-    return Optional.of(mishap == null ? Fate.DELIVERED : mishap.fate);
+    return Optional.of(fault == null ? Fate.DELIVERED : fault.fate);
   }
 
   private Report run() {

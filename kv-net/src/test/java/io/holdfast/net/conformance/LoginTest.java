@@ -248,7 +248,7 @@ class LoginTest {
   @Test
   @Tag("G39")
   @Tag("soak")
-  void shouldNotDelayGoodClientsBesideAGuesser() throws Throwable {
+  void shouldNotDelayValidLoginsDuringFailedLogins() throws Throwable {
     whileGuessing(
         () -> {
           long began = System.nanoTime();

@@ -184,11 +184,16 @@ final class CapacityCheck {
 
     Step(List<Operation> operations) {
       keys = operations.size() > 1 ? new HashSet<>() : null;
-      endsAll = operations.stream().anyMatch(Step::isRollup);
+      endsAll = hasRollup(operations);
     }
 
-    private static boolean isRollup(Operation operation) {
-      return operation instanceof Operation.Put put && put.rollup() == Rollup.BUCKET;
+    private static boolean hasRollup(List<Operation> operations) {
+      for (Operation operation : operations) {
+        if (operation instanceof Operation.Put put && put.rollup() == Rollup.BUCKET) {
+          return true;
+        }
+      }
+      return false;
     }
 
     /** Returns whether {@code operation} is the first in this write to affect its key. */

@@ -19,7 +19,7 @@ final class FrameCodec {
   /** Adds the handlers; a frame of more than {@code mostFrameBytes} is malformed. */
   static void addTo(ChannelPipeline pipeline, int mostFrameBytes) {
     pipeline.addLast(
-        new FlushConsolidationHandler(MAX_COALESCED_FLUSHES, true),
+        new FlushConsolidationHandler(MAX_COALESCED_FLUSHES, false),
         new Decoder(mostFrameBytes),
         new Encoder());
   }

@@ -130,9 +130,7 @@ final class FrameFormat {
 
   private static int checksum(ByteBuf bytes, int from, int length) {
     var checksum = new CRC32C();
-    for (ByteBuffer part : bytes.nioBuffers(from, length)) {
-      checksum.update(part);
-    }
+    checksum.update(bytes.nioBuffer(from, length));
     return (int) checksum.getValue();
   }
 

@@ -94,7 +94,8 @@ final class FileDisk implements Disk {
   public long usableBytes(Path folder) {
     var file = folder.toFile();
     // A total size of 0 means that the file system does not report space.
-    return file.getTotalSpace() == 0 ? Long.MAX_VALUE : file.getUsableSpace();
+    long usable = file.getUsableSpace();
+    return usable == 0 && file.getTotalSpace() == 0 ? Long.MAX_VALUE : usable;
   }
 
   /** Opens a file for writing, creating it with owner-only permissions if missing. */

@@ -142,7 +142,7 @@ public final class AppliedReplica implements Replica {
   private void updateDeadlines() {
     LeaseTime deadline = state.nextDeadline();
     LeaseTime noted = state.leaseTime().plusNanos(ClockPolicy.NOTED_EVERY.toNanos());
-    boolean soon = deadline.equals(LeaseTime.NEVER) || deadline.compareTo(noted) < 0;
+    boolean soon = deadline.compareTo(LeaseTime.NEVER) == 0 || deadline.compareTo(noted) < 0;
     nextDeadline = deadline;
     nextTick = soon ? deadline : noted;
   }

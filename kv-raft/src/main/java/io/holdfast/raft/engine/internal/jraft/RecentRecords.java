@@ -23,8 +23,8 @@ record RecentRecords(List<LogRecord> records) {
         kept.add(record);
       }
     }
-    return new RecentRecords(
-        List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_RECORDS), kept.size())));
+    kept.subList(0, Math.max(0, kept.size() - MAX_RECORDS)).clear();
+    return new RecentRecords(kept);
   }
 
   @Nullable LogRecord find(long index) {

@@ -13,14 +13,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BinaryReaderTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "a.b", "größer", "\uFFFD", "a\uFFFDb", "\uD83D\uDD12"})
-  void readsEveryStringAsItWasWritten(String text) {
+  void shouldRoundTripEveryString(String text) {
     var out = new BinaryWriter(16);
     out.string(text);
     assertEquals(text, new BinaryReader("test", ByteBuffer.wrap(out.toArray())).string());
   }
 
   @Test
-  void refusesWhatIsNoUtf8AndSaysWhere() {
+  void shouldRejectInvalidUtf8WithItsOffset() {
     var reader = new BinaryReader("test", ByteBuffer.wrap(new byte[] {7, 2, (byte) 0xc3, 'a'}));
     reader.u8();
     var damage = assertThrows(DamagedException.class, reader::string);

@@ -20,7 +20,7 @@ class TroublesPageTest {
   private static final Path ROOT = Path.of("..");
 
   /** What went wrong, with its links, and the tests: classes, each before its methods. */
-  private static final Pattern ROW = Pattern.compile("\\| (.*#\\d+.*) \\| .* \\| (.*) \\|");
+  private static final Pattern ROW = Pattern.compile("\\| (.*#\\d+.*) \\| (.*) \\|");
 
   private static final Pattern NAME = Pattern.compile("`(\\w+)`");
   private static final Pattern LINK =

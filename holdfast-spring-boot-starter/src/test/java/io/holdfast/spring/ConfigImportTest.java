@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.ConfigWriter;
@@ -133,11 +134,14 @@ class ConfigImportTest {
         writer.edit().put("mail.port", 587).commit();
         assertEquals(Set.of("mail.port"), context.getBean(Rebinding.class).events.take().keys());
 
-        writer.edit().put("greeting", "ciao").put("mail.port", "many").commit();
+        writer.edit().put("greeting", "ciao").put("mail.port", "smtp://u:hunter2@mail").commit();
         Eventually.until(
             Duration.ofSeconds(20),
             "the reported rejection",
             () -> Fleet.of(node.store(), "shop").toString().contains("'mail.port' is invalid"));
+        String report = Fleet.of(node.store(), "shop").toString();
+        assertTrue(
+            report.contains("smtp://u:(secret)@mail") && !report.contains("hunter2"), report);
         assertEquals("hello", context.getBean("greeter", Supplier.class).get());
         assertEquals(587, context.getBean(Mail.class).getPort());
       }

@@ -38,6 +38,7 @@ public final class Network implements AutoCloseable {
     return DELAYED + ":" + port;
   }
 
+  @SuppressWarnings("AddressSelection") // Both are literal addresses.
   private DelayProxy proxy(int port) {
     try {
       return new DelayProxy(

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 @Timeout(30)
+@SuppressWarnings("AddressSelection") // Literal addresses.
 class NetworkTest {
   @Test
   void shouldRouteDirectlyWithoutADelay() {

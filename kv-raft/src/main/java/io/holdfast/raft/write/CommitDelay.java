@@ -16,6 +16,12 @@ final class CommitDelay {
   /** The longest delay. It is also limited to twice the time that the previous batch took. */
   static final Duration MAX_DELAY = Duration.ofMillis(4);
 
+  /**
+   * On a slow network the callers return after {@link #MAX_DELAY}, but together. The first of them
+   * then waits for this fraction of a commit.
+   */
+  private static final int COMMIT_FRACTION = 4;
+
   /** Each batch earns one credit, so delays continue while about three in four succeed. */
   private static final int TIMEOUT_COST = 64;
 
@@ -28,8 +34,12 @@ final class CommitDelay {
   private @Nullable Batch latest;
   private long sealedNanos;
   private long deadlineNanos;
+  private long finishedNanos;
+  private long commitNanos;
   private int expected;
+  private int previousCallers;
   private int credit;
+  private boolean awaitingFirst;
 
   CommitDelay(Scheduler timer, Runnable onTimeout) {
     this.timer = timer;
@@ -41,12 +51,18 @@ final class CommitDelay {
     if (timeout != null) {
       timeout.cancel();
       timeout = null;
-      credit += batch.size() >= expected ? SUCCESS_CREDIT : -TIMEOUT_COST;
+      credit += batch.size() >= expected ? SUCCESS_CREDIT : -timeoutCost();
     }
     credit = Math.min(MAX_CREDIT, credit + 1);
     expected = 0;
     latest = batch;
     sealedNanos = timer.clock().nanos();
+  }
+
+  /** A delay that {@link #MAX_DELAY} cuts short costs less in proportion. */
+  private int timeoutCost() {
+    long max = MAX_DELAY.toNanos();
+    return (int) (TIMEOUT_COST * max / Math.max(max, 2 * commitNanos));
   }
 
   /**
@@ -60,17 +76,30 @@ final class CommitDelay {
     latest = null;
 
     if (credit >= 0) {
-      long now = timer.clock().nanos();
-      expected = batch.size() + queued;
-      deadlineNanos = now + Math.min(MAX_DELAY.toNanos(), 2 * (now - sealedNanos));
+      finishedNanos = timer.clock().nanos();
+      commitNanos = finishedNanos - sealedNanos;
+      // Callers that have split into two batches are expected back together.
+      expected = queued == 0 ? Math.max(batch.size(), previousCallers) : batch.size() + queued;
+      deadlineNanos = finishedNanos + Math.min(MAX_DELAY.toNanos(), 2 * commitNanos);
+      awaitingFirst = queued == 0;
     }
+    previousCallers = queued == 0 ? 0 : batch.size() + queued;
   }
 
   /**
    * Returns whether the {@code queued} commands should wait for more, and if so starts the timer.
    */
   boolean shouldWait(int queued) {
-    long left = queued < expected ? deadlineNanos - timer.clock().nanos() : 0;
+    if (queued >= expected) {
+      return false;
+    }
+    long now = timer.clock().nanos();
+    long left = deadlineNanos - now;
+    if (awaitingFirst && now - finishedNanos < 2 * commitNanos) {
+      left = Math.max(left, Math.min(MAX_DELAY.toNanos(), commitNanos / COMMIT_FRACTION));
+      deadlineNanos = now + left;
+    }
+    awaitingFirst = false;
     if (left > 0 && timeout == null) {
       timeout = timer.schedule(Duration.ofNanos(left), onTimeout);
     }

@@ -1,6 +1,7 @@
 package io.holdfast.cli;
 
 import io.holdfast.cli.kv.BucketCommand;
+import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.net.remote.internal.connection.ClientLibraries;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.Spelling;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import picocli.CommandLine;

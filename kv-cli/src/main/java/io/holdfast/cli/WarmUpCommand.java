@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.WatchOptions;

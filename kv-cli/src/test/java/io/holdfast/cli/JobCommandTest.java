@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.testkit.Eventually;

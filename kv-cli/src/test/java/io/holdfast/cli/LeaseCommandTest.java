@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.Leases;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.locks.LockStatus.Holder;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.MutexHandle;

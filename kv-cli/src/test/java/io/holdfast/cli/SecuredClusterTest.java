@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.config.ServerConfig;
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.Fleet;
 import io.holdfast.config.PropertiesText;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.config.Audience;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.ConfigWriter;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;

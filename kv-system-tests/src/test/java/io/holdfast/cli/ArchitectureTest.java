@@ -7,12 +7,15 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.core.domain.JavaModifier.PROTECTED;
 import static com.tngtech.archunit.core.domain.JavaModifier.PUBLIC;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.onlyHaveDependenciesWhere;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMember;
@@ -24,13 +27,16 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.dependencies.SliceRule;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /** Package dependency rules that the module POMs cannot express. */
 @AnalyzeClasses(packages = "io.holdfast", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
+  private static final String ROOT = "io.holdfast.";
   private static final String[] FOREIGN = {
     "com.alipay.sofa..", "io.nats..", "io.netty..", "io.holdfast..internal.."
   };
@@ -41,6 +47,23 @@ class ArchitectureTest {
     "io.holdfast.schedule..",
     "io.holdfast.shedlock.."
   };
+
+  /** Whose internal packages each module may use, besides its own and those of kv-core. */
+  private static final Map<String, Set<String>> SHARED_INTERNALS =
+      Map.of(
+          "election", Set.of("locks"),
+          "schedule", Set.of("locks"),
+          "node", Set.of("net.access", "net.http"),
+          "console", Set.of("config", "locks", "net.access", "net.http", "node", "schedule"),
+          "cli",
+              Set.of(
+                  "config",
+                  "console",
+                  "locks",
+                  "net.http",
+                  "net.protocol",
+                  "net.remote",
+                  "schedule"));
 
   @ArchTest
   static final ArchRule theEngineStaysInRaft =
@@ -130,21 +153,56 @@ class ArchitectureTest {
           .because("a caller catches one family: HoldfastException, here InvalidArgumentException");
 
   /**
-   * An API package creates the internal classes that implement it, and the root command lists its
-   * subcommands. All other references go one way.
+   * An API package creates the internal classes that implement it. All other references go one way,
+   * except that the scheduler takes its threads from kv-core's internal package.
    */
   @ArchTest
-  static final ArchRule packagesDependOneWay =
-      slices()
-          .matching("io.holdfast.(**)")
-          .should()
-          .beFreeOfCycles()
-          .ignoreDependency(
-              resideInAPackage("io.holdfast.cli.."), resideInAPackage("io.holdfast.cli.."))
-          .ignoreDependency(
-              DescribedPredicate.not(resideInAPackage("..internal..")),
-              resideInAPackage("..internal.."))
-          .because("a layer must be understandable without the layers above it");
+  static void packagesDependOneWay(JavaClasses classes) {
+    SliceRule rule =
+        slices()
+            .matching("io.holdfast.(**)")
+            .should()
+            .beFreeOfCycles()
+            .ignoreDependency(
+                "io.holdfast.kv.time.ThreadScheduler", "io.holdfast.kv.internal.DaemonThreads");
+    for (String owner : classes.stream().map(ArchitectureTest::ownerOf).distinct().toList()) {
+      if (!owner.isEmpty()) {
+        rule =
+            rule.ignoreDependency(resideInAPackage(owner), resideInAPackage(owner + ".internal.."));
+      }
+    }
+    rule.because("a layer must be understandable without the layers above it").check(classes);
+  }
+
+  @ArchTest
+  static final ArchRule modulesUseOnlyListedInternals =
+      classes()
+          .should(
+              onlyHaveDependenciesWhere(
+                  DescribedPredicate.describe(
+                      "internal classes of other modules are listed", ArchitectureTest::isListed)))
+          .because("internal classes may change, so their users must be known");
+
+  private static boolean isListed(Dependency dependency) {
+    String owner = ownerOf(dependency.getTargetClass());
+    if (!owner.startsWith(ROOT)) {
+      return true;
+    }
+    String user = moduleOf(dependency.getOriginClass().getPackageName());
+    return moduleOf(owner).equals(user)
+        || moduleOf(owner).equals("kv")
+        || SHARED_INTERNALS.getOrDefault(user, Set.of()).contains(owner.substring(ROOT.length()));
+  }
+
+  /** Returns the package that an internal class implements, or "" for any other class. */
+  private static String ownerOf(JavaClass type) {
+    String name = type.getPackageName() + ".";
+    return name.substring(0, Math.max(0, name.indexOf(".internal.")));
+  }
+
+  private static String moduleOf(String packageName) {
+    return packageName.substring(ROOT.length()).split("\\.", 2)[0];
+  }
 
   /** Public, and inside public types only: a member of an interface is public by the language. */
   private static DescribedPredicate<JavaClass> areOpenToUsers() {

@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
 import java.io.IOException;

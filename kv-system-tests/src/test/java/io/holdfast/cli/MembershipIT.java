@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
 import io.nats.client.Connection;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.net.access.Secret;
 import io.holdfast.net.tls.ClientTls;
 import io.holdfast.testkit.Eventually;

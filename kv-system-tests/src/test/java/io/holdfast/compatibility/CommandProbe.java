@@ -1,7 +1,6 @@
 package io.holdfast.compatibility;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.holdfast.cli.ExitCode;
 import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.Bucket;
@@ -194,12 +193,21 @@ final class CommandProbe {
       exit("not logged in", "kv ls" + server);
     }
     // Provoking an unknown outcome would depend on timing, so this checks the mapping alone.
-    Method exitCode = ExitCode.class.getDeclaredMethod("of", Throwable.class);
+    Method exitCode = exitCodeClass().getDeclaredMethod("of", Throwable.class);
     exitCode.setAccessible(true);
     surface.add(
         "exit "
             + exitCode.invoke(null, new IndeterminateException("no reply"))
             + " outcome unknown");
+  }
+
+  /** This probe also runs on the releases, which have the class in another package. */
+  private static Class<?> exitCodeClass() throws ClassNotFoundException {
+    try {
+      return Class.forName("io.holdfast.cli.support.ExitCode");
+    } catch (ClassNotFoundException released) {
+      return Class.forName("io.holdfast.cli.ExitCode");
+    }
   }
 
   private void cluster() throws Exception {

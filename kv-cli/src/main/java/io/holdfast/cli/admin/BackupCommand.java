@@ -1,8 +1,8 @@
 package io.holdfast.cli.admin;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.raft.storage.PlainReason;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.holdfast.cli.admin;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
-import io.holdfast.cli.SizeConverter;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.SizeConverter;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.QuotaControl;

@@ -1,9 +1,9 @@
 package io.holdfast.cli.admin;
 
-import io.holdfast.cli.DirectoryConverter;
-import io.holdfast.cli.DurationConverter;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
+import io.holdfast.cli.support.DirectoryConverter;
+import io.holdfast.cli.support.DurationConverter;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.DurationText;

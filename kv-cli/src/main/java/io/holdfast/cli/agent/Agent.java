@@ -1,6 +1,6 @@
 package io.holdfast.cli.agent;
 
-import io.holdfast.cli.Json;
+import io.holdfast.cli.support.Json;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;

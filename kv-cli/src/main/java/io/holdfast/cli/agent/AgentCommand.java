@@ -1,10 +1,10 @@
 package io.holdfast.cli.agent;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.DurationConverter;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
-import io.holdfast.cli.Limits;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.DurationConverter;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.Limits;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.ThreadScheduler;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.agent;
 
-import io.holdfast.cli.Json;
+import io.holdfast.cli.support.Json;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.locks.Hold;
 import io.holdfast.net.http.internal.Exchange;

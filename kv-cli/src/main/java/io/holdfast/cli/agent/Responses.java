@@ -1,6 +1,6 @@
 package io.holdfast.cli.agent;
 
-import io.holdfast.cli.Json;
+import io.holdfast.cli.support.Json;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;

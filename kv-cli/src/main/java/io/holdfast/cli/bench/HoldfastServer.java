@@ -7,7 +7,7 @@ import io.holdfast.bench.process.ProcessWorkspace;
 import io.holdfast.bench.target.BenchTarget;
 import io.holdfast.bench.target.Durability;
 import io.holdfast.bench.target.ServerKind;
-import io.holdfast.cli.CliProcess;
+import io.holdfast.cli.support.CliProcess;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.time.DurationText;

@@ -1,7 +1,7 @@
 package io.holdfast.cli.cluster;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.time.ThreadScheduler;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.cluster;
 
-import io.holdfast.cli.Json;
+import io.holdfast.cli.support.Json;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import picocli.CommandLine.Parameters;

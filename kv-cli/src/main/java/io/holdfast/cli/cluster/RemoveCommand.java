@@ -1,6 +1,6 @@
 package io.holdfast.cli.cluster;
 
-import io.holdfast.cli.Confirmation;
+import io.holdfast.cli.support.Confirmation;
 import io.holdfast.kv.cluster.ClusterControl;
 import java.io.PrintWriter;
 import java.util.concurrent.CompletionStage;

@@ -1,8 +1,8 @@
 package io.holdfast.cli.cluster;
 
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
-import io.holdfast.cli.Table;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.Table;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.config;
 
-import io.holdfast.cli.DurationConverter;
+import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.net.protocol.internal.GoDuration;

@@ -2,7 +2,7 @@ package io.holdfast.cli.demo;
 
 import io.holdfast.bench.process.FreePorts;
 import io.holdfast.bench.process.ProcessWorkspace;
-import io.holdfast.cli.CliProcess;
+import io.holdfast.cli.support.CliProcess;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;

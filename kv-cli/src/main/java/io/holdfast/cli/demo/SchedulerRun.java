@@ -1,7 +1,7 @@
 package io.holdfast.cli.demo;
 
 import io.holdfast.bench.process.ProcessWorkspace;
-import io.holdfast.cli.CliProcess;
+import io.holdfast.cli.support.CliProcess;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LocksOptions;

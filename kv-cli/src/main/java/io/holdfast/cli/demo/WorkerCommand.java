@@ -1,7 +1,7 @@
 package io.holdfast.cli.demo;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.LockTimeoutException;
 import io.holdfast.locks.Locks;

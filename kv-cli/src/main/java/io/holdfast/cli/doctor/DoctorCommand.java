@@ -1,8 +1,8 @@
 package io.holdfast.cli.doctor;
 
-import io.holdfast.cli.DirectoryConverter;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
+import io.holdfast.cli.support.DirectoryConverter;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
 import io.holdfast.raft.storage.DirectoryReport;
 import io.holdfast.raft.storage.Examination;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package io.holdfast.cli.elect;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.CommandSeparator;
-import io.holdfast.cli.HelpCommand;
-import io.holdfast.cli.Limits;
 import io.holdfast.cli.held.ChildProcess;
 import io.holdfast.cli.held.LeaseOption;
 import io.holdfast.cli.held.ShutdownHook;
 import io.holdfast.cli.held.StartGate;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.CommandSeparator;
+import io.holdfast.cli.support.HelpCommand;
+import io.holdfast.cli.support.Limits;
 import io.holdfast.election.Candidacy;
 import io.holdfast.election.CandidacyState;
 import io.holdfast.election.Elections;

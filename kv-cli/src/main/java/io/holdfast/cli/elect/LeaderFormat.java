@@ -1,7 +1,7 @@
 package io.holdfast.cli.elect;
 
-import io.holdfast.cli.Json;
-import io.holdfast.cli.TerminalText;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.locks.LockStatus;
 import java.util.Map;
 

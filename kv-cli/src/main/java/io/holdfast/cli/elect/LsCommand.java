@@ -1,10 +1,10 @@
 package io.holdfast.cli.elect;
 
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
-import io.holdfast.cli.Table;
-import io.holdfast.cli.TerminalText;
 import io.holdfast.cli.held.InspectCommand;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.Table;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.Entry;
 import io.holdfast.locks.LockStatus;

@@ -1,9 +1,9 @@
 package io.holdfast.cli.elect;
 
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
-import io.holdfast.cli.Limits;
 import io.holdfast.cli.held.InspectCommand;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.Limits;
 import io.holdfast.election.Elections;
 import io.holdfast.locks.HolderObserver;
 import io.holdfast.locks.LockStatus;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.held;
 
-import io.holdfast.cli.ClientOptions;
+import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;

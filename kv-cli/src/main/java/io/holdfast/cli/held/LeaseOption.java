@@ -1,7 +1,7 @@
 package io.holdfast.cli.held;
 
-import io.holdfast.cli.DurationConverter;
-import io.holdfast.cli.Limits;
+import io.holdfast.cli.support.DurationConverter;
+import io.holdfast.cli.support.Limits;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.held;
 
-import io.holdfast.cli.ClientOptions;
+import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.console.internal.inspect.Buckets;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketStatus;

@@ -1,10 +1,10 @@
 package io.holdfast.cli.job;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
 import io.holdfast.cli.held.StoreBuckets;
 import io.holdfast.cli.held.StoreBuckets.Coverage;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.schedule.Jobs;

@@ -1,7 +1,7 @@
 package io.holdfast.cli.job;
 
-import io.holdfast.cli.Table;
-import io.holdfast.cli.TerminalText;
+import io.holdfast.cli.support.Table;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobReport;

@@ -1,7 +1,7 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;

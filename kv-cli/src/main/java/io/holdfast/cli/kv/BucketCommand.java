@@ -1,7 +1,7 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.TerminalText;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;

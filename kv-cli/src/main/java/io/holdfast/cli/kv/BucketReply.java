@@ -1,6 +1,6 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.Json;
+import io.holdfast.cli.support.Json;
 import io.holdfast.kv.BucketStatus;
 import java.util.LinkedHashMap;
 

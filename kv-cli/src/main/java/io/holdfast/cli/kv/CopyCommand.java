@@ -1,10 +1,10 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
-import io.holdfast.cli.TerminalText;
 import io.holdfast.cli.admin.ProgressBar;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.HoldfastException;

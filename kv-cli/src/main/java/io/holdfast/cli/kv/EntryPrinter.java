@@ -1,8 +1,8 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.Json;
-import io.holdfast.cli.Table;
-import io.holdfast.cli.TerminalText;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.Table;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.Entry;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;

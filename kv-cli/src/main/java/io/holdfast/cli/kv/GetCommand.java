@@ -1,8 +1,8 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Limits;
-import io.holdfast.cli.TerminalText;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Limits;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;

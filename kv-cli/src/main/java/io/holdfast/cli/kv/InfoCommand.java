@@ -1,8 +1,8 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
-import io.holdfast.cli.TerminalText;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.Bucket;
 import java.util.LinkedHashMap;
 import picocli.CommandLine.Command;

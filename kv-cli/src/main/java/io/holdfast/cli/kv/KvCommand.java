@@ -1,6 +1,6 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.HelpCommand;
+import io.holdfast.cli.support.HelpCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.SizeConverter;
+import io.holdfast.cli.support.SizeConverter;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

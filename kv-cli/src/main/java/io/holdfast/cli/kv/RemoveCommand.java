@@ -1,8 +1,8 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.Confirmation;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Limits;
+import io.holdfast.cli.support.Confirmation;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Limits;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.locks.internal.session.LockBucket;

@@ -1,9 +1,9 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.Confirmation;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.Confirmation;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;

@@ -1,7 +1,7 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.DurationConverter;
-import io.holdfast.cli.Limits;
+import io.holdfast.cli.support.DurationConverter;
+import io.holdfast.cli.support.Limits;
 import io.holdfast.kv.BucketConfig;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

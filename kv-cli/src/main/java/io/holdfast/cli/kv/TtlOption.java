@@ -1,6 +1,6 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.DurationConverter;
+import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.kv.WriteOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

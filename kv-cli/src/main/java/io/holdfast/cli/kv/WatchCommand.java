@@ -1,6 +1,6 @@
 package io.holdfast.cli.kv;
 
-import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.CompactedException;
 import io.holdfast.kv.Entry;

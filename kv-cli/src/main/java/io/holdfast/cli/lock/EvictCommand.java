@@ -1,9 +1,9 @@
 package io.holdfast.cli.lock;
 
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
-import io.holdfast.cli.TerminalText;
 import io.holdfast.cli.held.InspectCommand;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.console.internal.inspect.LockEntry;
 import io.holdfast.console.internal.inspect.LockState;
 import io.holdfast.console.internal.inspect.LockTable;

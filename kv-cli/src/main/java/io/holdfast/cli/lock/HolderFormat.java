@@ -1,7 +1,7 @@
 package io.holdfast.cli.lock;
 
-import io.holdfast.cli.Json;
-import io.holdfast.cli.TerminalText;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.console.internal.inspect.LockEntry;
 import io.holdfast.console.internal.inspect.LockState;
 import io.holdfast.kv.time.DurationText;

@@ -1,16 +1,16 @@
 package io.holdfast.cli.lock;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.CommandSeparator;
-import io.holdfast.cli.DurationConverter;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.HelpCommand;
-import io.holdfast.cli.Limits;
-import io.holdfast.cli.TerminalText;
 import io.holdfast.cli.held.ChildProcess;
 import io.holdfast.cli.held.LeaseOption;
 import io.holdfast.cli.held.ShutdownHook;
 import io.holdfast.cli.held.StartGate;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.CommandSeparator;
+import io.holdfast.cli.support.DurationConverter;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.HelpCommand;
+import io.holdfast.cli.support.Limits;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;

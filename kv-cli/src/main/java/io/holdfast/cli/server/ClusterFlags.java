@@ -1,7 +1,7 @@
 package io.holdfast.cli.server;
 
-import io.holdfast.cli.DurationConverter;
 import io.holdfast.cli.config.ClusterKeys;
+import io.holdfast.cli.support.DurationConverter;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.raft.PeerTls;

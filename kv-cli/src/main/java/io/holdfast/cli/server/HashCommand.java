@@ -1,7 +1,7 @@
 package io.holdfast.cli.server;
 
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Terminal;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Terminal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.access.Secret;
 import java.io.BufferedReader;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.server;
 
-import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.support.ExitCode;
 import java.io.PrintStream;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;

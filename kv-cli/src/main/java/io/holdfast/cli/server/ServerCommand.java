@@ -1,13 +1,13 @@
 package io.holdfast.cli.server;
 
-import io.holdfast.cli.DirectoryConverter;
-import io.holdfast.cli.DurationConverter;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Limits;
-import io.holdfast.cli.LogLevel;
-import io.holdfast.cli.SizeConverter;
 import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.cli.config.ServerConfig.Settings;
+import io.holdfast.cli.support.DirectoryConverter;
+import io.holdfast.cli.support.DurationConverter;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Limits;
+import io.holdfast.cli.support.LogLevel;
+import io.holdfast.cli.support.SizeConverter;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.tls.TlsOptions;

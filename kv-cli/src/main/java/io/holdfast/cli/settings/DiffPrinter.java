@@ -1,7 +1,7 @@
 package io.holdfast.cli.settings;
 
-import io.holdfast.cli.Json;
-import io.holdfast.cli.TerminalText;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.config.ConfigChange;
 import io.holdfast.config.ConfigDiff;
 import java.io.PrintWriter;

@@ -1,8 +1,8 @@
 package io.holdfast.cli.settings;
 
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
 import io.holdfast.cli.kv.BucketCommand;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
 import io.holdfast.config.Rollout;
 import io.holdfast.kv.Bucket;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package io.holdfast.cli.settings;
 
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
-import io.holdfast.cli.Utf8;
 import io.holdfast.cli.kv.BucketCommand;
 import io.holdfast.cli.kv.Filters;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.Utf8;
 import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.kv.Bucket;

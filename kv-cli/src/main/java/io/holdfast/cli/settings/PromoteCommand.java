@@ -1,7 +1,7 @@
 package io.holdfast.cli.settings;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.config.ConfigDiff;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.config.Fleet;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.settings;
 
-import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.config.ConfigDiff;
 import io.holdfast.config.ConfigEdit;
 import io.holdfast.kv.Bucket;

@@ -1,10 +1,10 @@
 package io.holdfast.cli.settings;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
-import io.holdfast.cli.Table;
-import io.holdfast.cli.TerminalText;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.Table;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.config.Fleet;
 import io.holdfast.config.InstanceReport;
 import io.holdfast.config.Rollout;

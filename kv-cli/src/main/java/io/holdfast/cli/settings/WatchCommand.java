@@ -1,8 +1,8 @@
 package io.holdfast.cli.settings;
 
-import io.holdfast.cli.ExitCode;
 import io.holdfast.cli.kv.BucketCommand;
 import io.holdfast.cli.kv.Filters;
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.config.ConfigView;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.InvalidArgumentException;

@@ -1,12 +1,12 @@
 package io.holdfast.cli.status;
 
-import io.holdfast.cli.ClientOptions;
-import io.holdfast.cli.DurationConverter;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
-import io.holdfast.cli.TerminalText;
 import io.holdfast.cli.held.StoreBuckets;
 import io.holdfast.cli.held.StoreBuckets.Coverage;
+import io.holdfast.cli.support.ClientOptions;
+import io.holdfast.cli.support.DurationConverter;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.console.internal.inspect.Buckets;
 import io.holdfast.console.internal.inspect.Problem;

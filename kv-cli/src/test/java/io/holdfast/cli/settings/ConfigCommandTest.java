@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.CommandsOnAServer;
-import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.config.ConfigView;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;

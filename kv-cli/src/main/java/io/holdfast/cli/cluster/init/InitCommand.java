@@ -2,9 +2,9 @@ package io.holdfast.cli.cluster.init;
 
 import static io.holdfast.cli.cluster.init.ClusterFiles.quoted;
 
-import io.holdfast.cli.DirectoryConverter;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Json;
+import io.holdfast.cli.support.DirectoryConverter;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
 import io.holdfast.kv.InvalidArgumentException;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.cluster.local;
 
-import io.holdfast.cli.DirectoryConverter;
+import io.holdfast.cli.support.DirectoryConverter;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,6 @@
 package io.holdfast.cli.cluster.local;
 
-import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.support.ExitCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.cluster.local;
 
-import io.holdfast.cli.CliProcess;
+import io.holdfast.cli.support.CliProcess;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.holdfast.cli.cluster.local;
 
-import io.holdfast.cli.Json;
+import io.holdfast.cli.support.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;

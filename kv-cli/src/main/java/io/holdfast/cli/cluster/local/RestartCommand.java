@@ -1,7 +1,7 @@
 package io.holdfast.cli.cluster.local;
 
-import io.holdfast.cli.DurationConverter;
-import io.holdfast.cli.ExitCode;
+import io.holdfast.cli.support.DurationConverter;
+import io.holdfast.cli.support.ExitCode;
 import io.holdfast.kv.InvalidArgumentException;
 import java.io.IOException;
 import java.time.Duration;

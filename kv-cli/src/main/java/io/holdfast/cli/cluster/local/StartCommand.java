@@ -1,8 +1,8 @@
 package io.holdfast.cli.cluster.local;
 
-import io.holdfast.cli.DurationConverter;
-import io.holdfast.cli.ExitCode;
-import io.holdfast.cli.Limits;
+import io.holdfast.cli.support.DurationConverter;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Limits;
 import io.holdfast.kv.InvalidArgumentException;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.holdfast.cli;
+package io.holdfast.cli.support;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -8,7 +8,7 @@ import java.util.Optional;
 import picocli.CommandLine;
 
 /** Suggests corrections for mistyped commands and options. */
-final class Spelling {
+public final class Spelling {
   /** Words of other tools, with the commands that may be meant, best first. */
   private static final Map<String, List<String>> SYNONYMS =
       Map.ofEntries(
@@ -33,7 +33,7 @@ final class Spelling {
   private Spelling() {}
 
   /** Returns a question that names the subcommand probably meant, or an empty string. */
-  static String suggestion(CommandLine parent, String typed) {
+  public static String suggestion(CommandLine parent, String typed) {
     List<String> visible =
         parent.getSubcommands().entrySet().stream()
             .filter(each -> !each.getValue().getCommandSpec().usageMessage().hidden())
@@ -47,12 +47,12 @@ final class Spelling {
         .orElse("");
   }
 
-  static String meant(String like) {
+  public static String meant(String like) {
     return ": did you mean '" + like + "'?";
   }
 
   /** Returns the closest word within one edit of {@code typed}, or two edits for a long word. */
-  static Optional<String> closest(String typed, Collection<String> words) {
+  public static Optional<String> closest(String typed, Collection<String> words) {
     int max = typed.length() < 5 ? 1 : 2;
     return words.stream()
         .filter(word -> distance(typed, word) <= max)

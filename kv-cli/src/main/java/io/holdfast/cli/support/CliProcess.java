@@ -1,4 +1,4 @@
-package io.holdfast.cli;
+package io.holdfast.cli.support;
 
 import io.holdfast.kv.UnavailableException;
 import java.io.BufferedReader;
@@ -12,6 +12,9 @@ import java.util.List;
 public final class CliProcess {
   /** The prefix of the line in which a server prints its URL. */
   public static final String LISTENING = "listening on ";
+
+  /** A name instead of a reference, because the main class depends on every command. */
+  private static final String MAIN_CLASS = "io.holdfast.cli.Holdfast";
 
   private CliProcess() {}
 
@@ -50,7 +53,7 @@ public final class CliProcess {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     String options = System.getenv().getOrDefault(optionsVariable, fallback);
     command.addAll(List.of(options.strip().split("\\s+")));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Holdfast.class.getName()));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN_CLASS));
     command.addAll(arguments);
     return new ProcessBuilder(command)
         .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));

@@ -1,4 +1,4 @@
-package io.holdfast.cli;
+package io.holdfast.cli.support;
 
 import io.holdfast.kv.time.DurationText;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.holdfast.cli;
+package io.holdfast.cli.support;
 
 import io.holdfast.config.InvalidConfigException;
 import io.holdfast.kv.AlreadyExistsException;
@@ -68,7 +68,7 @@ public final class ExitCode {
   private ExitCode() {}
 
   /** Maps a failure to an exit code. Unrecognized failures count as local faults. */
-  static int of(Throwable failure) {
+  public static int of(Throwable failure) {
     if (failure instanceof Confirmation.DeclinedException) {
       return REFUSED;
     }

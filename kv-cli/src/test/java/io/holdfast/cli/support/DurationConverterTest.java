@@ -1,4 +1,4 @@
-package io.holdfast.cli;
+package io.holdfast.cli.support;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

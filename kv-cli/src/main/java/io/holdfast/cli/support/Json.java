@@ -1,4 +1,4 @@
-package io.holdfast.cli;
+package io.holdfast.cli.support;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.kv.Bytes;
@@ -22,7 +22,8 @@ public final class Json {
     }
   }
 
-  static String error(String message, int exitCode) {
+  /** Formats a failure. */
+  public static String error(String message, int exitCode) {
     var fields = new LinkedHashMap<String, Object>();
     fields.put("error", message);
     fields.put("exit_code", exitCode);

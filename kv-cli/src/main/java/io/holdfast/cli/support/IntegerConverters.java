@@ -1,15 +1,15 @@
-package io.holdfast.cli;
+package io.holdfast.cli.support;
 
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses integers, with clear errors for malformed and out-of-range input. */
-final class IntegerConverters {
+public final class IntegerConverters {
   private IntegerConverters() {}
 
   /** Registers the converters with {@code line} and its subcommands. */
-  static void registerAt(CommandLine line) {
+  public static void registerAt(CommandLine line) {
     line.registerConverter(int.class, new Converter<>(Integer::valueOf, Integer.MAX_VALUE));
     line.registerConverter(Integer.class, new Converter<>(Integer::valueOf, Integer.MAX_VALUE));
     line.registerConverter(long.class, new Converter<>(Long::valueOf, Long.MAX_VALUE));

@@ -1,4 +1,4 @@
-package io.holdfast.cli;
+package io.holdfast.cli.support;
 
 /**
  * Escapes untrusted text for terminals. Characters that could move the cursor, set the title or

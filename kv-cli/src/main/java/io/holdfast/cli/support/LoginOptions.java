@@ -1,4 +1,4 @@
-package io.holdfast.cli;
+package io.holdfast.cli.support;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.remote.RemoteOptions;

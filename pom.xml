@@ -20,23 +20,23 @@
   <modules>
     <module>bom</module>
     <module>kv-core</module>
-    <module>kv-testkit</module>
+    <module>verification/kv-testkit</module>
     <module>kv-raft</module>
     <module>kv-net</module>
     <module>kv-locks</module>
     <module>kv-election</module>
     <module>kv-config</module>
     <module>kv-schedule</module>
-    <module>kv-shedlock</module>
+    <module>integrations/kv-shedlock</module>
     <module>kv-node</module>
-    <module>kv-junit</module>
-    <module>holdfast-spring-boot-starter</module>
+    <module>integrations/kv-junit</module>
+    <module>integrations/holdfast-spring-boot-starter</module>
     <module>kv-console</module>
-    <module>kv-bench</module>
+    <module>verification/kv-bench</module>
     <module>kv-cli</module>
     <module>samples</module>
-    <module>interop/jnats</module>
-    <module>kv-system-tests</module>
+    <module>verification/interop/jnats</module>
+    <module>verification/kv-system-tests</module>
   </modules>
 
   <properties>

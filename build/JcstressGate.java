@@ -110,7 +110,7 @@ final class JcstressGate {
     if (Files.isDirectory(base.resolve(SOURCES))) {
       modules = List.of(base);
     } else {
-      try (Stream<Path> inside = Files.list(base)) {
+      try (Stream<Path> inside = Files.walk(base, 2)) {
         modules = inside.filter(it -> Files.isDirectory(it.resolve(SOURCES))).sorted().toList();
       }
     }

@@ -30,7 +30,7 @@ HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 TIMEOUT_SECONDS = 120
 LEASE_SECONDS = 5
 SCHEMA = ["samples/order-service/src/main/resources/schema.sql",
-          "holdfast-spring-boot-starter/src/main/resources/io/holdfast/spring/fence.sql"]
+          "integrations/holdfast-spring-boot-starter/src/main/resources/io/holdfast/spring/fence.sql"]
 
 
 class Process:

@@ -36,12 +36,14 @@ final class Citations {
   static SortedMap<String, SortedSet<String>> under(Path root) throws IOException {
     SortedMap<String, SortedSet<String>> found =
         new TreeMap<>(Comparator.comparingInt((String w) -> Integer.parseInt(w.substring(1))));
-    try (Stream<Path> modules = Files.list(root)) {
-      for (Path module : modules.filter(each -> Files.exists(each.resolve("pom.xml"))).toList()) {
-        collect(module.resolve("src"), found);
+    for (String group : List.of(".", "integrations", "verification")) {
+      try (Stream<Path> modules = Files.list(root.resolve(group))) {
+        for (Path module : modules.filter(each -> Files.exists(each.resolve("pom.xml"))).toList()) {
+          collect(module.resolve("src"), found);
+        }
       }
     }
-    try (Stream<Path> clients = Files.list(root.resolve("interop"))) {
+    try (Stream<Path> clients = Files.list(root.resolve("verification/interop"))) {
       for (Path client : clients.filter(Files::isDirectory).toList()) {
         collect(client.resolve("src"), found);
         collectOtherLanguages(client, "interop/" + client.getFileName(), found);

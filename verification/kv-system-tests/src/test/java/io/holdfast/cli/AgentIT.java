@@ -1,0 +1,226 @@
+package io.holdfast.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.locks.Locks;
+import io.holdfast.node.HoldfastNode;
+import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.OwnAddress;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the examples of {@code docs/agent.md} against agent processes. */
+@Tag("extended")
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class AgentIT {
+  private static final Duration LONG = Duration.ofSeconds(60);
+  private static final String DOCUMENTED_ADDRESS = "127.0.0.1:4280";
+  private static final String TOKEN = "\\d{19}\\.\\d{19}";
+
+  @TempDir Path directory;
+  private final List<Process> processes = new ArrayList<>();
+
+  @BeforeEach
+  void requireTools() {
+    for (String tool : List.of("curl", "python3", "go")) {
+      assumeTrue(
+          Stream.of(System.getenv("PATH").split(File.pathSeparator))
+              .anyMatch(each -> Files.isExecutable(Path.of(each, tool))),
+          tool + " is not installed");
+    }
+  }
+
+  @AfterEach
+  void killProcesses() {
+    processes.forEach(AgentIT::kill);
+  }
+
+  @Test
+  void shouldRunTheDocumentedExamples() throws Exception {
+    try (var node = HoldfastNode.builder().memory().listen(0).start()) {
+      var address = freeAddress();
+      Process agent = agent(node.url().orElseThrow(), address);
+      Files.writeString(directory.resolve("example.py"), example("python", address));
+      Files.writeString(directory.resolve("example.go"), example("go", address));
+
+      assertLinesMatch(
+          List.of(
+              "\\{\"event\":\"granted\",\"token\":\"" + TOKEN + "\",\"safe_ms\":\\d+,.*",
+              "\\{\"event\":\"heartbeat\",.*,\"deadline_ms\":\\d+}"),
+          run("sh", "-c", example("sh", address)));
+      assertLinesMatch(List.of("deploying with token " + TOKEN), run("python3", "example.py"));
+      assertLinesMatch(List.of("deploying with token " + TOKEN), run("go", "run", "example.go"));
+
+      assertEquals(ExitCode.LOCAL_FAULT, startAgent(node.url().orElseThrow(), address).waitFor());
+      agent.destroy();
+      assertTrue(agent.waitFor(LONG.toSeconds(), TimeUnit.SECONDS));
+      assertEquals(List.of(), node.store().bucket(Locks.BUCKET).keys(">").items());
+    }
+  }
+
+  @Test
+  void shouldStopCallersOfAHungAgentBeforeTheirLocksPassOn() throws Exception {
+    try (var node = HoldfastNode.builder().memory().listen(0).start();
+        var locks = Locks.on(node.store())) {
+      var address = freeAddress();
+      buildWorkers(address, address);
+      Process agent = agent(node.url().orElseThrow(), address);
+      var callers = List.of(start("python3", "worker.py"), start(goWorker()));
+      for (Process caller : callers) {
+        assertEquals("held", caller.inputReader().readLine());
+      }
+
+      run("kill", "-STOP", Long.toString(agent.pid()));
+      locks.multiLock("python", "go").acquire(LONG);
+
+      for (Process caller : callers) {
+        assertTrue(caller.inputReader().ready(), "the caller is still working");
+        assertEquals("stopped", caller.inputReader().readLine());
+      }
+    }
+  }
+
+  @Test
+  void shouldLoseNoUpdateWhenAHolderAnAgentAndTheLeaderAreKilled() throws Exception {
+    var addresses = OwnAddress.choose().free(2);
+    buildWorkers(addresses.get(0), addresses.get(1));
+    try (var cluster = ClusterProcesses.start(directory);
+        var counter = new HttpCounter()) {
+      cluster.awaitReady();
+      String urls =
+          ClusterProcesses.NODES.stream()
+              .map(node -> cluster.server(node).url())
+              .collect(Collectors.joining(","));
+      agent(urls, addresses.get(0));
+      Process goAgent = agent(urls, addresses.get(1));
+      Process python = start("python3", "worker.py", counter.address());
+      start(goWorker(), counter.address());
+      start(
+          Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+          "-XX:TieredStopAtLevel=1",
+          "-cp",
+          System.getProperty("java.class.path"),
+          HttpCounter.Worker.class.getName(),
+          urls,
+          counter.address());
+      awaitProgress(counter);
+
+      counter.whileHeldBy("python", () -> kill(python)).get();
+      start("python3", "worker.py", counter.address());
+      awaitProgress(counter);
+
+      counter.whileHeldBy("go", () -> kill(goAgent)).get();
+      agent(urls, addresses.get(1));
+      awaitProgress(counter);
+
+      var leader = ProcessHandle.of(cluster.server(cluster.leader(1)).pid()).orElseThrow();
+      counter.whileHeldBy("python", leader::destroyForcibly).get();
+      awaitProgress(counter);
+
+      var totals = counter.totals();
+      System.out.println(totals);
+      assertEquals(totals.writes().values().stream().mapToInt(n -> n).sum(), totals.value());
+      assertEquals(List.of(), totals.rejected(), "a worker overlapped with the next holder");
+    }
+  }
+
+  private static void awaitProgress(HttpCounter counter) throws Exception {
+    var before = counter.totals().writes();
+    for (String worker : List.of("python", "go", "java")) {
+      Eventually.until(
+          LONG,
+          "20 more increments by " + worker,
+          () ->
+              counter.totals().writes().getOrDefault(worker, 0)
+                  >= before.getOrDefault(worker, 0) + 20);
+    }
+  }
+
+  private static InetSocketAddress freeAddress() throws IOException {
+    return OwnAddress.choose().free(1).get(0);
+  }
+
+  /** Returns the page's code in {@code language} that calls the agent. */
+  private static String example(String language, InetSocketAddress agent) throws IOException {
+    return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+        .matcher(Files.readString(Path.of("../..", "docs", "agent.md")))
+        .results()
+        .map(block -> block.group(1))
+        .filter(code -> code.contains("/v1/locks/"))
+        .findFirst()
+        .orElseThrow()
+        .replace(DOCUMENTED_ADDRESS, agent.getHostString() + ":" + agent.getPort());
+  }
+
+  private void buildWorkers(InetSocketAddress pythonAgent, InetSocketAddress goAgent)
+      throws Exception {
+    for (String file : List.of("worker.py", "worker.go")) {
+      Files.copy(Path.of("src", "test", "resources", "agent", file), directory.resolve(file));
+    }
+    Files.writeString(directory.resolve("example.py"), example("python", pythonAgent));
+    Files.writeString(
+        directory.resolve("example.go"),
+        example("go", goAgent).replace("func main()", "func example()"));
+    run("go", "build", "-o", goWorker(), "worker.go", "example.go");
+  }
+
+  private String goWorker() {
+    return directory.resolve("go-worker").toString();
+  }
+
+  private Process agent(String url, InetSocketAddress address) throws IOException {
+    Process agent = startAgent(url, address);
+    assertEquals(
+        "listening on http://" + address.getHostString() + ":" + address.getPort(),
+        agent.inputReader().readLine());
+    return agent;
+  }
+
+  private Process startAgent(String url, InetSocketAddress address) throws IOException {
+    String port = Integer.toString(address.getPort());
+    return start(
+        ServerProcess.command(
+                "agent", "--url", url, "--host", address.getHostString(), "--port", port)
+            .toArray(String[]::new));
+  }
+
+  private Process start(String... command) throws IOException {
+    var builder = new ProcessBuilder(command).directory(directory.toFile());
+    builder.environment().put("no_proxy", "*");
+    Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    processes.add(process);
+    return process;
+  }
+
+  private List<String> run(String... command) throws Exception {
+    Process process = start(command);
+    List<String> output = process.inputReader().lines().toList();
+    assertEquals(0, process.waitFor(), String.join(" ", command));
+    return output;
+  }
+
+  private static void kill(Process process) {
+    process.descendants().forEach(ProcessHandle::destroyForcibly);
+    process.destroyForcibly().onExit().join();
+  }
+}

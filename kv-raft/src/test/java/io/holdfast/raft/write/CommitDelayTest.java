@@ -55,6 +55,19 @@ class CommitDelayTest {
     assertEquals(1600.0, (double) delayed.latencies.getCount(), 2);
   }
 
+  /** Like a lock's hand-over: one commit answers two callers, and only one of them writes again. */
+  @Test
+  void shouldCommitAPairTogetherOnASlowNetwork() {
+    Duration slow = Duration.ofMillis(100);
+    var log = new Log(true, slow);
+    log.writePairs(slow);
+
+    time.advance(slow.multipliedBy(200));
+
+    // A pair takes two periods in one batch, and three in two.
+    assertEquals(200.0, (double) log.latencies.getCount(), 10);
+  }
+
   @Test
   void shouldStopWaitingForACallerThatDoesNotReturn() {
     Duration slow = Duration.ofMillis(100);
@@ -127,6 +140,13 @@ class CommitDelayTest {
       return batcher
           .submit(new Command.RemoveRevision("bucket", 1))
           .thenRun(() -> latencies.accept(time.clock().nanos() - start));
+    }
+
+    void writePairs(Duration roundTrip) {
+      write();
+      time.schedule(
+          COMMIT,
+          () -> write().thenRun(() -> time.schedule(roundTrip, () -> writePairs(roundTrip))));
     }
 
     void writeInLoop(Duration pause) {

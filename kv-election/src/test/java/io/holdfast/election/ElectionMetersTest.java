@@ -145,7 +145,7 @@ class ElectionMetersTest {
   }
 
   @Test
-  void shouldNotReportLeadingAfterACampaignIsCancelledAtItsGrant() {
+  void shouldNotReportLeadingWhenCancellationRacesWithElection() {
     var campaigns = new ArrayList<CompletableFuture<Leadership>>();
     whenATermBegins = () -> campaigns.forEach(campaign -> campaign.cancel(false));
 

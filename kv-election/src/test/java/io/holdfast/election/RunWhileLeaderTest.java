@@ -109,7 +109,7 @@ class RunWhileLeaderTest {
   }
 
   @Test
-  void shouldRunAgainInTheSameTermWhenThePolicySaysSo() throws Exception {
+  void shouldRerunAFailedTaskInTheSameTermIfConfigured() throws Exception {
     var epochs = new LinkedBlockingQueue<String>();
     run(
         term -> {

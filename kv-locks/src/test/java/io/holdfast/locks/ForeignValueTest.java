@@ -55,7 +55,7 @@ class ForeignValueTest {
 
   /** As after a restore: it says what a ticket says, but no lease ever ends it. */
   @Test
-  void shouldNotWaitBehindACopyOfATicket() {
+  void shouldSkipACopiedTicketInTheQueue() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     var ticket = world.get(world.bucket().entriesAsync("queue.a.*.*")).items().get(0);

@@ -139,7 +139,7 @@ class GuardedSectionTest {
   }
 
   @Test
-  void shouldCompleteCallsMadeAfterClose() throws InterruptedException {
+  void shouldNotHangOnCallsMadeAfterClose() throws InterruptedException {
     try (var store = InMemoryStore.open()) {
       var locks = Locks.on(store);
       var mutex = locks.mutex("a");

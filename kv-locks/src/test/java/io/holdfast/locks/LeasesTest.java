@@ -122,7 +122,7 @@ class LeasesTest {
   }
 
   @Test
-  void shouldRetryAManualRenewal() {
+  void shouldRetryAManualRenewalAfterADisconnect() {
     Lease lease = grant(TTL);
     alice.link.cut();
     var renewal = lease.renewAsync();

@@ -69,7 +69,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldKeepTheSafetyMarginWhileTheClientDrains() {
+  void shouldWaitForTheSafetyMarginWhenALockIsLostDuringADrain() {
     var held = alice.acquire("a");
     var waiting = bob.queue("a");
     alice.link.loseRenewals();
@@ -200,7 +200,7 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNotMistakeALeaseRecreatedByADelayedRequestForItsOwn() {
+  void shouldNotAdoptALeaseThatADelayedRequestRecreated() {
     var held = alice.acquire("a");
     var bucket = world.bucket();
     var lease =

@@ -111,7 +111,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldWithdrawAnAttemptWhenTheWithdrawalIsIndeterminate(Link.Fault fault) {
+  void shouldLeaveTheQueueWhenTheTicketRemovalIsIndeterminate(Link.Fault fault) {
     var held = alice.acquire("a");
     bob.link.plan(SEAL, fault);
     var waiting = bob.queue("a");

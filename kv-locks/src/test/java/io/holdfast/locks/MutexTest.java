@@ -375,7 +375,7 @@ class MutexTest {
   }
 
   @Test
-  void shouldCompleteAllConcurrentDrainsWhenTheShortestTimesOut() {
+  void shouldEndAllDrainsAtTheEarliestTimeout() {
     var held = alice.acquire("a");
     var patient = alice.locks.drainAsync(Duration.ofHours(1));
     var hasty = alice.locks.drainAsync(Duration.ofSeconds(1));

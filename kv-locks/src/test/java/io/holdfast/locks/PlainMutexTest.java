@@ -99,7 +99,7 @@ class PlainMutexTest {
   }
 
   @Test
-  void shouldServeALongQueueWithAFewTickets() {
+  void shouldStoreAtMostEightTicketsPerClient() {
     var locks = locksOn(bob.plainStore(TtlPrecision.NONE));
     var held = get(locks.mutex("a").acquireAsync(LONG));
     var turns =

@@ -396,7 +396,7 @@ class ReadWriteLockTest {
 
   /** Nobody waits for ever, whoever forgets to say that writers go first. */
   @Test
-  void shouldGrantToAllWaitersWhenOnlySomeClientsPreferWriters() {
+  void shouldServeEveryWaiterWhenFairAndWriterPreferringClientsMix() {
     var holder = world.get(askToWrite(alice));
     var waiting =
         List.of(

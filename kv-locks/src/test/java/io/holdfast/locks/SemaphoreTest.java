@@ -276,7 +276,7 @@ class SemaphoreTest {
   }
 
   @Test
-  void shouldKeepAResizeThatWasMadeWhileIdle() {
+  void shouldRememberTheNewSizeOfAnUnusedSemaphore() {
     world.get(acquire(two(alice)).releaseAsync());
     world.time.advance(Duration.ofMinutes(1));
     world.get(bob.locks.semaphore("a", 7).resizeAsync(1));

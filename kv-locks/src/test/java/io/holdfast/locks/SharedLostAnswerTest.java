@@ -105,7 +105,7 @@ class SharedLostAnswerTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldWithdrawAnAttemptWhenTheWithdrawalIsIndeterminate(Link.Fault fault) {
+  void shouldLeaveTheQueueWhenTheTicketRemovalIsIndeterminate(Link.Fault fault) {
     var held = world.get(askToWrite(alice));
     var waiting = askToWrite(bob);
     world.settle();

@@ -79,7 +79,7 @@ class ShortTimeoutTest {
   }
 
   @Test
-  void shouldReadALatchOnce() {
+  void shouldReportWhetherALatchIsOpen() {
     var latch = locks.latch("a", 1);
     assertFalse(get(latch.awaitAsync(SHORT)));
     get(latch.countDownAsync());

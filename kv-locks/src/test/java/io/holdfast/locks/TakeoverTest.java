@@ -72,7 +72,7 @@ class TakeoverTest {
   }
 
   @Test
-  void shouldReadTwoKeysAndWatchNothingWhileTheHolderRenews() {
+  void shouldNotReadOrWatchOtherWaitersWhileTheHolderRenews() {
     alice.acquire("a");
     bob.acquire("b");
     for (int i = 0; i < 20; i++) {

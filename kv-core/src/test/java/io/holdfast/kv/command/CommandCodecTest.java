@@ -88,7 +88,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void shouldDecodeCorruptedBytesAsDamageOrAsABatchOfTheSameLength() {
+  void shouldRejectOrFullyDecodeABatchWithAFlippedBit() {
     var random = new Random(42);
     for (long seed = 0; seed < BATCHES; seed++) {
       byte[] bytes = CommandCodec.encode(new RandomCommands(seed).batch());
@@ -131,7 +131,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void shouldCountOffsetsFromTheBeginningOfTheBuffer() {
+  void shouldReportErrorOffsetsFromTheStartOfTheBuffer() {
     ByteBuffer buffer = ByteBuffer.wrap(new byte[] {0, 0, 0, 9}).position(3);
 
     String damage =

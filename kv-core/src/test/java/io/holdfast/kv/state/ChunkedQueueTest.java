@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChunkedQueueTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void shouldBehaveLikeADequeAndKeepCapturesUnchanged(long seed) {
+  void shouldBehaveLikeADequeAndKeepSnapshotsUnchanged(long seed) {
     var random = new Random(seed);
     var queue = new ChunkedQueue<Integer>();
     var deque = new ArrayDeque<Integer>();

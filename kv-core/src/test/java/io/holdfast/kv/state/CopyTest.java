@@ -36,7 +36,7 @@ class CopyTest {
   }
 
   @Test
-  void shouldRestartAtANewSourceIncarnationAndRejectTheOldOne() {
+  void shouldStartOverWhenTheSourceBucketIsRecreated() {
     copy(1, 0, 300);
 
     assertInstanceOf(Outcome.Written.class, copy(2, 0, 1));

@@ -96,7 +96,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldReportCompactionToAnUpdatesWatcherWhenAKeyVanishesWithoutAMarker() {
+  void shouldReportASilentRemovalAsCompactionWhenWatchingUpdates() {
     Cursor cursor = open(WatchOptions.all().from(Start.UPDATES));
     read(cursor);
     writeWithoutTrace();
@@ -105,7 +105,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldReportCompactionAfterTheListingWhenAKeyVanishesWithoutAMarker() {
+  void shouldReportASilentRemovalAsCompactionAfterTheListing() {
     bench.put("a", "1");
     Cursor cursor = open(WatchOptions.all());
     read(cursor);
@@ -115,7 +115,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldReportCompactionToAHistoryWatcherWhenAKeyVanishesWithoutAMarker() {
+  void shouldReportASilentRemovalAsCompactionWhenWatchingHistory() {
     bench.put("a", "1");
     Cursor cursor = open(WatchOptions.all().from(Start.HISTORY));
     read(cursor);
@@ -126,7 +126,7 @@ class CursorTest {
 
   /** The older value is the newest again, and ends by itself, which is told to nobody. */
   @Test
-  void shouldReportCompactionWhenAnUnreadValueExpiresBeforeAnOlderOne() {
+  void shouldReportCompactionWhenTheNewestValueExpiresUnread() {
     bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).history(5));
     bench.written(Operation.Put.of("a", Bytes.utf8("read")).withTtl(Ttl.of(Duration.ofSeconds(9))));
     Cursor slow = open(WatchOptions.all());
@@ -159,7 +159,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldCallReadyOnceAfterAPartialBatchAndOnlyForMatchingKeys() {
+  void shouldWakeACaughtUpReaderOnceForMatchingWrites() {
     Cursor cursor = open(WatchOptions.matching("orders.*"));
     read(cursor);
     bench.put("bills.1", "1");
@@ -171,14 +171,14 @@ class CursorTest {
   }
 
   @Test
-  void shouldNotCallReadyBeforeAnythingWasRead() {
+  void shouldNotWakeAReaderBeforeItsFirstRead() {
     open(WatchOptions.all());
     bench.put("a", "1");
     assertEquals(0, readyCalls);
   }
 
   @Test
-  void shouldNotCallReadyAfterAFullBatch() {
+  void shouldNotWakeAReaderWhoseLastBatchWasFull() {
     bench.put("a", "1");
     bench.put("b", "1");
     Cursor cursor = open(WatchOptions.all());
@@ -189,7 +189,7 @@ class CursorTest {
   }
 
   @Test
-  void shouldNotCallReadyAfterClosing() {
+  void shouldNotWakeAReaderAfterClose() {
     Cursor cursor = open(WatchOptions.all());
     read(cursor);
     cursor.close();
@@ -300,7 +300,7 @@ class CursorTest {
 
   /** What follows it in the same log entry must not hide it. */
   @Test
-  void shouldReportCompactionForALostMarkerFollowedByOtherWrites() {
+  void shouldReportCompactionOfAnUnreadMarkerDespiteLaterWrites() {
     bench.put("a", "1");
     Cursor cursor = open(WatchOptions.all());
     read(cursor);

@@ -106,7 +106,7 @@ class DefaultQuotaTest {
   }
 
   @Test
-  void shouldNotLetABusyLocksMarkersExhaustTheReserve() throws IOException {
+  void shouldNotCountMarkersOfABusyLockAgainstTheLockReserve() throws IOException {
     state.apply(new Command.DefaultQuota(QUOTA, false));
     state.apply(new Command.UpgradeReserve());
     Command acquire = fillBesideBusyLock();
@@ -123,7 +123,7 @@ class DefaultQuotaTest {
   /** A log must replay as it was first applied, and older nodes must reach the same state. */
   @Test
   @Tag("G19")
-  void shouldCountMarkersAgainstTheReserveUntilItIsUpgraded() throws IOException {
+  void shouldCountMarkersAgainstTheLockReserveInSnapshotFormat5() throws IOException {
     state.apply(new Command.DefaultQuota(QUOTA, false));
     Command acquire = fillBesideBusyLock();
 

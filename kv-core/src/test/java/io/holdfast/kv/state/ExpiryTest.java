@@ -83,7 +83,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldLeaveAMarkerWhenADeleteExpiresButNotWhenAPurgeDoes() {
+  void shouldLeaveAnExpiryMarkerAfterADeleteButNotAfterAPurge() {
     var bench = StateFixture.with(BucketConfig.builder(StateFixture.BUCKET).limitMarkerTtl(SECOND));
     bench.written(new Operation.Delete("deleted", Headers.NONE, Ttl.of(SECOND)));
     bench.written(new Operation.Purge("purged", Headers.NONE, Ttl.of(SECOND)));
@@ -120,7 +120,7 @@ class ExpiryTest {
   }
 
   @Test
-  void shouldCompactUpToTheLastRevisionWhenAValueExpiresWithoutAMarker() {
+  void shouldMarkHistoryAsCompactedWhenAValueExpiresWithoutAMarker() {
     var bench = StateFixture.plain();
     put(bench, "a", SECOND);
     bench.put("b", "1");

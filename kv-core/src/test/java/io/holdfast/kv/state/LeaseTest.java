@@ -43,7 +43,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldRemoveOwnedKeysInTheEntryThatDeletesTheLease() {
+  void shouldRemoveOwnedKeysAtomicallyWhenTheLeaseIsDeleted() {
     LeaseRef lease = bench.lease("l.x", TTL);
     bench.putOwned("lock", lease);
     assertEquals(3, bench.delete("l.x"));
@@ -133,7 +133,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldRemoveAKeyThatWasOwnedByALeaseEndedInTheSameTransaction() {
+  void shouldRemoveANewKeyWhoseLeaseEndsInTheSameTransaction() {
     LeaseRef lease = bench.lease("l.x", TTL);
     bench.written(Operation.Delete.of("l.x"), Operation.Put.of("lock", Bytes.EMPTY).ownedBy(lease));
     assertEnded("lock", 4);

@@ -53,7 +53,7 @@ class LimitsTest {
   }
 
   @Test
-  void shouldHandOverAValueThatExceedsLoweredLimits() {
+  void shouldHandOverALockAfterTheSizeLimitsAreLowered() {
     var bench = StateFixture.with(config());
     var lease = bench.lease("l.x", Duration.ofSeconds(5));
     bench.put("lock", "1");

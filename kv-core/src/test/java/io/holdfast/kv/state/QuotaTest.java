@@ -92,7 +92,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldRenewLeasesAtTheQuotaWhenTheirCounterGainsADigit() {
+  void shouldAcceptALongerRenewalCounterAtTheQuota() {
     bench.written(renewal(9));
     fill();
 
@@ -102,7 +102,7 @@ class QuotaTest {
   }
 
   @Test
-  void shouldAllowOnlyTheCounterOfARenewalToGrowAtTheQuota() {
+  void shouldRejectARenewalThatAddsDataAtTheQuota() {
     bench.written(renewal(9));
     fill();
 

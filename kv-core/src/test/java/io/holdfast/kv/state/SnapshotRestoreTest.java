@@ -60,7 +60,7 @@ class SnapshotRestoreTest {
   }
 
   @Test
-  void shouldEndOnlyLockClientLeasesAndTheirKeys() throws IOException {
+  void shouldEndLockLeasesButKeepOtherLeases() throws IOException {
     LeaseRef idle = session("idle");
     state.putOwned("nested", new LeaseRef("lock", state.putOwned("lock", session("busy"))));
     state.putOwned("child", state.lease("parent", TTL));

@@ -73,7 +73,7 @@ class EntryTableTest {
 
   /** The same for whoever is not shown what has displaced it. */
   @Test
-  void shouldReportPendingEntriesWhileAFilteredMarkerIsBeingWritten() {
+  void shouldCountAnUnfinishedDeleteAsPendingWhenMarkersAreOmitted() {
     table.insert(Stored.entry("a", 1));
     table.insert(Stored.entry("b", 2));
     table.publish(CONFIG, 2);

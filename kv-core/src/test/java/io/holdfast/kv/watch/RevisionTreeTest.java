@@ -47,7 +47,7 @@ class RevisionTreeTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void shouldKeepCapturesUnchangedByLaterWrites(long seed) {
+  void shouldKeepSnapshotsUnchangedByLaterWrites(long seed) {
     var random = new Random(seed);
     var tree = new RevisionTree();
     var map = new TreeMap<Long, StoredEntry>();
@@ -78,7 +78,7 @@ class RevisionTreeTest {
 
   /** What an old leaf lacks is found although a walk still stands in it. */
   @Test
-  void shouldLetAWalkSeeEntriesWrittenAfterACapture() {
+  void shouldIterateOverEntriesAddedAfterASnapshot() {
     var tree = new RevisionTree();
     tree.put(stored(1));
     var walk = tree.walk();

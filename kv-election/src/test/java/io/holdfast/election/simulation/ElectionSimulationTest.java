@@ -21,7 +21,7 @@ class ElectionSimulationTest {
   private static final int SCHEDULES = Boolean.getBoolean("holdfast.soak") ? 1_000 : 100;
 
   @Test
-  void shouldKeepItsGuaranteesInEverySchedule() throws IOException {
+  void shouldKeepElectionsCorrectUnderRandomFaults() throws IOException {
     Long single = Long.getLong("holdfast.seed");
     long first = single == null ? 1 : single;
     long last = single == null ? Integer.getInteger("holdfast.schedules", SCHEDULES) : single;

@@ -24,7 +24,7 @@ class DialectTest {
     "Oracle, Oracle, [ (]resource[ )]",
     "Microsoft SQL Server, MSSQLServer, FOR UPDATE|^SELECT (?!.*UPDLOCK)"
   })
-  void shouldFenceWithoutSqlThatTheDatabaseRejects(String product, String mode, String rejected)
+  void shouldUseOnlySqlThatEachDatabaseSupports(String product, String mode, String rejected)
       throws SQLException {
     try (var h2 = new Database("jdbc:h2:mem:NAME;MODE=" + mode).fresh().connect()) {
       Connection connection = imitate(h2, product, Pattern.compile(rejected));

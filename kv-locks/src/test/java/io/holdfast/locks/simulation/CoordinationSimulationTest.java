@@ -107,7 +107,7 @@ class CoordinationSimulationTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldKeepItsGuaranteesInEverySchedule(Recipe recipe) throws IOException {
+  void shouldKeepEachRecipeCorrectUnderRandomFaults(Recipe recipe) throws IOException {
     Long single = Long.getLong("holdfast.seed");
     long first = single == null ? 1 : single;
     long last =

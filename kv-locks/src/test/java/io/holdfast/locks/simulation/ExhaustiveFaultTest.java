@@ -35,7 +35,7 @@ class ExhaustiveFaultTest {
   @ParameterizedTest
   @EnumSource
   @Tag("extended")
-  void shouldKeepItsGuaranteesUnderEveryCombinationOfFaults(Backend backend) {
+  void shouldKeepTheMutexCorrectUnderEveryCombinationOfFaults(Backend backend) {
     long runs = 0;
     for (long order = 1; order <= ORDERS; order++) {
       int requests =

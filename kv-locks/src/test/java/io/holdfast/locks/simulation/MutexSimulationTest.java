@@ -29,7 +29,7 @@ class MutexSimulationTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldKeepItsGuaranteesInEverySchedule(Backend backend) throws IOException {
+  void shouldKeepTheMutexCorrectUnderRandomFaults(Backend backend) throws IOException {
     Long single = Long.getLong("holdfast.seed");
     long first = single == null ? 1 : single;
     int schedules = backend.plain() ? PLAIN_SCHEDULES : SCHEDULES;
@@ -55,7 +55,7 @@ class MutexSimulationTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {11_485, 146_258})
-  void shouldKeepItsGuaranteesForRegressionSeeds(long seed) throws IOException {
+  void shouldKeepTheMutexCorrectForSeedsThatOnceFailed(long seed) throws IOException {
     if (!run(SimulatedWorld.of(seed), Backend.HOLDFAST).violations().isEmpty()) {
       fail(explain(seed, Backend.HOLDFAST));
     }
@@ -71,7 +71,7 @@ class MutexSimulationTest {
 
   /** A waiter starts to watch an orphaned ticket just before it expires without a marker. */
   @Test
-  void shouldNoticeAnUnreportedExpirySoonAfterQueueing() throws IOException {
+  void shouldTakeOverPromptlyWhenNatsSendsNoExpiryEvent() throws IOException {
     if (!run(SimulatedWorld.of(1985), Backend.NATS_2_9).violations().isEmpty()) {
       fail(explain(1985, Backend.NATS_2_9));
     }

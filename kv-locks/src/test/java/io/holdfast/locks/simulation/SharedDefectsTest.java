@@ -34,7 +34,7 @@ class SharedDefectsTest {
   }
 
   @Test
-  void shouldCatchAnOverlookedResize() {
+  void shouldCatchGrantsThatIgnoreASemaphoreResize() {
     expectRed("PERMITS", Discipline.SEMAPHORE, SharedDefectsTest::isSize);
   }
 

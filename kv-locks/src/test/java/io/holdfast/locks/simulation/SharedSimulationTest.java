@@ -25,7 +25,7 @@ class SharedSimulationTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldKeepItsGuaranteesInEverySchedule(Discipline discipline) throws IOException {
+  void shouldKeepSharedLocksCorrectUnderRandomFaults(Discipline discipline) throws IOException {
     Long single = Long.getLong("holdfast.seed");
     long first = single == null ? 1 : single;
     long last =

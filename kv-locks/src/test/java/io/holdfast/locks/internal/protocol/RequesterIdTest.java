@@ -35,7 +35,7 @@ class RequesterIdTest {
   }
 
   @Test
-  void shouldNotIdentifyAnUnknownRequester() {
+  void shouldNeverTreatTwoUnknownRequestersAsTheSame() {
     assertNotEquals(
         RequesterId.of(RequesterId.UNKNOWN.newId(random)),
         RequesterId.of(RequesterId.UNKNOWN.newId(random)));

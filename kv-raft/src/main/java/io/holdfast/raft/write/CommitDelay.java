@@ -18,11 +18,14 @@ final class CommitDelay {
 
   /**
    * On a slow network the callers return after {@link #MAX_DELAY}, but together. The first of them
-   * then waits for this fraction of a commit.
+   * then waits for the commit time divided by this, and at most {@link #MAX_DELAY}.
    */
   private static final int COMMIT_FRACTION = 4;
 
-  /** Each batch earns one credit, so delays continue while about three in four succeed. */
+  /**
+   * Each batch earns one credit, so delays continue while about three in four succeed, or fewer if
+   * commits are slow; see {@link #timeoutCost}.
+   */
   private static final int TIMEOUT_COST = 64;
 
   private static final int SUCCESS_CREDIT = 20;

@@ -115,7 +115,7 @@ launch() {
   local compiler=(-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
   # G1 collects mostly concurrently. With a million keys, the serial collector's pauses reach half the election timeout.
   server_options=("${options[@]}" "${compiler[@]}" "$g1" -Xms36m "-XX:MaxRAMPercentage=$heap_percentage")
-  server_options+=(-Dio.netty.leakDetection.level=disabled) # The tests detect leaks; sampling costs stack traces.
+  server_options+=(-Dio.netty.leakDetection.level=disabled) # Its sampling records stack traces.
   case "${1:-}" in
     server | recover) options=("${server_options[@]}") ;;
     # A fixed heap, large enough that the clients are not the bottleneck.

@@ -2,6 +2,7 @@ package io.holdfast.raft.engine.internal.jraft;
 
 import io.holdfast.raft.storage.LogRecord;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ record RecentRecords(List<LogRecord> records) {
       }
     }
     kept.subList(0, Math.max(0, kept.size() - MAX_RECORDS)).clear();
-    return new RecentRecords(kept);
+    return new RecentRecords(Collections.unmodifiableList(kept));
   }
 
   @Nullable LogRecord find(long index) {

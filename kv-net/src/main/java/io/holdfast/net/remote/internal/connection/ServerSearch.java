@@ -82,7 +82,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   private long optionalNotBeforeNanos;
   private long lastUseNanos;
   private int generation;
-  private int brokenHandshakes;
+  private boolean handshakeBroke;
   private boolean firstRepeated;
 
   ServerSearch(ConnectRound.Context<C> context, RemoteOptions options, Client<C> client) {
@@ -287,7 +287,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   @Override
   public void failed(C connection, Throwable failure) {
     if (connection.progress() > 0 && failure instanceof IOException) {
-      brokenHandshakes++;
+      handshakeBroke = true;
     }
     client.attemptFailed(failure);
   }
@@ -305,8 +305,8 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (repeat || !rounds.isEmpty()) {
       return;
     }
-    if (reason == Reason.FIRST && brokenHandshakes > 1 && !firstRepeated) {
-      // In a JVM that is starting on a busy machine, overlapping handshakes all time out together.
+    if (reason == Reason.FIRST && handshakeBroke && !firstRepeated) {
+      // A JVM that is starting on a busy machine can miss the server's handshake timeout.
       firstRepeated = true;
       startRound(context.servers().all());
     } else {

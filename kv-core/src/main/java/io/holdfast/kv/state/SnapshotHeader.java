@@ -1,5 +1,6 @@
 package io.holdfast.kv.state;
 
+import io.holdfast.kv.command.Command;
 import io.holdfast.kv.log.MemberList;
 import io.holdfast.kv.watch.QuotaSource;
 
@@ -17,10 +18,10 @@ record SnapshotHeader(
     Quota.Setting quota,
     long grantsFrom,
     MemberList members) {
-  /** Returns the oldest format, from that of the first release, that can represent this header. */
+  /** Returns the oldest snapshot format that can represent this header, and at least 4. */
   int format() {
     if (quota.reserveUpgraded()) {
-      return SnapshotWriter.VERSION;
+      return Command.UpgradeReserve.FORMAT;
     }
     boolean extended = quota.source() != QuotaSource.LEGACY || grantsFrom != 0;
     return extended ? SnapshotWriter.WITH_QUOTA_SOURCE : SnapshotWriter.WITH_MEMBERS;

@@ -18,7 +18,7 @@ final class CommitDelay {
 
   /**
    * On a slow network the callers return after {@link #MAX_DELAY}, but together. The first of them
-   * then waits for the commit time divided by this, and at most {@link #MAX_DELAY}.
+   * then waits for a quarter of the commit time, and at most {@link #MAX_DELAY}.
    */
   private static final int COMMIT_FRACTION = 4;
 

@@ -43,9 +43,7 @@ public final class CachedListing {
             .orElse(null);
   }
 
-  /**
-   * Returns {@code previous} if its entries have not changed since, and a new listing otherwise.
-   */
+  /** Returns the current entries, reusing those of {@code previous} if they have not changed. */
   public static CompletionStage<CachedListing> read(
       Bucket bucket, List<String> filters, @Nullable CachedListing previous) {
     // The status comes first, so that a change during the listing fails the next validation.

@@ -61,8 +61,8 @@ class HoldfastProcessTest {
   void shouldLoseItsLocksWhenItWasSuspended(
       HoldfastProcess frozen, HoldfastProcess other, HoldfastTime time) throws Exception {
     var first = frozen.locks().mutex("a").acquire(LONG);
-    long before = frozen.clock().nanos();
     frozen.suspend();
+    long before = frozen.clock().nanos();
     time.advance(Duration.ofMinutes(1));
     assertEquals(before, frozen.clock().nanos());
 

@@ -29,13 +29,14 @@ final class Workload {
           jobs = Jobs.on(store, options -> options.bucket("jobs-orders").owner("orders"));
           jobs.start(
               Job.every(
-                  "send-reminders",
-                  Duration.ofSeconds(2),
-                  run -> {
-                    if (run.number() == 1) {
-                      throw new IllegalStateException("the mail server is busy");
-                    }
-                  }));
+                      "send-reminders",
+                      Duration.ofSeconds(2),
+                      run -> {
+                        if (run.number() == 1) {
+                          throw new IllegalStateException("the mail server is busy");
+                        }
+                      })
+                  .keeping(100));
         }
         case "stop jobs" -> jobs.drain(TIMEOUT);
         case "deadlock" -> {

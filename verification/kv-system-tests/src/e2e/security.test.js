@@ -14,8 +14,8 @@ let cluster;
 after(() => cluster?.stop('SIGTERM'));
 
 test('takes a lock over TLS on three nodes', async () => {
-  // Other tests use the default ports.
-  const port = randomInt(12000, 13000);
+  // Other tests use the default ports, and those from 12000. The nodes also take port + 2000 and port + 4000.
+  const port = randomInt(7200, 7900);
   await shell(`${init} ${[0, 1, 2].map(node => `127.0.0.1:${port + node}`).join(' ')}`).exits(0);
   cluster = shell(`trap 'kill $(jobs -p); wait' TERM\n${nodes}\nwait`);
   await cluster.prints(/(listening on .*){3}/s);

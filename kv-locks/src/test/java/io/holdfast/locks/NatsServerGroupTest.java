@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(90)
 @Tag("extended")
 class NatsServerGroupTest {
-  private static final Duration TTL = Duration.ofSeconds(2);
+  private static final Duration TTL = Duration.ofSeconds(4);
   private static final Duration LONG = Duration.ofSeconds(30);
 
   @Test

@@ -55,6 +55,8 @@ class ConfigOnAClusterTest {
             LONG, UnavailableException.class, () -> writer.edit().put("pair", next).commit());
         Eventually.until(LONG, next + " after " + pair.get(), () -> pair.get().equals(next));
         assertEquals(Optional.empty(), pair.rejection());
+        // Changes may be merged for a listener that is behind.
+        Eventually.until(LONG, next + " heard", () -> seen.contains(next.left()));
       }
 
       List<Integer> all = IntStream.rangeClosed(1, CHANGES).boxed().toList();

@@ -38,6 +38,7 @@ class HoldfastServerTest {
       String url = server.url();
 
       server.stop();
+      Eventually.until(LONG, "disconnected", () -> nats.getStatus() != Connection.Status.CONNECTED);
       assertThrows(IOException.class, () -> Nats.connect(url));
       assertEquals("green", store.bucket("settings").get("colour").orElseThrow().value().utf8());
       server.start();

@@ -42,7 +42,11 @@ class FullHeapIT {
         var store =
             RemoteStore.connect(
                 RemoteOptions.to(server.url()).requestTimeout(Duration.ofSeconds(2)).build())) {
-      Bucket bucket = store.createBucket(BucketConfig.of("b"));
+      Bucket bucket =
+          Eventually.once(
+              Duration.ofMinutes(1),
+              HoldfastException.class,
+              () -> store.openOrCreateBucket(BucketConfig.of("b")));
 
       Eventually.until(
           Duration.ofMinutes(2),

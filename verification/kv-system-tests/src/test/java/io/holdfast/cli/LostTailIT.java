@@ -39,7 +39,15 @@ class LostTailIT {
             }
           });
       if (killed) {
-        Eventually.pass(Duration.ofSeconds(2));
+        // Twice, because the first new position may have been read before the last puts.
+        for (int i = 0; i < 2; i++) {
+          byte[] before = position(data);
+          AcknowledgedPuts.look(server, puts::put);
+          Eventually.until(
+              Duration.ofMinutes(1),
+              "a new position",
+              () -> !Arrays.equals(before, position(data)));
+        }
         server.kill();
       }
     }
@@ -62,6 +70,11 @@ class LostTailIT {
     try (var server = ServerProcess.start(data, 0)) {
       AcknowledgedPuts.look(server, puts::check);
     }
+  }
+
+  private static byte[] position(Path data) throws IOException {
+    Path file = data.resolve("log").resolve("position");
+    return Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
   }
 
   private static Path firstSegment(Path data) throws IOException {

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The immutable headers of an entry, stored byte for byte as a NATS header block (NATS ADR-4):
@@ -109,8 +110,12 @@ public final class Headers {
   }
 
   private static void append(StringBuilder text, String name, String value) {
-    checkToken(name, "header name", true);
-    checkToken(value, "value of header '" + name + "'", false);
+    if (name.isEmpty() || name.indexOf(':') >= 0) {
+      throw new InvalidArgumentException(
+          "header name '" + name + "' must not be empty or contain ':'");
+    }
+    checkCharacters(name, () -> "header name");
+    checkCharacters(value, () -> "value of header '" + name + "'");
     text.append(name).append(": ").append(value).append(LINE_END);
   }
 
@@ -126,8 +131,9 @@ public final class Headers {
    * @return the value without surrounding whitespace, or empty if absent
    */
   public Optional<String> first(String name) {
-    var values = all(name);
-    return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
+    String text = text(block);
+    int start = valueStart(text, name, 0);
+    return start < 0 ? Optional.empty() : Optional.of(valueAt(text, start));
   }
 
   /**
@@ -140,14 +146,30 @@ public final class Headers {
     if (block.isEmpty()) {
       return List.of();
     }
+    String text = text(block);
     var values = new ArrayList<String>();
-    for (String line : lines()) {
-      int colon = line.indexOf(':');
-      if (colon == name.length() && line.startsWith(name)) {
-        values.add(line.substring(colon + 1).strip());
-      }
+    for (int at = valueStart(text, name, 0); at >= 0; at = valueStart(text, name, at)) {
+      values.add(valueAt(text, at));
     }
     return values;
+  }
+
+  /** Returns the index after the colon of the next line with this name, or -1. */
+  private static int valueStart(String text, String name, int from) {
+    for (int at = text.indexOf(LINE_END, from); at >= 0; at = text.indexOf(LINE_END, at)) {
+      at += LINE_END.length();
+      int colon = at + name.length();
+      if (text.startsWith(name, at)
+          && text.indexOf(':', at) == colon
+          && text.indexOf(LINE_END, at) > colon) {
+        return colon + 1;
+      }
+    }
+    return -1;
+  }
+
+  private static String valueAt(String text, int start) {
+    return text.substring(start, text.indexOf(LINE_END, start)).strip();
   }
 
   /** Returns all header names in order, including duplicates. */
@@ -255,15 +277,12 @@ public final class Headers {
     return new String(block.toArray(), StandardCharsets.ISO_8859_1);
   }
 
-  private static void checkToken(String text, String what, boolean name) {
-    if (name && (text.isEmpty() || text.indexOf(':') >= 0)) {
-      throw new InvalidArgumentException(what + " '" + text + "' must not be empty or contain ':'");
-    }
+  private static void checkCharacters(String text, Supplier<String> what) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c == '\r' || c == '\n' || c == 0 || c > 0xff) {
         throw new InvalidArgumentException(
-            what
+            what.get()
                 + " must not contain CR, LF, NUL or characters beyond Latin-1 (at index "
                 + i
                 + ")");

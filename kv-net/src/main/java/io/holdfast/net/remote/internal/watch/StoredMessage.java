@@ -13,6 +13,7 @@ import io.holdfast.net.protocol.internal.GoDuration;
 import io.holdfast.net.remote.internal.connection.Transport.Incoming;
 import io.holdfast.net.remote.internal.request.StreamJson;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +27,15 @@ public final class StoredMessage {
   /** Converts a consumer delivery, including its value only if {@code values} is set. */
   static Entry delivered(BucketId bucket, Incoming message, AckSubject delivery, boolean values) {
     String key = message.subject().substring(StreamJson.keyPrefix(bucket.name()).length());
-    var headers = Headers.NONE;
+    var stored = new ArrayList<String>(message.headers().size());
     for (int i = 0; i < message.headers().size(); i += 2) {
       String name = message.headers().get(i);
       if (!name.equals("Nats-Msg-Size")) {
-        headers = headers.plus(name, message.headers().get(i + 1));
+        stored.add(name);
+        stored.add(message.headers().get(i + 1));
       }
     }
+    var headers = Headers.of(stored.toArray(new String[0]));
     Bytes value = values ? message.payload() : Bytes.EMPTY;
     return entry(bucket, key, headers, value, delivery.revision(), delivery.createdEpochNanos());
   }

@@ -5,12 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.kv.AlreadyExistsException;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Capabilities.TtlPrecision;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.LimitExceededException;
+import io.holdfast.kv.WatchListener;
+import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -18,10 +24,13 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -117,33 +126,115 @@ class PlainMutexTest {
 
   /** A listing on NATS reads every marker of the last TTL, so it would slow down a busy lock. */
   @Test
-  void shouldHandOverABusyLockWithoutListingItsQueue() {
-    var listings = new AtomicInteger();
-    var turns = new ArrayList<CompletionStage<ReleaseOutcome>>();
-    for (int client = 0; client < 4; client++) {
-      var store =
-          countingListings(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), listings);
-      var mutex = locksOn(store).mutex("a");
-      for (int i = 0; i < 50; i++) {
-        turns.add(mutex.acquireAsync(LONG).thenCompose(MutexHandle::releaseAsync));
-      }
-    }
+  void shouldHandOverABusyLockWithoutListingOrRereading() {
+    var calls = new ArrayList<String>();
+    var turns =
+        takeTurns(
+            (method, arguments) -> {
+              calls.add(method);
+              return null;
+            });
 
-    turns.forEach(turn -> assertEquals(ReleaseOutcome.RELEASED, get(turn)));
-
-    assertEquals(0, listings.get());
+    assertEquals(0, Collections.frequency(calls, "entriesAsync"));
+    // Only conflicts and the first grants need a read.
+    int reads = Collections.frequency(calls, "getAsync");
+    assertTrue(reads < turns.size() / 2, reads + " reads for " + turns.size() + " grants");
+    assertEquals(turns.stream().sorted().distinct().toList(), turns);
   }
 
-  private static <T> T countingListings(Class<T> type, T target, AtomicInteger listings) {
+  @Test
+  void shouldReadAGrantBackWhenItsEventIsLost() {
+    var turns =
+        takeTurns(
+            (method, arguments) -> {
+              if (method.equals("watch")) {
+                arguments[1] = withoutGrants((WatchListener) arguments[1]);
+              }
+              return null;
+            });
+
+    assertEquals(turns.stream().sorted().distinct().toList(), turns);
+  }
+
+  private static WatchListener withoutGrants(WatchListener listener) {
+    return intercepted(
+        WatchListener.class,
+        listener,
+        (method, arguments) ->
+            method.equals("onEntry")
+                    && arguments[0] instanceof Entry entry
+                    && entry.key().equals("lock.a")
+                    && !entry.isMarker()
+                ? "dropped"
+                : null);
+  }
+
+  /** Each create loses to another holder, who has released the lock before it is read. */
+  @Test
+  void shouldQueueForALockThatIsNeverSeenHeld() {
+    acquireAfterConflicts(new AlreadyExistsException("key 'lock.a' exists"));
+  }
+
+  @Test
+  void shouldQueueWhenACreateRunsOutOfRetries() {
+    acquireAfterConflicts(new WrongRevisionException("lock.a", 1, 3));
+  }
+
+  /** Fails every create of the lock until the client has written a ticket. */
+  private void acquireAfterConflicts(HoldfastException conflict) {
+    var queued = new AtomicBoolean();
+    Interceptor contention =
+        (method, arguments) -> {
+          if (!method.equals("createAsync") || queued.get()) {
+            return null;
+          }
+          queued.set(!arguments[0].equals("lock.a"));
+          return queued.get() ? null : CompletableFuture.failedFuture(conflict);
+        };
+    var store = intercepted(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), contention);
+
+    assertTrue(get(locksOn(store).mutex("a").acquireAsync(TTL)).held());
+  }
+
+  /** Lets four clients take a lock 50 times each, and returns the tokens in order of grant. */
+  private List<FencingToken> takeTurns(Interceptor interceptor) {
+    var tokens = new ArrayList<FencingToken>();
+    var turns = new ArrayList<CompletionStage<ReleaseOutcome>>();
+    for (int client = 0; client < 4; client++) {
+      var store = intercepted(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), interceptor);
+      var mutex = locksOn(store).mutex("a");
+      for (int i = 0; i < 50; i++) {
+        turns.add(
+            mutex
+                .acquireAsync(LONG)
+                .thenCompose(
+                    held -> {
+                      tokens.add(held.token());
+                      return held.releaseAsync();
+                    }));
+      }
+    }
+    turns.forEach(turn -> assertEquals(ReleaseOutcome.RELEASED, get(turn)));
+    return tokens;
+  }
+
+  private interface Interceptor {
+    /** Returns the result of a call, or null to let the call through. */
+    Object before(String method, Object[] arguments);
+  }
+
+  /** Intercepts the calls of an object and of the buckets that it returns. */
+  private static <T> T intercepted(Class<T> type, T target, Interceptor interceptor) {
     InvocationHandler handler =
         (proxy, method, arguments) -> {
-          if (method.getName().equals("entriesAsync")) {
-            listings.incrementAndGet();
+          Object replacement = interceptor.before(method.getName(), arguments);
+          if (replacement != null) {
+            return replacement;
           }
           UnaryOperator<Object> wrap =
               value ->
                   value instanceof Bucket bucket
-                      ? countingListings(Bucket.class, bucket, listings)
+                      ? intercepted(Bucket.class, bucket, interceptor)
                       : value;
           Object result = method.invoke(target, arguments);
           return result instanceof CompletionStage<?> stage

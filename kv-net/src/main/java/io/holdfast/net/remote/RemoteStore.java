@@ -42,7 +42,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A key/value store client for a Holdfast or NATS server. Thread-safe.
@@ -65,7 +64,7 @@ public final class RemoteStore implements KeyValueStore {
   private final WatchManager watches;
   private final Reads reads;
   private final Writes writes;
-  private final RemoteBucket.@Nullable Direct direct;
+  private final RemoteBucket.Direct direct;
   private final CallbackExecutor callbacks;
   private final Capabilities capabilities;
   private final Runnable closeScheduler;
@@ -101,7 +100,9 @@ public final class RemoteStore implements KeyValueStore {
                 new HoldfastReads(requester.direct(), consumers),
                 new HoldfastWrites(
                     requester.direct(), transport, numbers, options.requestTimeout()))
-            : null;
+            : new RemoteBucket.Direct(
+                new PlainReads(requester.direct(), streams, consumers),
+                new PlainWrites(requester.direct(), numbers, reads, streams, features));
     this.callbacks = new CallbackExecutor(scheduler);
     this.capabilities =
         server

@@ -6,6 +6,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
@@ -54,6 +55,9 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
 
   /** The step to run if that request finds the lock held. */
   private Runnable next = () -> {};
+
+  /** A created lock whose event the copy has yet to receive. */
+  private @Nullable Taken unseen;
 
   private boolean over;
   private Scheduler.Cancellation pause = () -> {};
@@ -122,15 +126,39 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     lease.whenReady(() -> confirm(taken), listener::retrying, this::notTaken);
   }
 
-  /** Reads the entry back to learn the bucket incarnation, which is part of the token. */
+  /** Finds the entry, because the token needs its bucket incarnation. The copy saves a read. */
   private void confirm(Taken taken) {
+    if (copy == null) {
+      readBack(taken);
+    } else {
+      unseen = taken;
+      confirmIfSeen();
+      if (unseen != null) {
+        later(() -> readBack(taken));
+      }
+    }
+  }
+
+  private void confirmIfSeen() {
+    Taken taken = unseen;
+    if (taken != null && copy != null) {
+      Optional<Entry> own = copy.lock().filter(taken.record()::wrote);
+      if (own.isPresent()) {
+        unseen = null;
+        confirmed(taken, own);
+      }
+    }
+  }
+
+  private void readBack(Taken taken) {
+    unseen = null;
     session.request(
         bucket -> bucket.getAsync(keys.lock()),
         found -> confirmed(taken, found.filter(taken.record()::wrote)),
         error -> {
           if (!over && taken.lease().term().ended() == null && Session.isRetryable(error)) {
             listener.retrying(error);
-            later(() -> confirm(taken));
+            later(() -> readBack(taken));
           } else {
             failed(error);
           }
@@ -160,14 +188,16 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     if (over) {
       return;
     }
-    if (error instanceof AlreadyExistsException) {
+    // A create gives up with a wrong revision if it finds a newer marker on each of its retries.
+    if (error instanceof AlreadyExistsException || error instanceof WrongRevisionException) {
       session.busy.add(keys);
       queueOrFail();
     } else if (!Session.isRetryable(error)) {
       failed(error);
     } else if (ticket == null) {
+      // The lock may be changing hands too fast to be seen held, so only a ticket ensures a turn.
       listener.retrying(error);
-      later(this::take);
+      later(request.queueing() ? this::queue : this::take);
     } else {
       // The store was unreachable or the holder has just left, so keep the ticket.
       listener.retrying(error);
@@ -230,6 +260,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
 
   @Override
   public void onEntry(Entry entry) {
+    confirmIfSeen();
     if (!over) {
       watcher.offer(entry);
     }

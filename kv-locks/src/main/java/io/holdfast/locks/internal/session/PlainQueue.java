@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,11 @@ public final class PlainQueue {
   /** Returns the live entries, or null until the initial ones have arrived. */
   public @Nullable Listing<Entry> listing() {
     return synced ? new Listing<>(List.copyOf(live.values()), revision) : null;
+  }
+
+  /** Returns the lock entry, unless the lock is free. */
+  public Optional<Entry> lock() {
+    return Optional.ofNullable(live.get(keys.lock()));
   }
 
   /** Returns the revision of the marker that freed the lock, or 0 if there is none. */

@@ -10,8 +10,8 @@ import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.Call;
+import io.holdfast.net.remote.internal.request.CallSender;
 import io.holdfast.net.remote.internal.request.Reply;
-import io.holdfast.net.remote.internal.request.Requester;
 import io.holdfast.net.remote.internal.request.StreamClient;
 import io.holdfast.net.remote.internal.request.StreamJson;
 import io.holdfast.net.remote.internal.request.WireErrors.Target;
@@ -31,11 +31,11 @@ public final class PlainReads implements Reads {
   private static final int NO_MESSAGE = 10037;
   private static final int NO_SUCH_REVISION = 10043;
 
-  private final Requester requester;
+  private final CallSender requester;
   private final StreamClient streams;
   private final ConsumerListing consumers;
 
-  public PlainReads(Requester requester, StreamClient streams, ConsumerListing consumers) {
+  public PlainReads(CallSender requester, StreamClient streams, ConsumerListing consumers) {
     this.requester = requester;
     this.streams = streams;
     this.consumers = consumers;

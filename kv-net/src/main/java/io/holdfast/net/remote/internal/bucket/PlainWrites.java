@@ -16,7 +16,7 @@ import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.net.remote.internal.request.Call.Effect;
 import io.holdfast.net.remote.internal.request.Call.Lane;
-import io.holdfast.net.remote.internal.request.Requester;
+import io.holdfast.net.remote.internal.request.CallSender;
 import io.holdfast.net.remote.internal.request.StreamClient;
 import io.holdfast.net.remote.internal.request.StreamJson;
 import io.holdfast.net.remote.internal.request.WireErrors;
@@ -42,14 +42,14 @@ public final class PlainWrites implements Writes {
   private static final String LEASE_RENEWAL = "Lease-Renewal";
   private static final int CREATE_ROUNDS = 8;
 
-  private final Requester requester;
+  private final CallSender requester;
   private final RequestNumbers numbers;
   private final Reads reads;
   private final StreamClient streams;
   private final ServerFeatures server;
 
   public PlainWrites(
-      Requester requester,
+      CallSender requester,
       RequestNumbers numbers,
       Reads reads,
       StreamClient streams,

@@ -9,7 +9,8 @@ rem The JVM refuses two collectors, so the user's choice replaces ours.
 for %%o in (%HOLDFAST_JAVA_OPTS% %JAVA_TOOL_OPTIONS% %JDK_JAVA_OPTIONS%) do for %%c in (Serial Parallel G1 Z Shenandoah) do (
   if "%%~o"=="-XX:+Use%%cGC" set "G1=%%~o" & set "SERIAL=%%~o"
 )
-set "HOLDFAST_SERVER_JVM=-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 %G1% -Xms36m -Dio.netty.leakDetection.level=disabled"
+set "C2=-XX:Tier4InvocationThreshold=500 -XX:Tier4MinInvocationThreshold=60 -XX:Tier4CompileThreshold=1500 -XX:Tier3InvokeNotifyFreqLog=7"
+set "HOLDFAST_SERVER_JVM=-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 %C2% %G1% -Xms36m -Dio.netty.leakDetection.level=disabled"
 set "HOLDFAST_JVM=%SERIAL% -Xmx256m -XX:TieredStopAtLevel=1"
 if "%~1"=="server" set "HOLDFAST_JVM=%HOLDFAST_SERVER_JVM%"
 if "%~1"=="recover" set "HOLDFAST_JVM=%HOLDFAST_SERVER_JVM%"

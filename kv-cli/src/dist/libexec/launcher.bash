@@ -115,6 +115,9 @@ launch() {
   local compiler=(-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
   # G1 collects mostly concurrently. With a million keys, the serial collector's pauses reach half the election timeout.
   server_options=("${options[@]}" "${compiler[@]}" "$g1" -Xms36m "-XX:MaxRAMPercentage=$heap_percentage")
+  # That path runs once per request, so by default it stays unoptimized for the first 5,000 of them.
+  server_options+=(-XX:Tier4InvocationThreshold=500 -XX:Tier4MinInvocationThreshold=60 -XX:Tier4CompileThreshold=1500)
+  server_options+=(-XX:Tier3InvokeNotifyFreqLog=7)
   server_options+=(-Dio.netty.leakDetection.level=disabled) # Its sampling records stack traces.
   case "${1:-}" in
     server | recover) options=("${server_options[@]}") ;;

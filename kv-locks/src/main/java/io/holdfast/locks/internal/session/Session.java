@@ -185,7 +185,10 @@ public final class Session {
   /** Returns a backoff that is short enough for a lease with the given TTL. */
   Backoff backoff(Duration leaseTtl) {
     Duration ttl = leaseTtl.compareTo(options.leaseTtl()) < 0 ? leaseTtl : options.leaseTtl();
-    return new Backoff(ttl.dividedBy(100), ttl.dividedBy(5), options.random());
+    // Every attempt comes here, and Duration.dividedBy computes with BigDecimal.
+    long nanos = ttl.toNanos();
+    return new Backoff(
+        Duration.ofNanos(nanos / 100), Duration.ofNanos(nanos / 5), options.random());
   }
 
   /** Returns a random 128-bit ID. */

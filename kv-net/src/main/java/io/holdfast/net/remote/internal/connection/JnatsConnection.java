@@ -15,6 +15,7 @@ import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.client.api.ServerInfo;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -56,6 +57,7 @@ final class JnatsConnection implements ServerConnection {
   private final JnatsConnector connector;
   private final Endpoint endpoint;
   private final HealthProbe health;
+  private final Duration replyTimeout;
   private final CompletableFuture<Health> opened = new CompletableFuture<>();
   private final AtomicBoolean ended = new AtomicBoolean();
   private volatile @Nullable Future<?> connecting;
@@ -66,6 +68,7 @@ final class JnatsConnection implements ServerConnection {
     this.connector = connector;
     this.endpoint = endpoint;
     this.health = new HealthProbe(connector.threads());
+    this.replyTimeout = connector.settings().options().requestTimeout().multipliedBy(2);
   }
 
   @Override
@@ -160,7 +163,7 @@ final class JnatsConnection implements ServerConnection {
                           inDomain(message.subject()),
                           JnatsMessages.headers(message.headers()),
                           message.payload().toArray(),
-                          connector.settings().options().requestTimeout().multipliedBy(2)))
+                          replyTimeout))
           .handle(JnatsMessages::reply);
     } catch (IllegalStateException | RejectedExecutionException e) {
       return CompletableFuture.failedFuture(

@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,9 +14,11 @@ import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.LimitExceededException;
 import io.holdfast.kv.WatchListener;
+import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
@@ -26,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -178,6 +182,67 @@ class PlainMutexTest {
   @Test
   void shouldQueueWhenACreateRunsOutOfRetries() {
     acquireAfterConflicts(new WrongRevisionException("lock.a", 1, 3));
+  }
+
+  @Test
+  void shouldReportALockThatWasHeldDuringATryAsBusy() {
+    var store =
+        intercepted(
+            KeyValueStore.class,
+            bob.plainStore(TtlPrecision.NONE),
+            (method, arguments) ->
+                method.equals("createAsync")
+                    ? CompletableFuture.failedFuture(new AlreadyExistsException("exists"))
+                    : null);
+
+    assertEquals(Optional.empty(), get(locksOn(store).mutex("a").tryAcquireAsync()));
+  }
+
+  /** The waiter's watch still shows the entry of its first create, whose reply was lost. */
+  @Test
+  void shouldNotTakeATokenFromADeletedBucket() {
+    var server = world.server().store();
+    var other = locksOn(atTheServer()).mutex("a");
+    var first = get(other.acquireAsync(LONG));
+    var reply = new CompletableFuture<Long>();
+    var loseReply = new AtomicBoolean(true);
+    Interceptor network =
+        (method, arguments) -> {
+          if (method.equals("watch")) {
+            arguments[1] = ignoringTheEnd((WatchListener) arguments[1]);
+          } else if (method.equals("updateAsync") && loseReply.getAndSet(false)) {
+            var unused =
+                server
+                    .bucketAsync("locks")
+                    .thenCompose(
+                        bucket ->
+                            bucket.putAsync("lock.a", Bytes.EMPTY, (WriteOptions) arguments[3]));
+            return reply;
+          }
+          return null;
+        };
+    var store = intercepted(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), network);
+    var waiting = locksOn(store).mutex("a").acquireAsync(LONG);
+    world.time().advance(Duration.ofMillis(200));
+    get(first.releaseAsync());
+    world.time().advance(Duration.ofMillis(100));
+    assertFalse(loseReply.get());
+
+    get(server.deleteBucketAsync("locks"));
+    var second = get(other.acquireAsync(LONG));
+    get(second.releaseAsync());
+    reply.completeExceptionally(new IndeterminateException("no reply"));
+
+    assertTrue(get(waiting).token().isAfter(second.token()));
+  }
+
+  /** A watch on NATS learns of a deleted bucket only when its heartbeats stop. */
+  private static WatchListener ignoringTheEnd(WatchListener listener) {
+    return intercepted(
+        WatchListener.class,
+        listener,
+        (method, arguments) ->
+            method.equals("onClosed") || method.equals("onResync") ? "dropped" : null);
   }
 
   /** Fails every create of the lock until the client has written a ticket. */

@@ -128,7 +128,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
 
   /** Finds the entry, because the token needs its bucket incarnation. The copy saves a read. */
   private void confirm(Taken taken) {
-    if (copy == null) {
+    if (copy == null || !taken.record().replacedMarker()) {
       readBack(taken);
     } else {
       unseen = taken;
@@ -142,7 +142,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
   private void confirmIfSeen() {
     Taken taken = unseen;
     if (taken != null && copy != null) {
-      Optional<Entry> own = copy.lock().filter(taken.record()::wrote);
+      Optional<Entry> own = copy.lock().filter(taken.record()::replacedMarkerWith);
       if (own.isPresent()) {
         unseen = null;
         confirmed(taken, own);
@@ -195,9 +195,8 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     } else if (!Session.isRetryable(error)) {
       failed(error);
     } else if (ticket == null) {
-      // The lock may be changing hands too fast to be seen held, so only a ticket ensures a turn.
       listener.retrying(error);
-      later(request.queueing() ? this::queue : this::take);
+      later(this::take);
     } else {
       // The store was unreachable or the holder has just left, so keep the ticket.
       listener.retrying(error);

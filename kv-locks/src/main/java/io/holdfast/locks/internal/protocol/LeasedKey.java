@@ -35,6 +35,11 @@ public interface LeasedKey {
     return bucket.createAsync(key(), value(), options(0, 0));
   }
 
+  /** Returns whether other clients create the same key. */
+  default boolean isShared() {
+    return false;
+  }
+
   /** Returns whether this lease wrote the live entry {@code found}. */
   boolean wrote(Entry found);
 

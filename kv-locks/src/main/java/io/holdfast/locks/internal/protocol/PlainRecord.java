@@ -27,6 +27,7 @@ public final class PlainRecord implements LeasedKey {
   private final boolean purge;
   private Bytes value;
   private long marker;
+  private volatile long replacedAt;
 
   /** The last value that the store accepted. */
   private Bytes accepted;
@@ -70,11 +71,26 @@ public final class PlainRecord implements LeasedKey {
     Bytes initial = value;
     return bucket
         .updateAsync(key, initial, expected, options(0, 0))
+        .thenApply(revision -> replacedAt = revision)
         .exceptionallyCompose(
             error ->
                 Waiting.causeOf(error) instanceof WrongRevisionException
                     ? bucket.createAsync(key, initial, options(0, 0))
                     : CompletableFuture.failedStage(error));
+  }
+
+  /**
+   * Returns whether {@code found} is the acknowledged write that replaced the known marker. An
+   * entry with the same ID may instead be from an unanswered create in a bucket that was since
+   * deleted.
+   */
+  public boolean replacedMarkerWith(Entry found) {
+    return found.revision() == replacedAt && wrote(found);
+  }
+
+  /** Returns whether the record was created by replacing the known marker. */
+  public boolean replacedMarker() {
+    return replacedAt != 0;
   }
 
   public String id() {
@@ -135,6 +151,11 @@ public final class PlainRecord implements LeasedKey {
   @Override
   public WriteOptions options(long number, long created) {
     return WriteOptions.DEFAULT.headers(LockRecord.ownLease(id, owner, number, created));
+  }
+
+  @Override
+  public boolean isShared() {
+    return LockKeys.isLock(key);
   }
 
   @Override

@@ -211,7 +211,8 @@ public final class Lease {
   private void createdEarlier(Optional<Entry> found) {
     if (found.isPresent() && record.wrote(found.get())) {
       created(found.get().revision());
-    } else if (found.isPresent()) {
+    } else if (found.isPresent() || record.isShared()) {
+      // The other holder of a busy lock may have released it already.
       fail(new AlreadyExistsException("key '" + record.key() + "' was created by another client"));
     } else {
       fail(

@@ -35,6 +35,7 @@ import io.holdfast.net.remote.internal.request.Call;
 import io.holdfast.net.remote.internal.request.CallbackExecutor;
 import io.holdfast.net.remote.internal.request.Requester;
 import io.holdfast.net.remote.internal.request.StreamClient;
+import io.holdfast.net.remote.internal.watch.ConsumerDigests;
 import io.holdfast.net.remote.internal.watch.ConsumerListing;
 import io.holdfast.net.remote.internal.watch.WatchManager;
 import java.util.List;
@@ -58,6 +59,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * resumes watches automatically. Callbacks run on the scheduler's threads.
  */
 public final class RemoteStore implements KeyValueStore {
+  private final boolean holdfast;
   private final Transport transport;
   private final Requester requester;
   private final StreamClient streams;
@@ -77,7 +79,7 @@ public final class RemoteStore implements KeyValueStore {
       RemoteOptions options,
       Optional<InfoReply> server,
       Runnable closeScheduler) {
-    boolean holdfast = server.isPresent();
+    this.holdfast = server.isPresent();
     var numbers = new RequestNumbers(UUID.randomUUID().toString().replace("-", ""));
     this.transport = transport;
     this.requester = requester;
@@ -86,10 +88,11 @@ public final class RemoteStore implements KeyValueStore {
     this.streams = new StreamClient(requester, features);
     this.watches = new WatchManager(transport, requester, streams, scheduler, options, features);
     var consumers = new ConsumerListing(watches, scheduler, options.requestTimeout());
+    var digests = new ConsumerDigests(watches, consumers);
     this.reads =
         holdfast
             ? new HoldfastReads(requester, consumers)
-            : new PlainReads(requester, streams, consumers);
+            : new PlainReads(requester, streams, consumers, digests);
     this.writes =
         holdfast
             ? new HoldfastWrites(requester, transport, numbers, options.requestTimeout())
@@ -101,7 +104,7 @@ public final class RemoteStore implements KeyValueStore {
                 new HoldfastWrites(
                     requester.direct(), transport, numbers, options.requestTimeout()))
             : new RemoteBucket.Direct(
-                new PlainReads(requester.direct(), streams, consumers),
+                new PlainReads(requester.direct(), streams, consumers, digests),
                 new PlainWrites(requester.direct(), numbers, reads, streams, features));
     this.callbacks = new CallbackExecutor(scheduler);
     this.capabilities =
@@ -242,7 +245,7 @@ public final class RemoteStore implements KeyValueStore {
   public CompletionStage<Bucket> updateBucketAsync(BucketConfig config) {
     // A NATS server accepts sources and mappings that these rules do not.
     CommandRules.check(
-        direct == null ? config.toBuilder().sources(List.of()).republish(null).build() : config);
+        holdfast ? config : config.toBuilder().sources(List.of()).republish(null).build());
     return ApiFutures.of(streams.update(config).thenApply(done -> bucketOf(config.name())));
   }
 

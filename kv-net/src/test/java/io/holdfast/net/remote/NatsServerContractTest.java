@@ -16,6 +16,10 @@ import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.testkit.KeyValueStoreContract;
 import io.holdfast.testkit.NatsServerProcess;
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.api.KeyValueConfiguration;
+import io.nats.client.api.Source;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,6 +82,29 @@ class NatsServerContractTest extends KeyValueStoreContract {
     makeOrRefuse(marked, "2.11", store().capabilities().perKeyTtl() == TtlPrecision.NONE);
     String description = store().capabilities().description();
     makeOrRefuse(filed, "2.10", description.startsWith("NATS server 2.9."));
+  }
+
+  @Test
+  void shouldUpdateABucketWhoseSourceHasNoMapping() throws Exception {
+    String source = newName();
+    String name = newName();
+    store().createBucket(BucketConfig.of(source));
+    Connection nats = Nats.connect(server().url());
+    try {
+      nats.keyValueManagement()
+          .create(
+              KeyValueConfiguration.builder()
+                  .name(name)
+                  .addSource(Source.builder().name(source).build())
+                  .build());
+    } finally {
+      nats.close();
+    }
+    BucketConfig before = store().bucket(name).status().config();
+
+    Bucket updated = store().updateBucket(before.toBuilder().history(5).build());
+
+    assertEquals(5, updated.status().config().history());
   }
 
   private void makeOrRefuse(BucketConfig config, String needed, boolean lacking) {

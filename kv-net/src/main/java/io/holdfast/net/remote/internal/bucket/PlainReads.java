@@ -6,6 +6,7 @@ import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.ListingDigest;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
@@ -15,6 +16,7 @@ import io.holdfast.net.remote.internal.request.Reply;
 import io.holdfast.net.remote.internal.request.StreamClient;
 import io.holdfast.net.remote.internal.request.StreamJson;
 import io.holdfast.net.remote.internal.request.WireErrors.Target;
+import io.holdfast.net.remote.internal.watch.ConsumerDigests;
 import io.holdfast.net.remote.internal.watch.ConsumerListing;
 import io.holdfast.net.remote.internal.watch.StoredMessage;
 import java.time.Instant;
@@ -34,11 +36,17 @@ public final class PlainReads implements Reads {
   private final CallSender requester;
   private final StreamClient streams;
   private final ConsumerListing consumers;
+  private final ConsumerDigests digests;
 
-  public PlainReads(CallSender requester, StreamClient streams, ConsumerListing consumers) {
+  public PlainReads(
+      CallSender requester,
+      StreamClient streams,
+      ConsumerListing consumers,
+      ConsumerDigests digests) {
     this.requester = requester;
     this.streams = streams;
     this.consumers = consumers;
+    this.digests = digests;
   }
 
   @Override
@@ -95,6 +103,11 @@ public final class PlainReads implements Reads {
   @Override
   public CompletionStage<Listing<Entry>> list(String bucket, List<String> filters, boolean values) {
     return consumers.list(bucket, filters, values);
+  }
+
+  @Override
+  public CompletionStage<ListingDigest> digest(String bucket, List<String> filters) {
+    return digests.digest(bucket, filters);
   }
 
   @Override

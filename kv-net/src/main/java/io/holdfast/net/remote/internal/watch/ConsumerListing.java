@@ -57,8 +57,13 @@ public final class ConsumerListing {
   }
 
   public CompletionStage<Listing<Entry>> history(String bucket, String key) {
+    return retained(bucket, List.of(key), true);
+  }
+
+  /** Lists every retained entry and marker of the matching keys, oldest first. */
+  CompletionStage<Listing<Entry>> retained(String bucket, List<String> filters, boolean values) {
     var all = new ArrayList<Entry>();
-    return collect(bucket, new WatchOptions(List.of(key), Start.HISTORY, true, true), new All(all))
+    return collect(bucket, new WatchOptions(filters, Start.HISTORY, true, values), new All(all))
         .thenApply(revision -> new Listing<>(all, revision));
   }
 

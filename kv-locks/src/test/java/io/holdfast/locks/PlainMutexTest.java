@@ -200,6 +200,7 @@ class PlainMutexTest {
 
   /** The waiter's watch still shows the entry of its first create, whose reply was lost. */
   @Test
+  @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns the future to the lock client
   void shouldNotTakeATokenFromADeletedBucket() {
     var server = world.server().store();
     var other = locksOn(atTheServer()).mutex("a");

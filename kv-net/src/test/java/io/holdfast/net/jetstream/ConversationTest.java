@@ -3,6 +3,7 @@ package io.holdfast.net.jetstream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.net.server.ServerFixture;
+import io.holdfast.testkit.simulation.VirtualScheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,8 @@ class ConversationTest {
   void shouldGoAsWritten(String name) throws IOException {
     Path file = FOLDER.resolve(name);
     List<String> script = Files.readAllLines(file);
-    try (ServerFixture served = ServerFixture.start()) {
+    // Without expiry ticks the store answers at once, so no later refusal overtakes its reply.
+    try (ServerFixture served = ServerFixture.inTimeOf(new VirtualScheduler(1))) {
       List<String> actual = new Conversation(script, served).replay();
       if (Boolean.getBoolean("conversations.record")) {
         Files.write(file, actual);

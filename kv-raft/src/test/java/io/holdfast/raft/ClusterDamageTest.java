@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bucket;
-import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Consistency;
 import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.UnavailableException;
@@ -41,7 +40,7 @@ class ClusterDamageTest {
   @Test
   void shouldServeNothingOlderWhenAMajorityIsDamaged() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options.requestTimeout(TIMEOUT))) {
-      once(() -> nodes.store(1).createBucket(BucketConfig.of("B")));
+      nodes.createBucket("B");
       for (int i = 0; i < KEYS; i++) {
         putOrFind(nodes.store(1).bucket("B"), "k" + i, "value of " + i);
       }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bucket;
-import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
@@ -55,7 +54,7 @@ class FailOverTest {
     nodes =
         new TestCluster(folder, 3, LogSettings.DEFAULT.electionTimeout())
             .begin(options -> options.requestTimeout(REQUEST));
-    store("n1").createBucket(BucketConfig.of("B"));
+    nodes.createBucket("B");
   }
 
   @AfterEach

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bucket;
-import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Consistency;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
@@ -34,7 +33,7 @@ class FollowerReadsTest {
   @Test
   void shouldReadAtTheRevisionOfTheTokenOrLaterAtEveryNode() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options)) {
-      once(() -> nodes.store(1).createBucket(BucketConfig.of("B")));
+      nodes.createBucket("B");
       // Once: asking for a bucket is a read past the fence, behind which nobody lags.
       var buckets = new ArrayList<Bucket>();
       for (int number = 1; number <= 3; number++) {
@@ -57,7 +56,7 @@ class FollowerReadsTest {
   @Test
   void shouldRefuseARevisionThatDoesNotComeWithinTheTimeOfARequest() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options.requestTimeout(TIMEOUT))) {
-      once(() -> nodes.store(1).createBucket(BucketConfig.of("B")));
+      nodes.createBucket("B");
       Bucket cutOff = nodes.store(3).bucket("B");
       long seen = once(() -> cutOff.put("k", "v"));
       nodes.stop(1);
@@ -77,7 +76,7 @@ class FollowerReadsTest {
   @Test
   void shouldShowNothingThatIsOnNoMajority() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options.requestTimeout(TIMEOUT))) {
-      once(() -> nodes.store(1).createBucket(BucketConfig.of("B")));
+      nodes.createBucket("B");
       int leader = nodes.leader();
       Bucket atLeader = nodes.store(leader).bucket("B");
       long seen = once(() -> atLeader.put("k", "kept"));

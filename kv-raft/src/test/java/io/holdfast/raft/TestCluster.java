@@ -133,6 +133,12 @@ final class TestCluster implements AutoCloseable {
     return Eventually.once(LONG, UnavailableException.class, step);
   }
 
+  /** Creates a bucket despite a request timeout that the first election may use up. */
+  void createBucket(String name) throws Exception {
+    Eventually.once(
+        LONG, HoldfastException.class, () -> store(1).openOrCreateBucket(BucketConfig.of(name)));
+  }
+
   /** Writes a key of its own; a write whose fate is not known is looked for, as the error says. */
   static long putOrFind(Bucket bucket, String key, String value) throws Exception {
     return once(

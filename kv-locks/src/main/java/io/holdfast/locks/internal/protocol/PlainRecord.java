@@ -27,6 +27,10 @@ public final class PlainRecord implements LeasedKey {
   private final boolean purge;
   private Bytes value;
   private long marker;
+
+  /**
+   * The revision that replaced {@link #marker}, or 0. Set by the thread that receives the reply.
+   */
   private volatile long replacedAt;
 
   /** The last value that the store accepted. */

@@ -25,9 +25,7 @@ public interface Reads {
   CompletionStage<Listing<Entry>> history(String bucket, String key);
 
   /** Computes the digest of the matching entries. */
-  default CompletionStage<ListingDigest> digest(String bucket, List<String> filters) {
-    return list(bucket, filters, false).thenApply(ListingDigest::of);
-  }
+  CompletionStage<ListingDigest> digest(String bucket, List<String> filters);
 
   /** Reads ranges. A server without an index lists all matching keys. */
   default CompletionStage<Listing<RangeResult>> ranges(String bucket, List<KeyRange> ranges) {

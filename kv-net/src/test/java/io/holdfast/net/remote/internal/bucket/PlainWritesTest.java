@@ -15,6 +15,7 @@ import io.holdfast.kv.EntryKind;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.Listing;
+import io.holdfast.kv.ListingDigest;
 import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Operation;
@@ -97,6 +98,11 @@ class PlainWritesTest {
     public CompletionStage<Listing<Entry>> list(
         String bucket, List<String> filters, boolean values) {
       throw new UnsupportedOperationException("not asked for here");
+    }
+
+    @Override
+    public CompletionStage<ListingDigest> digest(String bucket, List<String> filters) {
+      throw new AssertionError("a write computes no digest");
     }
 
     @Override

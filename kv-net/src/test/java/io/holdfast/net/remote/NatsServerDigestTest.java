@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NatsServerDigestTest {
   private static final String[] FILTERS = {"a.*", "b.*"};
 
-  private final AtomicInteger deliveries = new AtomicInteger();
+  private final AtomicInteger listings = new AtomicInteger();
   private NatsServerProcess server;
   private KeyValueStore store;
   private Bucket bucket;
@@ -42,12 +42,8 @@ class NatsServerDigestTest {
         new ForwardingTransport(ReconnectingTransport.connect(options.connectionSettings())) {
           @Override
           public Subscription subscribe(String to, Consumer<Incoming> receiver) {
-            return super.subscribe(
-                to,
-                message -> {
-                  deliveries.incrementAndGet();
-                  receiver.accept(message);
-                });
+            listings.incrementAndGet();
+            return super.subscribe(to, receiver);
           }
         };
     store = RemoteStore.over(counting, options);
@@ -66,12 +62,13 @@ class NatsServerDigestTest {
   void shouldNotListKeysAgainWhenOtherKeysChange(int history) throws Exception {
     create(history);
     long before = digest().hash();
-    int listed = deliveries.get();
+    int listed = listings.get();
+    assertNotEquals(0, listed);
 
     long revision = bucket.put("other", "1");
 
     assertEquals(new ListingDigest(before, revision), digest());
-    assertEquals(listed, deliveries.get());
+    assertEquals(listed, listings.get());
   }
 
   @ParameterizedTest

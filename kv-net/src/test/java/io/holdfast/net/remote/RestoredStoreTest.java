@@ -1,9 +1,11 @@
 package io.holdfast.net.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.log.DirectLog;
 import io.holdfast.kv.state.StateMachine;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,6 +80,35 @@ class RestoredStoreTest {
       assertEquals("PUT k@2=2", heard.next());
       assertEquals(List.of(), heard.rest());
       assertTrue(watch.revision() >= 1);
+    } finally {
+      server.close();
+    }
+  }
+
+  /** The restored bucket has as many entries as the listed one, and none that is newer. */
+  @Test
+  void shouldNotKeepTheDigestOfALostWriteOnAPlainServer() throws Exception {
+    var bucket = served.createBucket(BucketConfig.of("B"));
+    for (int i = 0; i < 20; i++) {
+      bucket.put("k" + i, "old");
+    }
+    long restoredHash = Waiting.on(bucket.digestAsync(">")).hash();
+    var backup = new ByteArrayOutputStream();
+    state.capture().writeTo(backup);
+    bucket.put("k0", "lost");
+    NatsServer server = serve(0, true);
+    int port = server.address().getPort();
+    var options = RemoteFixture.optionsFor("nats://127.0.0.1:" + port).build();
+    try (var store = RemoteStore.connect(options)) {
+      var remote = store.bucket("B");
+      assertNotEquals(restoredHash, Waiting.on(remote.digestAsync(">")).hash());
+
+      server.close();
+      served.close();
+      served = open(restored(backup));
+      server = serve(port, true);
+
+      assertEquals(restoredHash, Waiting.on(remote.digestAsync(">")).hash());
     } finally {
       server.close();
     }

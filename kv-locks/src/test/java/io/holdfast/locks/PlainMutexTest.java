@@ -13,13 +13,11 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Capabilities.TtlPrecision;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
-import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.LimitExceededException;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WriteOptions;
-import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
@@ -176,12 +174,19 @@ class PlainMutexTest {
   /** Each create loses to another holder, who has released the lock before it is read. */
   @Test
   void shouldQueueForALockThatIsNeverSeenHeld() {
-    acquireAfterConflicts(new AlreadyExistsException("key 'lock.a' exists"));
-  }
+    var conflict = new AlreadyExistsException("key 'lock.a' exists");
+    var queued = new AtomicBoolean();
+    Interceptor contention =
+        (method, arguments) -> {
+          if (!method.equals("createAsync") || queued.get()) {
+            return null;
+          }
+          queued.set(!arguments[0].equals("lock.a"));
+          return queued.get() ? null : CompletableFuture.failedFuture(conflict);
+        };
+    var store = intercepted(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), contention);
 
-  @Test
-  void shouldQueueWhenACreateRunsOutOfRetries() {
-    acquireAfterConflicts(new WrongRevisionException("lock.a", 1, 3));
+    assertTrue(get(locksOn(store).mutex("a").acquireAsync(TTL)).held());
   }
 
   @Test
@@ -247,21 +252,6 @@ class PlainMutexTest {
   }
 
   /** Fails every create of the lock until the client has written a ticket. */
-  private void acquireAfterConflicts(HoldfastException conflict) {
-    var queued = new AtomicBoolean();
-    Interceptor contention =
-        (method, arguments) -> {
-          if (!method.equals("createAsync") || queued.get()) {
-            return null;
-          }
-          queued.set(!arguments[0].equals("lock.a"));
-          return queued.get() ? null : CompletableFuture.failedFuture(conflict);
-        };
-    var store = intercepted(KeyValueStore.class, bob.plainStore(TtlPrecision.NONE), contention);
-
-    assertTrue(get(locksOn(store).mutex("a").acquireAsync(TTL)).held());
-  }
-
   /** Lets four clients take a lock 50 times each, and returns the tokens in order of grant. */
   private List<FencingToken> takeTurns(Interceptor interceptor) {
     var tokens = new ArrayList<FencingToken>();

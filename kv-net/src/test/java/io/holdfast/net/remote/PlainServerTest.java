@@ -21,10 +21,12 @@ import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.kv.store.InMemoryStore;
 import io.holdfast.kv.store.LocalStore;
+import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
 import io.holdfast.net.server.NatsServer;
 import io.holdfast.net.server.ServerOptions;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +89,30 @@ class PlainServerTest {
     assertTrue(bucket.getRevision("k", third + 10).isEmpty());
     bucket.purge("k");
     assertEquals(1, bucket.history("k").items().size());
+  }
+
+  @Test
+  void shouldReportAKeyThatIsRecreatedAndDeletedBeforeEachRetryAsExisting() throws Exception {
+    Bucket rival = local.bucket("B");
+    var options = RemoteFixture.optionsFor(url).attemptTimeout(Duration.ofSeconds(30)).build();
+    var contended =
+        new ForwardingTransport(ReconnectingTransport.connect(options.connectionSettings())) {
+          @Override
+          public CompletionStage<Incoming> request(Outgoing message) {
+            return message.subject().equals("$KV.B.k")
+                ? rival
+                    .createAsync("k", Bytes.EMPTY)
+                    .thenCompose(created -> rival.deleteAsync("k"))
+                    .thenCompose(deleted -> super.request(message))
+                : super.request(message);
+          }
+        };
+
+    try (var client = RemoteStore.over(contended, options)) {
+      Bucket busy = client.bucket("B");
+      var exists = assertThrows(AlreadyExistsException.class, () -> busy.create("k", Bytes.EMPTY));
+      assertEquals("k", exists.key());
+    }
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.NotFoundException;
-import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Scheduler;
@@ -188,8 +187,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     if (over) {
       return;
     }
-    // A create gives up with a wrong revision if it finds a newer marker on each of its retries.
-    if (error instanceof AlreadyExistsException || error instanceof WrongRevisionException) {
+    if (error instanceof AlreadyExistsException) {
       session.busy.add(keys);
       queueOrFail();
     } else if (!Session.isRetryable(error)) {

@@ -9,6 +9,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.kv.command.MessageId;
 import io.holdfast.net.remote.internal.connection.ServerFeatures;
 import io.holdfast.net.remote.internal.connection.ServerFeatures.Feature;
@@ -97,7 +98,7 @@ public final class PlainWrites implements Writes {
 
   /**
    * Creates a key whose last revision is {@code expected}, or 0 for none. Retries if it finds a
-   * delete marker.
+   * delete marker. A key that others recreate and delete before every retry counts as existing.
    */
   private CompletionStage<Long> create(
       String bucket, Operation operation, long expected, int rounds) {
@@ -107,9 +108,11 @@ public final class PlainWrites implements Writes {
               if (failure == null) {
                 return CompletableFuture.completedFuture(revision);
               }
-              if (!(Waiting.causeOf(failure) instanceof io.holdfast.kv.WrongRevisionException)
-                  || rounds == 0) {
+              if (!(Waiting.causeOf(failure) instanceof WrongRevisionException)) {
                 return CompletableFuture.<Long>failedFuture(Waiting.causeOf(failure));
+              }
+              if (rounds == 0) {
+                throw WireErrors.exists(Target.key(bucket, operation.key()));
               }
               return overMarker(bucket, operation, rounds - 1);
             })

@@ -157,15 +157,25 @@ public final class Requester implements CallSender, Transport.Listener {
             share.executor);
     share.inFlight.incrementAndGet();
     CompletionStage<Reply> outcome = pending.outcome();
+    // Completed last, so that the caller's next call does not count this one as in flight.
+    var result = new CompletableFuture<Reply>();
     outcome.whenComplete(
         (reply, failure) -> {
-          pendingCalls.remove(pending);
-          share.inFlight.decrementAndGet();
-          long took = scheduler.clock().nanos() - started;
-          if (!reserved) {
-            record(took, failure);
+          try {
+            pendingCalls.remove(pending);
+            share.inFlight.decrementAndGet();
+            long took = scheduler.clock().nanos() - started;
+            if (!reserved) {
+              record(took, failure);
+            }
+            events.ended(call, took, pending.attempts(), failure);
+          } finally {
+            if (failure == null) {
+              result.complete(reply);
+            } else {
+              result.completeExceptionally(failure);
+            }
           }
-          events.ended(call, took, pending.attempts(), failure);
         });
     if (reserved || call.writeBytes() < 0) {
       start(pending);
@@ -177,7 +187,7 @@ public final class Requester implements CallSender, Transport.Listener {
               turn -> startWrite(pending, started));
       outcome.whenComplete((reply, failure) -> permit.release());
     }
-    return outcome;
+    return result;
   }
 
   /** Refuses a write that has little time left, because sending it risks an unknown outcome. */

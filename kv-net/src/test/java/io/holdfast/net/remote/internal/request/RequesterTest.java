@@ -93,6 +93,19 @@ class RequesterTest {
   }
 
   @Test
+  void shouldFreeTheSlotOfACallBeforeCompletingIt() {
+    Requester single = requester(1);
+    var message = new Transport.Outgoing("subject", Bytes.EMPTY);
+    var call = new Call("try it", Lane.NORMAL, Effect.ONCE, left -> message);
+    link.answerAll("{\"seq\":7}");
+
+    var second = single.send(call).thenCompose(first -> single.send(call));
+    scheduler.advance(Duration.ZERO);
+
+    assertEquals(7, join(second).result().number("seq"));
+  }
+
+  @Test
   void shouldTimeOutEachOfManyInTime() {
     var first = make(Effect.ONCE);
     scheduler.advance(Duration.ofSeconds(3));

@@ -106,18 +106,24 @@ final class StandaloneSnapshots {
       CompletableFuture<Void> saved,
       Runnable done) {
     long index = meta.getLastIncludedIndex();
+    // A request that follows the completion must not find this snapshot in progress.
+    Runnable finish =
+        () -> {
+          saved.complete(null);
+          done.run();
+        };
     try {
       long startNanos = System.nanoTime();
       long bytes = SnapshotSaver.write(storage.snapshots(), meta, state);
       replica.snapshotTaken(index, bytes, Duration.ofNanos(System.nanoTime() - startNanos));
-      group.step(now -> cut(index, now, done), done);
+      group.step(now -> cut(index, now, finish), finish);
     } catch (DiskFullException e) {
       logger.warn("No snapshot was taken, and the log keeps growing: {}", e.getMessage());
-      done.run();
+      finish.run();
     } catch (RuntimeException | IOException | Error e) {
       // Includes OutOfMemoryError: without completion, no further snapshot would be taken.
       group.stop("a snapshot could not be written", e);
-      done.run();
+      finish.run();
     } finally {
       saved.complete(null);
     }

@@ -1,5 +1,8 @@
 package io.holdfast.raft.engine;
 
+import io.holdfast.raft.engine.internal.LogEntryCodec;
+import io.holdfast.raft.storage.LogRecord;
+import io.holdfast.raft.engine.internal.GuardedLog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -85,6 +88,36 @@ class StandaloneGroupTest {
     } finally {
       background.shutdown();
     }
+  }
+
+  @Test
+  void shouldAcceptAnotherSnapshotAsSoonAsOneHasCompleted() {
+    var status = new StandaloneSnapshots.Status(1, true, false);
+    storage.log().append(List.of(new LogRecord(1, 1, LogEntryCodec.DATA, new byte[] {1})));
+    var snapshots =
+        new StandaloneSnapshots(
+            new Member(1, 0),
+            storage,
+            new GuardedLog(storage.log(), told),
+            Runnable::run,
+            told,
+            new StandaloneSnapshots.Group() {
+              @Override
+              public void step(Consumer<StandaloneSnapshots.Status> step, Runnable late) {
+                step.accept(status);
+              }
+
+              @Override
+              public void stop(String what, Throwable cause) {
+                throw new AssertionError(what, cause);
+              }
+            });
+    var busy = new CompletableFuture<Boolean>();
+
+    snapshots.capture(status, () -> busy.complete(snapshots.areSaving()));
+
+    assertTrue(storage.snapshots().latest().isPresent());
+    assertFalse(busy.join());
   }
 
   @Test

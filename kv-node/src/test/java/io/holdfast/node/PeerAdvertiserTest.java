@@ -79,6 +79,7 @@ class PeerAdvertiserTest {
         Nats.connect(
             Options.builder()
                 .server(first)
+                .connectionTimeout(Duration.ofSeconds(10))
                 .maxReconnects(-1)
                 .reconnectWait(Duration.ofMillis(20))
                 .build());

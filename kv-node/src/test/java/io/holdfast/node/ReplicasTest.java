@@ -5,6 +5,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.OwnAddress;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,7 +83,12 @@ class ReplicasTest {
   private static void expect(HoldfastNode node, String verb, String body, String expected)
       throws Exception {
     byte[] json = body.replace("'", "\"").getBytes(StandardCharsets.UTF_8);
-    var client = Nats.connect(node.url().orElseThrow());
+    var client =
+        Nats.connect(
+            Options.builder()
+                .server(node.url().orElseThrow())
+                .connectionTimeout(Duration.ofSeconds(20))
+                .build());
     try {
       Eventually.until(
           TIMEOUT,

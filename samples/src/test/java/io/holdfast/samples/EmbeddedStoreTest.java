@@ -14,6 +14,7 @@ import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.simulation.VirtualScheduler;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.api.KeyValueConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,7 +85,12 @@ class EmbeddedStoreTest {
   @Test
   void aServerForTheOfficialNatsClient() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start()) {
-      var nats = Nats.connect(node.url().orElseThrow());
+      var nats =
+          Nats.connect(
+              Options.builder()
+                  .server(node.url().orElseThrow())
+                  .connectionTimeout(Duration.ofSeconds(20))
+                  .build());
       nats.keyValueManagement()
           .create(KeyValueConfiguration.builder().name("settings").maxHistoryPerKey(5).build());
       var settings = nats.keyValue("settings");

@@ -15,6 +15,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.Locks;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.api.KeyValueConfiguration;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,8 @@ class JUnitSampleTest {
   @Test
   void shouldServeTheOfficialNatsClient(HoldfastServer server, KeyValueStore store)
       throws Exception {
-    var nats = Nats.connect(server.url());
+    var options = Options.builder().server(server.url()).connectionTimeout(Duration.ofSeconds(20));
+    var nats = Nats.connect(options.build());
     nats.keyValueManagement().create(KeyValueConfiguration.builder().name("settings").build());
     nats.keyValue("settings").put("colour", "green");
 

@@ -10,6 +10,7 @@ import io.holdfast.kv.WatchOptions;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -140,7 +141,12 @@ class LeftoversTest {
       try (var own = Locks.on(store)) {
         own.mutex("a").acquire(LONG).close();
       }
-      Nats.connect(server.url()).close();
+      Nats.connect(
+              Options.builder()
+                  .server(server.url())
+                  .connectionTimeout(Duration.ofSeconds(20))
+                  .build())
+          .close();
     }
   }
 

@@ -18,6 +18,7 @@ import io.holdfast.testkit.KeyValueStoreContract;
 import io.holdfast.testkit.NatsServerProcess;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.Source;
 import java.io.IOException;
@@ -89,7 +90,12 @@ class NatsServerContractTest extends KeyValueStoreContract {
     String source = newName();
     String name = newName();
     store().createBucket(BucketConfig.of(source));
-    Connection nats = Nats.connect(server().url());
+    Connection nats =
+        Nats.connect(
+            Options.builder()
+                .server(server().url())
+                .connectionTimeout(Duration.ofSeconds(20))
+                .build());
     try {
       nats.keyValueManagement()
           .create(

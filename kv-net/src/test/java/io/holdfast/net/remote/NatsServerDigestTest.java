@@ -12,8 +12,10 @@ import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
 import io.holdfast.testkit.NatsServerProcess;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.PurgeOptions;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -127,7 +129,12 @@ class NatsServerDigestTest {
   }
 
   private void removeWithoutMarker(String key) throws Exception {
-    Connection nats = Nats.connect(server.url());
+    Connection nats =
+        Nats.connect(
+            Options.builder()
+                .server(server.url())
+                .connectionTimeout(Duration.ofSeconds(20))
+                .build());
     try {
       nats.jetStreamManagement().purgeStream("KV_B", PurgeOptions.subject("$KV.B." + key));
     } finally {

@@ -1,18 +1,18 @@
 package io.holdfast.raft.engine;
 
-import io.holdfast.raft.engine.internal.LogEntryCodec;
-import io.holdfast.raft.storage.LogRecord;
-import io.holdfast.raft.engine.internal.GuardedLog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.log.AppliedState;
+import io.holdfast.raft.engine.internal.GuardedLog;
+import io.holdfast.raft.engine.internal.LogEntryCodec;
 import io.holdfast.raft.storage.Disk;
 import io.holdfast.raft.storage.DiskFullException;
 import io.holdfast.raft.storage.ForwardingDisk;
 import io.holdfast.raft.storage.LogOptions;
+import io.holdfast.raft.storage.LogRecord;
 import io.holdfast.raft.storage.SegmentedLog;
 import io.holdfast.raft.storage.SnapshotFolder;
 import io.holdfast.raft.storage.StorageScope;

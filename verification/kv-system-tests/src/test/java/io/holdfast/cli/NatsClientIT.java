@@ -12,6 +12,7 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.KeyValue;
 import io.nats.client.KeyValueManagement;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.KeyValueOperation;
@@ -45,7 +46,12 @@ class NatsClientIT {
   @BeforeAll
   static void connect() throws Exception {
     server = ServerProcess.start(directory.resolve("data"), 0);
-    connection = Nats.connect(server.url());
+    connection =
+        Nats.connect(
+            Options.builder()
+                .server(server.url())
+                .connectionTimeout(Duration.ofSeconds(20))
+                .build());
     management = connection.keyValueManagement();
   }
 

@@ -6,7 +6,9 @@ import io.holdfast.bench.target.BenchLock;
 import io.holdfast.node.HoldfastNode;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.api.KeyValueConfiguration;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -31,7 +33,12 @@ class HandWrittenLocksTest {
   void shouldExcludeEachOtherAndForgetNobody() throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
     try (HoldfastNode node = HoldfastNode.builder().memory().listen(0).start()) {
-      Connection connection = Nats.connect(node.url().orElseThrow());
+      Connection connection =
+          Nats.connect(
+              Options.builder()
+                  .server(node.url().orElseThrow())
+                  .connectionTimeout(Duration.ofSeconds(20))
+                  .build());
       connection.keyValueManagement().create(KeyValueConfiguration.builder().name("b").build());
       List<Callable<Boolean>> callers = new ArrayList<>();
       for (int i = 0; i < CALLERS; i++) {

@@ -14,6 +14,8 @@ const PODS = [0, 1, 2];
 const subnet = `127.${randomInt(1, 255)}.${randomInt(256)}`;
 const address = pod => `${subnet}.${pod + 1}`;
 const java = {HOLDFAST_JAVA_OPTS: `-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=${scratch}/hosts`};
+// For commands that are not repeated: a cold JVM's TLS handshake is slow on a busy machine.
+const TIMEOUT = '--timeout=30s';
 let pods;
 
 const startPod = pod => holdfast(container.args.map(argument => argument
@@ -50,8 +52,8 @@ test('forms a cluster although names resolve late', async () => {
     PODS.map(pod => `${address(pod)} holdfast-${pod}.holdfast-peers holdfast-${pod}.holdfast-peers.test.svc\n`).join(''));
   for (const name of ['startupProbe', 'livenessProbe', 'readinessProbe']) await Promise.all(PODS.map(pod => probe(pod, name)));
   await healthy();
-  await as('admin', 'kv', 'add', 'settings').exits(0);
-  await as('admin', 'kv', 'put', 'settings', 'colour', 'green').exits(0);
+  await as('admin', 'kv', 'add', TIMEOUT, 'settings').exits(0);
+  await as('admin', 'kv', 'put', TIMEOUT, 'settings', 'colour', 'green').exits(0);
 });
 
 test('has data for every dashboard query and alert rule', async () => {
@@ -75,12 +77,12 @@ test('fails the status check when a node is killed', async () => {
 });
 
 test('audits evictions and denials', async () => {
-  const holder = as('admin', 'lock', '--bucket=team', 'deploy', '--', 'sh', '-c', 'echo held; exec sleep 600');
+  const holder = as('admin', 'lock', TIMEOUT, '--bucket=team', 'deploy', '--', 'sh', '-c', 'echo held; exec sleep 600');
   await holder.prints(/held\n/);
-  await as('admin', 'lock', 'evict', '--bucket=team', 'deploy').exits(0);
+  await as('admin', 'lock', 'evict', TIMEOUT, '--bucket=team', 'deploy').exits(0);
   await holder.exits(5);
   await pods[0].prints(/audit - user 'admin' at \S+ evicted the holder of lock.deploy in bucket team/);
-  await as('ops', 'cluster', 'heal', 'holdfast-2').exits(4);
+  await as('ops', 'cluster', 'heal', TIMEOUT, 'holdfast-2').exits(4);
   await pods[0].prints(/audit - user 'ops' at \S+ was denied: .*HEAL/);
 });
 
@@ -105,11 +107,11 @@ test('fires the alert for the killed node', async () => {
 test('readmits a pod that lost its volume after one heal', async () => {
   rmSync(`${scratch}/volume-2`, {recursive: true});
   assert.match(await startPod(2).exits(7), /cluster heal/);
-  await as('admin', 'cluster', 'heal', 'holdfast-2').exits(0);
+  await as('admin', 'cluster', 'heal', TIMEOUT, 'holdfast-2').exits(0);
   await pods[0].prints(/audit - user 'admin' .*HEAL for node holdfast-2/);
   pods[2] = startPod(2);
   await probe(2, 'readinessProbe');
   await healthy();
-  assert.equal(await as('admin', 'kv', 'get', '--url=tls://holdfast-2.holdfast-peers.test.svc:4222', 'settings', 'colour').exits(0), 'green\n');
+  assert.equal(await as('admin', 'kv', 'get', TIMEOUT, '--url=tls://holdfast-2.holdfast-peers.test.svc:4222', 'settings', 'colour').exits(0), 'green\n');
   await series('absent(ALERTS{alertname="HoldfastPeerDown"})');
 });

@@ -109,10 +109,15 @@ class ShutdownTest {
       }
     }
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
-      if (!before.contains(thread) && !thread.getName().startsWith("ForkJoinPool.common")) {
+      if (!before.contains(thread) && !isSharedByTheJdk(thread)) {
         thread.join(10_000);
         assertFalse(thread.isAlive(), thread.getName());
       }
     }
+  }
+
+  private static boolean isSharedByTheJdk(Thread thread) {
+    return thread.getName().startsWith("ForkJoinPool.common")
+        || thread.getName().equals("CompletableFutureDelayScheduler");
   }
 }

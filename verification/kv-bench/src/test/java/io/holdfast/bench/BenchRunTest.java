@@ -45,8 +45,11 @@ class BenchRunTest {
     RowReport row = measured(Workload.PUT, SOUND, BROKEN, new Kind("another", true));
 
     assertEquals(List.of("sound", "broken", "another"), names(row));
-    assertTrue(row.servers().get(0).figure(Metric.RATE).orElseThrow().median() > 0);
-    assertTrue(row.servers().get(2).figure(Metric.RATE).orElseThrow().median() > 0);
+    for (ServerResult sound : List.of(row.servers().get(0), row.servers().get(2))) {
+      // A busy machine may complete no operation in so short a round.
+      assertTrue(sound.figure(Metric.RATE).isPresent());
+      assertEquals(0, sound.errors());
+    }
     ServerResult broken = row.servers().get(1);
     assertEquals(Optional.empty(), broken.figure(Metric.RATE));
     assertEquals(1, broken.errors());

@@ -171,7 +171,7 @@ class PlainMutexTest {
                 : null);
   }
 
-  /** Each create loses to another holder, who has released the lock before it is read. */
+  /** Until the client queues, each create loses to a holder who has left before it is read. */
   @Test
   void shouldQueueForALockThatIsNeverSeenHeld() {
     var conflict = new AlreadyExistsException("key 'lock.a' exists");
@@ -251,7 +251,6 @@ class PlainMutexTest {
             method.equals("onClosed") || method.equals("onResync") ? "dropped" : null);
   }
 
-  /** Fails every create of the lock until the client has written a ticket. */
   /** Lets four clients take a lock 50 times each, and returns the tokens in order of grant. */
   private List<FencingToken> takeTurns(Interceptor interceptor) {
     var tokens = new ArrayList<FencingToken>();

@@ -98,7 +98,7 @@ public final class PlainWrites implements Writes {
 
   /**
    * Creates a key whose last revision is {@code expected}, or 0 for none. Retries if it finds a
-   * delete marker. A key that others recreate and delete before every retry counts as existing.
+   * delete marker. A key that has a newer marker before every retry counts as existing.
    */
   private CompletionStage<Long> create(
       String bucket, Operation operation, long expected, int rounds) {

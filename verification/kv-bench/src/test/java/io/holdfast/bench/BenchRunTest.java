@@ -38,16 +38,18 @@ class BenchRunTest {
   private static final Kind SOUND = new Kind("sound", true);
   private static final Kind BROKEN = new Kind("broken", false);
 
+  /** Long enough for a caller to complete an operation on a busy machine. */
+  private static final Duration LONG_ROUND = Duration.ofSeconds(2);
+
   @TempDir Path directory;
 
   @Test
   void shouldKeepTheFiguresOfTheOthersWhenOneServerDoesNotStart() throws Exception {
-    RowReport row = measured(Workload.PUT, SOUND, BROKEN, new Kind("another", true));
+    RowReport row = measured(Workload.PUT, LONG_ROUND, SOUND, BROKEN, new Kind("another", true));
 
     assertEquals(List.of("sound", "broken", "another"), names(row));
     for (ServerResult sound : List.of(row.servers().get(0), row.servers().get(2))) {
-      // A busy machine may complete no operation in so short a round.
-      assertTrue(sound.figure(Metric.RATE).isPresent());
+      assertTrue(sound.figure(Metric.RATE).orElseThrow().median() > 0);
       assertEquals(0, sound.errors());
     }
     ServerResult broken = row.servers().get(1);
@@ -81,6 +83,10 @@ class BenchRunTest {
   }
 
   private RowReport measured(Workload workload, Kind... kinds) throws Exception {
+    return measured(workload, Duration.ofMillis(20), kinds);
+  }
+
+  private RowReport measured(Workload workload, Duration round, Kind... kinds) throws Exception {
     var rows = new ArrayList<RowReport>();
     try (var place = ProcessWorkspace.in(directory, "bench");
         var disk = new DiskBaseline(place.directory())) {
@@ -92,7 +98,7 @@ class BenchRunTest {
           new BenchPlan(
               List.of(new Row(workload, 1, 1)),
               Duration.ZERO,
-              Duration.ofMillis(20),
+              round,
               1,
               new LoadOptions(10, 8, 0),
               10,

@@ -112,6 +112,7 @@ class PlainServerTest {
       Bucket busy = client.bucket("B");
       var exists = assertThrows(AlreadyExistsException.class, () -> busy.create("k", Bytes.EMPTY));
       assertEquals("k", exists.key());
+      assertEquals(9 * 2, rival.status().lastRevision(), "a create and a delete per attempt");
     }
   }
 

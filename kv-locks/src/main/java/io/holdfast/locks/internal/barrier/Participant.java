@@ -16,10 +16,10 @@ import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.MarkerTimes;
 import io.holdfast.locks.internal.session.AttemptRequests;
 import io.holdfast.locks.internal.session.KeyWatcher;
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.LeaseListener;
 import io.holdfast.locks.internal.session.LeaseTerm.Timestamp;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ final class Participant implements LeaseListener {
   private static final String GONE = "the lease of a waiting participant has ended";
 
   private final Session session;
-  private final Lease lease;
+  private final SessionLease lease;
   private final NamedBarrier barrier;
   private final Listener listener;
   private final LockRecord record;
@@ -70,7 +70,7 @@ final class Participant implements LeaseListener {
   /** Whether the caller has stopped waiting for the outcome. */
   private boolean abandoned;
 
-  Participant(Session session, Lease lease, NamedBarrier barrier, Listener listener) {
+  Participant(Session session, SessionLease lease, NamedBarrier barrier, Listener listener) {
     this.session = session;
     this.lease = lease;
     this.barrier = barrier;

@@ -2,12 +2,12 @@ package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.internal.protocol.HoldKeys;
-import io.holdfast.locks.internal.session.Lease;
+import io.holdfast.locks.internal.session.SessionLease;
 
 /** A successful attempt. */
 public interface Granted {
   /** Returns the lease that owns the hold. */
-  Lease lease();
+  SessionLease lease();
 
   HoldKeys keys();
 

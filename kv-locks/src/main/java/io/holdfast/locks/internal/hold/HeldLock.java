@@ -18,11 +18,11 @@ import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.ReleaseOutcome;
 import io.holdfast.locks.internal.protocol.HoldKeys;
 import io.holdfast.locks.internal.session.EvictionMonitor;
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.LeaseListener;
 import io.holdfast.locks.internal.session.LeaseTerm;
 import io.holdfast.locks.internal.session.LockListener;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -47,7 +47,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   private final HoldRegistry registry;
   private final Session session;
-  private final Lease lease;
+  private final SessionLease lease;
   private final HoldKeys keys;
   private final String attempt;
   private final FencingToken token;
@@ -330,7 +330,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     return keptOnClose;
   }
 
-  Lease lease() {
+  SessionLease lease() {
     return lease;
   }
 

@@ -1,7 +1,7 @@
 package io.holdfast.locks.internal.hold;
 
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 public final class LeasedAttempt implements AcquireAttempt {
   private final Session session;
   private final AttemptListener listener;
-  private final Function<Lease, AcquireAttempt> attempt;
+  private final Function<SessionLease, AcquireAttempt> attempt;
   private @Nullable AcquireAttempt begun;
   private boolean over;
 
   public LeasedAttempt(
-      Session session, AttemptListener listener, Function<Lease, AcquireAttempt> attempt) {
+      Session session, AttemptListener listener, Function<SessionLease, AcquireAttempt> attempt) {
     this.session = session;
     this.listener = listener;
     this.attempt = attempt;
@@ -26,7 +26,7 @@ public final class LeasedAttempt implements AcquireAttempt {
     lease.whenReady(() -> begin(lease), listener::retrying, this::noLease);
   }
 
-  private void begin(Lease lease) {
+  private void begin(SessionLease lease) {
     if (!over) {
       begun = attempt.apply(lease);
       begun.start();

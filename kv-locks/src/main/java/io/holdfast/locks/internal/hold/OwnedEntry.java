@@ -10,8 +10,8 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.locks.ReleaseOutcome;
 import io.holdfast.locks.internal.protocol.HoldKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -30,7 +30,7 @@ final class OwnedEntry implements HoldEntry {
 
   private final Session session;
   private final HoldKeys keys;
-  private final Lease lease;
+  private final SessionLease lease;
   private final ValueUpdater entry;
   private final HoldSpan span;
   private boolean begun;

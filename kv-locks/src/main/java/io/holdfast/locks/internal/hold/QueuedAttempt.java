@@ -12,9 +12,9 @@ import io.holdfast.locks.internal.flow.LocalQueues;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import io.holdfast.locks.internal.session.AttemptRequests;
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.LeaseListener;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.util.ArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +25,18 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class QueuedAttempt implements AcquireAttempt, Granted, LeaseListener {
   public final Session session;
-  public final Lease lease;
+  public final SessionLease lease;
   public final LockRecord record;
   public final AttemptListener listener;
   public final AttemptRequests requests;
   private LocalQueues.@Nullable Place place;
 
   public QueuedAttempt(
-      Session session, Lease lease, RequesterId requester, Bytes value, AttemptListener listener) {
+      Session session,
+      SessionLease lease,
+      RequesterId requester,
+      Bytes value,
+      AttemptListener listener) {
     this.session = session;
     this.lease = lease;
     this.listener = listener;
@@ -105,7 +109,7 @@ public abstract class QueuedAttempt implements AcquireAttempt, Granted, LeaseLis
   }
 
   @Override
-  public final Lease lease() {
+  public final SessionLease lease() {
     return lease;
   }
 

@@ -2,8 +2,8 @@ package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,11 +13,11 @@ import java.util.concurrent.CompletableFuture;
 final class RenewalWaiters {
   private final Session session;
   private final HeldLock held;
-  private final Lease lease;
+  private final SessionLease lease;
   private final HoldSpan span;
   private final List<Runnable> waiting = new ArrayList<>();
 
-  RenewalWaiters(Session session, HeldLock held, Lease lease, HoldSpan span) {
+  RenewalWaiters(Session session, HeldLock held, SessionLease lease, HoldSpan span) {
     this.session = session;
     this.held = held;
     this.lease = lease;

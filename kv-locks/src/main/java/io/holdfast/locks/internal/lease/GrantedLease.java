@@ -10,14 +10,15 @@ import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.Lease;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.internal.protocol.GroupKeys;
 import io.holdfast.locks.internal.protocol.LockKeys;
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.LeaseListener;
 import io.holdfast.locks.internal.session.LeaseTerm;
 import io.holdfast.locks.internal.session.LockListener;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.time.Duration;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The application's view of a lease. Thread-safe: mutable state is confined to the session's
  * mailbox.
  */
-final class GrantedLease implements io.holdfast.locks.Lease, LeaseListener {
+final class GrantedLease implements Lease, LeaseListener {
   /** Distinguishes a revocation from the closing of the client, by identity. */
   private static final LossReason REVOKED = new LossReason.Closed();
 
@@ -36,7 +37,7 @@ final class GrantedLease implements io.holdfast.locks.Lease, LeaseListener {
 
   private final LeaseClient client;
   private final Session session;
-  private final Lease lease;
+  private final SessionLease lease;
   private final LeaseRef ref;
   private final LeaseTerm term;
   private final LockListener.Span span;
@@ -47,7 +48,7 @@ final class GrantedLease implements io.holdfast.locks.Lease, LeaseListener {
 
   private boolean keptAlive;
 
-  GrantedLease(LeaseClient client, Lease lease) {
+  GrantedLease(LeaseClient client, SessionLease lease) {
     this.client = client;
     this.session = client.session;
     this.lease = lease;

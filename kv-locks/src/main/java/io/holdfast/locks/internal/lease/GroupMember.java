@@ -10,8 +10,8 @@ import io.holdfast.locks.LossReason;
 import io.holdfast.locks.internal.protocol.GroupKeys;
 import io.holdfast.locks.internal.protocol.LeasedKey;
 import io.holdfast.locks.internal.protocol.PlainRecord;
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
   private Backoff backoff;
 
   /** The latest lease that may own the member's key. */
-  private @Nullable Lease current;
+  private @Nullable SessionLease current;
 
   private boolean joinedBefore;
   private boolean stopped;
@@ -79,7 +79,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
             ? new PlainRecord(
                 key(), session.newId(), member.value(), session.options, session.marksExpiry())
             : client.newRecord(session.options.leaseTtl());
-    Lease lease = session.lease(record);
+    SessionLease lease = session.lease(record);
     current = lease;
     lease.whenReady(
         () -> {
@@ -105,7 +105,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     return keys.key(member.id());
   }
 
-  private void register(Lease lease) {
+  private void register(SessionLease lease) {
     if (lease.term().ended() != null) {
       return;
     }
@@ -130,11 +130,11 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
   }
 
   /** Renewals do not touch the member's key, so they would not notice that it was deleted. */
-  private void scheduleKeyCheck(Lease lease) {
+  private void scheduleKeyCheck(SessionLease lease) {
     session.afterUnlessClosed(session.options.leaseTtl(), () -> checkKey(lease));
   }
 
-  private void checkKey(Lease lease) {
+  private void checkKey(SessionLease lease) {
     if (lease.term().ended() == null) {
       session.request(
           bucket -> bucket.getAsync(key()),
@@ -160,7 +160,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     }
   }
 
-  private void lost(Lease lease, LeasedKey record, LossReason reason) {
+  private void lost(SessionLease lease, LeasedKey record, LossReason reason) {
     if (stopped) {
       return;
     }
@@ -177,7 +177,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     var unused = lease.close().thenRun(() -> rejoinOnceDeleted(lease, record));
   }
 
-  private void rejoinOnceDeleted(Lease old, LeasedKey record) {
+  private void rejoinOnceDeleted(SessionLease old, LeasedKey record) {
     if (old.deleteFailure() == null) {
       start();
       return;
@@ -225,7 +225,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     session.post(
         () -> {
           client.stop(this);
-          Lease last = Objects.requireNonNull(current);
+          SessionLease last = Objects.requireNonNull(current);
           var unused = last.close().thenRun(() -> client.finish(left, last.deleteFailure()));
         });
     return session.context.around(left);

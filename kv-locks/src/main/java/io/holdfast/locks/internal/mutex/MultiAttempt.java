@@ -14,7 +14,7 @@ import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.QueuedAttempt;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.session.AttemptRequests;
-import io.holdfast.locks.internal.session.Lease;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +26,7 @@ import java.util.List;
  */
 final class MultiAttempt implements AcquireAttempt, AttemptListener {
   private final HoldRegistry registry;
-  private final Lease lease;
+  private final SessionLease lease;
   private final MultiRequest request;
   private final AttemptListener listener;
   private final AttemptRequests requests;
@@ -34,7 +34,8 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
   /** Attempts whose outcome is not known yet. */
   private final List<MutexAttempt> pending = new ArrayList<>();
 
-  MultiAttempt(HoldRegistry registry, Lease lease, MultiRequest request, AttemptListener listener) {
+  MultiAttempt(
+      HoldRegistry registry, SessionLease lease, MultiRequest request, AttemptListener listener) {
     this.registry = registry;
     this.lease = lease;
     this.request = request;

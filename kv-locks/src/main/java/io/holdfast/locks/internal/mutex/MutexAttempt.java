@@ -12,8 +12,8 @@ import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.MutexWrites;
 import io.holdfast.locks.internal.protocol.QueueSnapshot;
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import io.holdfast.locks.internal.session.TicketWatch;
 
 /**
@@ -39,7 +39,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   private int turns;
   private long ticketRevision;
 
-  MutexAttempt(Session session, Lease lease, MutexRequest request, AttemptListener ending) {
+  MutexAttempt(Session session, SessionLease lease, MutexRequest request, AttemptListener ending) {
     super(session, lease, request.requester(), request.value(), ending);
     this.keys = request.keys();
     this.queueing = request.queueing();

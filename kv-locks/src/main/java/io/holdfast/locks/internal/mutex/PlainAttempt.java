@@ -19,10 +19,10 @@ import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.PlainRecord;
 import io.holdfast.locks.internal.protocol.QueueSnapshot;
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.LeaseListener;
 import io.holdfast.locks.internal.session.PlainQueue;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +43,8 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
   private final Backoff backoff;
 
   private FairLimiter.@Nullable Permit slot;
-  private @Nullable Lease ticket;
-  private @Nullable Lease lock;
+  private @Nullable SessionLease ticket;
+  private @Nullable SessionLease lock;
 
   /** The shared copy of the queue, while this waiter follows it. */
   private @Nullable PlainQueue copy;
@@ -71,7 +71,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     this.backoff = session.backoff();
   }
 
-  private record Taken(Session session, LockKeys keys, PlainRecord record, Lease lease)
+  private record Taken(Session session, LockKeys keys, PlainRecord record, SessionLease lease)
       implements Granted {
     @Override
     public String id() {
@@ -419,7 +419,7 @@ final class PlainAttempt implements AcquireAttempt, LeaseListener, PlainQueue.Wa
     }
   }
 
-  private static Lease ready(@Nullable Lease lease) {
+  private static SessionLease ready(@Nullable SessionLease lease) {
     if (lease == null) {
       throw new IllegalStateException("not queued");
     }

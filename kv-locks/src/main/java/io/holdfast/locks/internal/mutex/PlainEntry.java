@@ -6,9 +6,9 @@ import io.holdfast.locks.LossReason;
 import io.holdfast.locks.ReleaseOutcome;
 import io.holdfast.locks.internal.hold.HoldEntry;
 import io.holdfast.locks.internal.protocol.PlainRecord;
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.LeaseListener;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A lock entry on plain NATS, which is its own lease. A renewal publishes a new value, and ending
  * the lease frees the lock. Confined to the session's mailbox.
  */
-record PlainEntry(Session session, PlainRecord record, Lease lease) implements HoldEntry {
+record PlainEntry(Session session, PlainRecord record, SessionLease lease) implements HoldEntry {
   @Override
   public void publish(
       Bytes value, BooleanSupplier held, Runnable done, Consumer<@Nullable Throwable> failed) {

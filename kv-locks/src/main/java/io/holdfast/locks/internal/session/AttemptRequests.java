@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  */
 public final class AttemptRequests {
   private final Session session;
-  private final Lease lease;
+  private final SessionLease lease;
   private final Consumer<Throwable> onRetry;
   private final Consumer<Throwable> failed;
   private final Backoff backoff;
@@ -29,7 +29,10 @@ public final class AttemptRequests {
    * @param failed called on an error that is not retryable
    */
   public AttemptRequests(
-      Session session, Lease lease, Consumer<Throwable> onRetry, Consumer<Throwable> failed) {
+      Session session,
+      SessionLease lease,
+      Consumer<Throwable> onRetry,
+      Consumer<Throwable> failed) {
     this.session = session;
     this.lease = lease;
     this.onRetry = onRetry;

@@ -23,10 +23,10 @@ public final class LeaseStatusReporter implements LeaseListener {
   private @Nullable HoldState lastState;
 
   /**
-   * The latest ready lease. The volatile write publishes the fields that {@link Lease#status}
-   * reads.
+   * The latest ready lease. The volatile write publishes the fields that {@link
+   * SessionLease#status} reads.
    */
-  private volatile @Nullable Lease lease;
+  private volatile @Nullable SessionLease lease;
 
   LeaseStatusReporter(Scheduler scheduler) {
     this.calls = new ListenerCall("the lock client's lease", scheduler.clock());
@@ -35,7 +35,7 @@ public final class LeaseStatusReporter implements LeaseListener {
 
   /** Thread-safe. */
   public Optional<LeaseStatus> status() {
-    return Optional.ofNullable(lease).map(Lease::status);
+    return Optional.ofNullable(lease).map(SessionLease::status);
   }
 
   public void add(Consumer<HoldState> listener) {
@@ -46,7 +46,7 @@ public final class LeaseStatusReporter implements LeaseListener {
   }
 
   /** Starts reporting on a newly created lease. */
-  void follow(Lease begun) {
+  void follow(SessionLease begun) {
     lease = begun;
     begun.add(this);
     moved(begun.alive(begun.term().remaining()));

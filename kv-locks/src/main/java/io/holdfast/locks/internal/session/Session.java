@@ -69,10 +69,10 @@ public final class Session {
 
   private final Mailbox mailbox;
   private @Nullable CompletionStage<Bucket> bucket;
-  private @Nullable Lease lease;
+  private @Nullable SessionLease lease;
 
   /** Leases that have not been deleted from the store yet. */
-  private final Set<Lease> leases = new LinkedHashSet<>();
+  private final Set<SessionLease> leases = new LinkedHashSet<>();
 
   /** Timers to cancel on close. */
   private final Set<Scheduler.Cancellation> untilClosed = new HashSet<>();
@@ -202,7 +202,7 @@ public final class Session {
   }
 
   /** Returns the current lease, creating one if necessary. */
-  public Lease lease() {
+  public SessionLease lease() {
     if (lease == null) {
       var record = new LeaseRecord(LockKeys.lease(newId()), options.owner(), options.leaseTtl());
       lease = begin(record);
@@ -211,12 +211,12 @@ public final class Session {
   }
 
   /** Creates a lease that is separate from the session's own. */
-  public Lease lease(LeasedKey key) {
+  public SessionLease lease(LeasedKey key) {
     return begin(key);
   }
 
-  private Lease begin(LeasedKey key) {
-    var begun = new Lease(this, key);
+  private SessionLease begin(LeasedKey key) {
+    var begun = new SessionLease(this, key);
     leases.add(begun);
     var unused = begun.gone().thenAccept(alive -> leases.remove(begun));
     begun.create();
@@ -224,13 +224,13 @@ public final class Session {
   }
 
   /** Starts reporting a newly created lease if it is the session's own. */
-  void ready(Lease begun) {
+  void ready(SessionLease begun) {
     if (lease == begun) {
       reports.follow(begun);
     }
   }
 
-  void forget(Lease ended) {
+  void forget(SessionLease ended) {
     if (lease == ended) {
       lease = null;
     }

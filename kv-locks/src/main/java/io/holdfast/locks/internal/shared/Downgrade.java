@@ -11,8 +11,8 @@ import io.holdfast.locks.internal.hold.QueuedAttempt;
 import io.holdfast.locks.internal.protocol.HoldKeys;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import io.holdfast.locks.internal.protocol.SharedKeys;
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 
 /**
  * Acquires a read hold while the same owner still has the write hold, so that no other writer can
@@ -24,7 +24,7 @@ final class Downgrade extends QueuedAttempt {
   private final HoldKeys writer;
   private final LeaseRef owner;
 
-  private Downgrade(Session session, Lease lease, Request request, AttemptListener ending) {
+  private Downgrade(Session session, SessionLease lease, Request request, AttemptListener ending) {
     super(session, lease, request.requester(), Bytes.EMPTY, ending);
     var keys = request.keys();
     this.own = keys.of(record.attempt(), keys.readers());

@@ -13,8 +13,8 @@ import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.MutexWrites;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import io.holdfast.locks.internal.session.KeyWatcher;
-import io.holdfast.locks.internal.session.Lease;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.util.List;
 
 /**
@@ -41,7 +41,8 @@ final class SharedAttempt extends QueuedAttempt {
   /** Whether this is the first waiter, and one release is enough to admit it. */
   private boolean nextToEnter;
 
-  SharedAttempt(Session session, Lease lease, SharedRequest request, AttemptListener ending) {
+  SharedAttempt(
+      Session session, SessionLease lease, SharedRequest request, AttemptListener ending) {
     super(session, lease, request.requester(), Bytes.EMPTY, ending);
     this.keys = request.keys();
     this.admission = request.admission();

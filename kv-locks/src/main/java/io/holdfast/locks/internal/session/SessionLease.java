@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
  * G25, G29). Most accessors require it to be ready. Confined to the session's mailbox. Any thread
  * may call {@link #term}, {@link #alive} and {@link #status}.
  */
-public final class Lease {
-  private static final Logger log = LoggerFactory.getLogger(Lease.class);
+public final class SessionLease {
+  private static final Logger log = LoggerFactory.getLogger(SessionLease.class);
 
   private final Session session;
   private final LeasedKey record;
@@ -66,7 +66,7 @@ public final class Lease {
   /** The timer of a delayed deletion, or null. */
   private Scheduler.@Nullable Cancellation leaving;
 
-  Lease(Session session, LeasedKey record) {
+  SessionLease(Session session, LeasedKey record) {
     this.session = session;
     this.record = record;
     this.plainAtFirst = session.isPlain();

@@ -1,5 +1,7 @@
 package io.holdfast.locks;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.IndeterminateException;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.ThrowingSupplier;
 
 /**
  * One client's way to a store, which a test can cut or make lose what it carries. Used by one
@@ -52,6 +55,10 @@ public final class Link {
   private long bytes;
   private boolean cut;
   private boolean losingRenewals;
+  private final Queue<Runnable> inTransit = new ArrayDeque<>();
+  private Duration oneWay = Duration.ZERO;
+  private int inFlight;
+  private int maxInFlight;
 
   Link(KeyValueStore store, Scheduler time) {
     this.store = store;
@@ -61,6 +68,16 @@ public final class Link {
   /** The store as this client sees it. */
   public KeyValueStore store() {
     return proxy(KeyValueStore.class, this::callStore);
+  }
+
+  /** Gives requests and events a fixed round trip. Must be called before the first request. */
+  void delay(Duration roundTrip) {
+    oneWay = roundTrip.dividedBy(2);
+  }
+
+  /** Returns the largest number of delayed requests that were unanswered at once. */
+  int maxInFlight() {
+    return maxInFlight;
   }
 
   /** From now on every request times out and no event arrives. */
@@ -151,7 +168,11 @@ public final class Link {
       String[] key = entry.key().split("\\.", -1);
       events.add(key[0] + "." + key[1]);
     }
-    return forward(listener, event, parts);
+    if (oneWay.isZero()) {
+      return forward(listener, event, parts);
+    }
+    transmit(() -> forward(listener, event, parts));
+    return null;
   }
 
   private @Nullable Object callStore(Method method, Object[] arguments) throws Throwable {
@@ -187,7 +208,31 @@ public final class Link {
     } else {
       reads.add(method.getName());
     }
-    return answer(bucket, method, arguments);
+    return oneWay.isZero() ? answer(bucket, method, arguments) : delayed(bucket, method, arguments);
+  }
+
+  private CompletionStage<?> delayed(Bucket bucket, Method method, Object[] arguments) {
+    var reply = new CompletableFuture<Object>();
+    maxInFlight = Math.max(maxInFlight, ++inFlight);
+    transmit(
+        () ->
+            answer(bucket, method, arguments)
+                .whenComplete(
+                    (value, error) ->
+                        transmit(
+                            () -> {
+                              inFlight--;
+                              return error == null
+                                  ? reply.complete(value)
+                                  : reply.completeExceptionally(error);
+                            })));
+    return reply;
+  }
+
+  /** Delivers in order, although timers that are due together run in any order. */
+  private void transmit(ThrowingSupplier<?> message) {
+    inTransit.add(() -> assertDoesNotThrow(message));
+    time.schedule(oneWay, () -> inTransit.remove().run());
   }
 
   private CompletionStage<?> answer(Bucket bucket, Method method, Object[] arguments)

@@ -34,8 +34,9 @@ public final class Offer {
     try {
       threads.execute(() -> begin(offered));
     } catch (OutOfMemoryError shortage) {
+      boolean withdrawn = offered.getAndSet(null) != null;
       note(shortage);
-      if (offered.getAndSet(null) != null) {
+      if (withdrawn) {
         throw new RejectedExecutionException(
             "cannot run the task: out of threads or memory", shortage);
       }
@@ -53,11 +54,15 @@ public final class Offer {
     long times = shortages.incrementAndGet();
     // Log only at powers of two to avoid flooding the log.
     if (Long.bitCount(times) == 1) {
-      log.error(
-          "Out of threads or memory (occurrence {}); delayed renewals may cause locks to "
-              + "be lost",
-          times,
-          shortage);
+      try {
+        log.error(
+            "Out of threads or memory (occurrence {}); delayed renewals may cause locks to "
+                + "be lost",
+            times,
+            shortage);
+      } catch (Throwable unreportable) {
+        // Logging fails too while the heap is full.
+      }
     }
   }
 }

@@ -27,6 +27,19 @@ public interface Scheduler extends Executor {
    */
   Cancellation schedule(Duration delay, Runnable task);
 
+  /**
+   * Runs a task once per period until it is cancelled, whether or not earlier runs have ended or
+   * failed. The default implementation schedules each run from the one before, so it stops if
+   * {@link #schedule} keeps failing; override it to survive a full heap.
+   *
+   * @param period the minimum time before each run, which must be positive
+   * @param task the task
+   * @return a handle for cancelling all later runs
+   */
+  default Cancellation repeat(Duration period, Runnable task) {
+    return ChainedTimer.start(this, period, task);
+  }
+
   /** A handle for cancelling a scheduled task. */
   @FunctionalInterface
   interface Cancellation {

@@ -1,6 +1,7 @@
 package io.holdfast.kv.time;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -80,6 +81,18 @@ class MailboxTest {
   }
 
   @Test
+  void shouldRunUrgentTasksFirstAndInOrder() {
+    mailbox.execute(() -> ran.add("ordinary"));
+    mailbox.executeUrgent(() -> ran.add("urgent"));
+    mailbox.runUrgent(() -> ran.add("also urgent"));
+    assertEquals(List.of("urgent", "also urgent", "ordinary"), ran, "it waited for a thread");
+
+    runThread();
+
+    assertEquals(3, ran.size());
+  }
+
+  @Test
   void shouldRunOnTheCallingThreadAfterTheExecutorIsClosed() {
     var closed = new Mailbox(MailboxTest::refuse);
 
@@ -102,6 +115,47 @@ class MailboxTest {
         });
 
     assertEquals(many, ran.size());
+  }
+
+  @Test
+  void shouldRunTheNextTaskWhenLoggingAFailureFailsToo() {
+    mailbox.execute(
+        () -> {
+          throw new Unprintable();
+        });
+    mailbox.execute(() -> ran.add("next"));
+
+    runThread();
+
+    assertEquals(List.of("next"), ran);
+  }
+
+  private static final class Unprintable extends Error {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public String getMessage() {
+      throw new InternalError("thrown on purpose");
+    }
+  }
+
+  @Test
+  void shouldRunEveryTaskAfterTheExecutorHasThrownAnError() {
+    var failures = new ArrayDeque<>(List.of(new InternalError("thrown on purpose")));
+    var failing =
+        new Mailbox(
+            task -> {
+              if (!failures.isEmpty()) {
+                throw failures.remove();
+              }
+              thread.add(task);
+            });
+
+    assertThrows(InternalError.class, () -> failing.execute(() -> ran.add("first")));
+    failing.execute(() -> ran.add("second"));
+    runThread();
+
+    assertEquals(List.of("first", "second"), ran);
   }
 
   private static void refuse(Runnable task) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -82,6 +83,58 @@ class ThreadSchedulerTest {
       mailbox.execute(ran::countDown);
 
       assertTrue(ran.await(PATIENCE_SECONDS, TimeUnit.SECONDS), "the mailbox stands still");
+    }
+  }
+
+  @Test
+  void shouldKeepADueTaskWhenItsDispatchFailsWithAnyError() throws InterruptedException {
+    var ran = new CountDownLatch(1);
+    Executor failing =
+        task -> {
+          if (offers.incrementAndGet() <= 3) {
+            throw new InternalError("thrown on purpose");
+          }
+          task.run();
+        };
+    try (var scheduler = ThreadScheduler.on("test", failing)) {
+      scheduler.schedule(Duration.ofMillis(1), ran::countDown);
+
+      assertTrue(ran.await(PATIENCE_SECONDS, TimeUnit.SECONDS), "the task was lost");
+    }
+  }
+
+  @Test
+  void shouldRepeatATaskWhoseRunsFail() throws InterruptedException {
+    var ran = new CountDownLatch(3);
+    try (var scheduler = ThreadScheduler.on("test", this::shortAtFirst)) {
+      scheduler.repeat(
+          Duration.ofMillis(1),
+          () -> {
+            ran.countDown();
+            throw new InternalError("thrown on purpose");
+          });
+
+      assertTrue(ran.await(PATIENCE_SECONDS, TimeUnit.SECONDS), "the task has stopped");
+    }
+  }
+
+  @Test
+  void shouldRunTasksInTheOrderOfTheirDelaysUnlessCancelled() throws InterruptedException {
+    var ran = new LinkedBlockingQueue<String>();
+    try (var scheduler = ThreadScheduler.on("test", Runnable::run)) {
+      scheduler.schedule(Duration.ofHours(1), () -> ran.add("late"));
+      // On the timer thread, so that nothing fires meanwhile.
+      scheduler.schedule(
+          Duration.ZERO,
+          () -> {
+            scheduler.repeat(Duration.ofNanos(1), () -> ran.add("repeated")).cancel();
+            scheduler.schedule(Duration.ZERO, () -> ran.add("cancelled")).cancel();
+            scheduler.schedule(Duration.ZERO, () -> ran.add("first"));
+            scheduler.schedule(Duration.ofMillis(1), () -> ran.add("second"));
+          });
+
+      assertEquals("first", ran.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertEquals("second", ran.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
     }
   }
 

@@ -198,4 +198,15 @@ class LeasesTest {
     assertThrows(InvalidArgumentException.class, () -> leases.grant(Duration.ofDays(2)));
     assertThrows(InvalidArgumentException.class, () -> leases.group(""));
   }
+
+  @Test
+  void shouldShareOneRequestAmongTheRenewalsThatArriveDuringAnother() {
+    Lease lease = grant(TTL);
+    Duration began = world.time.elapsed();
+
+    Stream.generate(lease::renewAsync).limit(20).toList().forEach(world::get);
+
+    assertEquals(2, renewalsSent());
+    assertEquals(began, world.time.elapsed(), "a renewal backed off");
+  }
 }

@@ -109,7 +109,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     if (left.isZero() || isOver()) {
       timeUp();
     } else {
-      end = session.after(left, this::watchTime);
+      end = session.afterUrgent(left, this::watchTime);
     }
   }
 
@@ -117,7 +117,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private void timeUp() {
     if (phase.now() instanceof HoldState.Lost lost && lost.reason() instanceof LossReason.TimeUp) {
       lost(lost.reason());
-      session.after(lease.margin(), this::releaseExpired);
+      session.afterUrgent(lease.margin(), this::releaseExpired);
     }
   }
 
@@ -267,7 +267,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   @Override
   public CompletableFuture<ReleaseOutcome> releaseAsync() {
-    release(session::post);
+    release(session::postUrgent);
     if (released.isDone()) {
       return released.copy();
     }
@@ -289,7 +289,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   @Override
   public CompletableFuture<ReleaseOutcome> releaseToAsync(LockStatus.Waiter next) {
-    session.post(() -> entry.chooseSuccessor(next.lease()));
+    session.postUrgent(() -> entry.chooseSuccessor(next.lease()));
     return releaseAsync();
   }
 
@@ -358,8 +358,8 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   /** Releases a grant whose caller has already cancelled. */
   public void releaseUnclaimed() {
-    session.post(entry::skipMinimumTime);
-    release(session::post);
+    session.postUrgent(entry::skipMinimumTime);
+    release(session::postUrgent);
   }
 
   /** Adds a state listener without propagating the caller's context. */
@@ -385,13 +385,13 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   @Override
   public ReleaseOutcome release() throws InterruptedException {
-    release(session::run);
+    release(session::runUrgent);
     return Waiting.on(released);
   }
 
   @Override
   public void close() {
-    release(session::run);
+    release(session::runUrgent);
     awaitQuietly(() -> released, name(), session.options.closeTimeout());
   }
 

@@ -91,10 +91,10 @@ final class Release {
             .and(new Condition.LeaseAlive(lease))
             .then(operation)
             .build();
-    session.request(
-        permit,
+    session.requestUrgent(
         bucket -> bucket.commitAsync(handOver),
         result -> {
+          permit.release();
           if (result instanceof Transaction.Result.Committed
               && operation instanceof Operation.Put) {
             done.accept(ReleaseOutcome.RESTING);
@@ -105,6 +105,7 @@ final class Release {
           }
         },
         error -> {
+          permit.release();
           uncertain |= error instanceof IndeterminateException;
           tryAgain(error);
         });
@@ -120,7 +121,7 @@ final class Release {
   }
 
   private void refresh() {
-    session.request(bucket -> bucket.getAsync(keys.lock()), this::decide, this::tryAgain);
+    session.requestUrgent(bucket -> bucket.getAsync(keys.lock()), this::decide, this::tryAgain);
   }
 
   /** Resolves a conflict: the entry was rewritten, already released, or lost. */
@@ -160,7 +161,7 @@ final class Release {
       if (!Session.isRetryable(error)) {
         refused.accept(error);
       }
-      session.after(backoff.next(), this::refresh);
+      session.afterUrgent(backoff.next(), this::refresh);
     }
   }
 }

@@ -20,6 +20,8 @@ import io.holdfast.locks.internal.session.LockListener;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -33,7 +35,7 @@ final class GrantedLease implements Lease, LeaseListener {
   /** Distinguishes a revocation from the closing of the client, by identity. */
   private static final LossReason REVOKED = new LossReason.Closed();
 
-  private record Renewal(CompletableFuture<Void> result, Scheduler.Cancellation timeout) {}
+  private record Renewal(List<CompletableFuture<Void>> results, Scheduler.Cancellation timeout) {}
 
   private final LeaseClient client;
   private final Session session;
@@ -79,7 +81,7 @@ final class GrantedLease implements Lease, LeaseListener {
 
   @Override
   public void keepAlive() {
-    session.post(
+    session.postUrgent(
         () -> {
           keptAlive = true;
           updateKeepAlive();
@@ -89,7 +91,7 @@ final class GrantedLease implements Lease, LeaseListener {
   @Override
   public CompletableFuture<Void> renewAsync() {
     var result = new CompletableFuture<Void>();
-    session.post(() -> beginRenewal(result));
+    session.postUrgent(() -> beginRenewal(result));
     return session.context.around(result);
   }
 
@@ -99,20 +101,24 @@ final class GrantedLease implements Lease, LeaseListener {
       client.fail(result, gone());
       return;
     }
-    var timeout = session.after(session.options.leaseTtl(), () -> timedOut(number));
-    renewals.put(number, new Renewal(result, timeout));
+    renewals.computeIfAbsent(number, this::newRenewal).results.add(result);
     updateKeepAlive();
+  }
+
+  private Renewal newRenewal(long number) {
+    var timeout = session.after(session.options.leaseTtl(), () -> timedOut(number));
+    return new Renewal(new ArrayList<>(), timeout);
   }
 
   private void timedOut(long number) {
     Renewal renewal = renewals.remove(number);
     if (renewal != null) {
       updateKeepAlive();
-      client.fail(
-          renewal.result,
+      var error =
           new IndeterminateException(
               "the store did not confirm the renewal of lease '%s' within %s: renew it again"
-                  .formatted(ref, DurationText.of(session.options.leaseTtl()))));
+                  .formatted(ref, DurationText.of(session.options.leaseTtl())));
+      renewal.results.forEach(result -> client.fail(result, error));
     }
   }
 
@@ -136,7 +142,7 @@ final class GrantedLease implements Lease, LeaseListener {
     var finished = renewals.headMap(upTo, true);
     for (Renewal renewal : finished.values()) {
       renewal.timeout.cancel();
-      client.finish(renewal.result, error);
+      renewal.results.forEach(result -> client.finish(result, error));
     }
     finished.clear();
   }

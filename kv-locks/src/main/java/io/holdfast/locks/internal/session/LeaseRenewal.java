@@ -42,6 +42,12 @@ final class LeaseRenewal {
   /** Whether a renewal came due while {@link #automatic} was off. */
   private boolean overdue;
 
+  /** Whether the latest renewal has not been answered. */
+  private boolean awaitingReply;
+
+  /** Whether a caller needs a renewal that has not been sent yet. */
+  private boolean requested;
+
   private Timestamp confirmed;
   private Backoff backoff;
   private Scheduler.Cancellation timer = () -> {};
@@ -104,7 +110,7 @@ final class LeaseRenewal {
   /** Requests a renewal after an apparent machine suspend. Thread-safe. */
   void inDoubt() {
     if (doubtPosted.compareAndSet(false, true)) {
-      session.post(this::renewNow);
+      session.postUrgent(this::renewNow);
     }
   }
 
@@ -120,10 +126,21 @@ final class LeaseRenewal {
     doubtPosted.set(false);
   }
 
-  /** Sends a renewal unconditionally and returns its sequence number. */
+  /**
+   * Sends a renewal and returns its sequence number. Calls during a renewal share the next one,
+   * because concurrent requests expect the same revision and all but one would fail.
+   */
   long forceRenewal() {
-    renew();
-    return renewals;
+    requested = true;
+    long number = renewals + 1;
+    renewIfRequested();
+    return number;
+  }
+
+  private void renewIfRequested() {
+    if (requested && !awaitingReply) {
+      renew();
+    }
   }
 
   /** Returns the sequence number of the last confirmed renewal, or 0 if there is none. */
@@ -139,7 +156,7 @@ final class LeaseRenewal {
 
   private void schedule(Duration pause) {
     timer.cancel();
-    timer = session.after(pause, this::renewIfAutomatic);
+    timer = session.afterUrgent(pause, this::renewIfAutomatic);
   }
 
   private void renewIfAutomatic() {
@@ -156,25 +173,34 @@ final class LeaseRenewal {
     var now = Timestamp.now(session.clock);
     sent.values().removeIf(earlier -> now.nanos() - earlier.nanos() > record.ttl().toNanos());
     overdue = false;
+    requested = false;
+    awaitingReply = true;
     long number = ++renewals;
     sent.put(number, now);
     schedule(pause(now));
     var value = record.value();
-    session.request(
+    session.requestUrgent(
         bucket ->
             bucket.updateAsync(
                 record.key(), value, revision, record.options(number, creationRevision)),
         newRevision -> {
           session.events.renewed(true, since(now));
           renewed(number, newRevision);
+          answered(number);
+          renewIfRequested();
         },
         error -> {
           session.events.renewed(false, since(now));
           if (!over && isRefusal(error)) {
             record.refused(value, error);
           }
+          answered(number);
           failed(error);
         });
+  }
+
+  private void answered(long number) {
+    awaitingReply &= number != renewals;
   }
 
   /** Returns whether the store rejected the value itself. */
@@ -219,13 +245,13 @@ final class LeaseRenewal {
   /** Reads the lease to find its last applied renewal, or that it has ended. */
   void verify() {
     if (!over) {
-      session.request(bucket -> bucket.getAsync(record.key()), this::verified, this::failed);
+      session.requestUrgent(bucket -> bucket.getAsync(record.key()), this::verified, this::failed);
     }
   }
 
   private void verified(Optional<Entry> found) {
     if (found.isEmpty()) {
-      session.request(
+      session.requestUrgent(
           bucket -> bucket.historyAsync(record.key()),
           history -> term.end(LeaseRecord.reasonIn(history.items())),
           unknown -> term.end(new LossReason.Expired()));
@@ -244,5 +270,6 @@ final class LeaseRenewal {
     }
     renewed(number, found.get().revision());
     schedule(sent.isEmpty() ? pause(Timestamp.now(session.clock)) : backoff.next());
+    renewIfRequested();
   }
 }

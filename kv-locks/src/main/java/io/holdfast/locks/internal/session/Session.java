@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -135,6 +136,20 @@ public final class Session {
     }
   }
 
+  /** Like {@link #post}, ahead of any backlog. Only for the upkeep of leases and for releases. */
+  public void postUrgent(Runnable task) {
+    mailbox.executeUrgent(task);
+  }
+
+  /** Like {@link #run}, ahead of any backlog. */
+  public void runUrgent(Runnable task) {
+    if (Thread.currentThread().isInterrupted()) {
+      mailbox.executeUrgent(task);
+    } else {
+      mailbox.runUrgent(task);
+    }
+  }
+
   /**
    * Runs a task outside the mailbox. Falls back to the calling thread after the scheduler has
    * closed, because a caller may be waiting.
@@ -150,6 +165,11 @@ public final class Session {
   /** Runs a task in the mailbox after a delay. */
   public Scheduler.Cancellation after(Duration delay, Runnable task) {
     return scheduler.schedule(clamp(delay), () -> mailbox.run(task));
+  }
+
+  /** Like {@link #after}, ahead of any backlog. */
+  public Scheduler.Cancellation afterUrgent(Duration delay, Runnable task) {
+    return scheduler.schedule(clamp(delay), () -> mailbox.runUrgent(task));
   }
 
   /** Schedules a task that is cancelled on close. Must be called in the mailbox. */
@@ -259,6 +279,22 @@ public final class Session {
       Function<Bucket, CompletionStage<T>> request,
       Consumer<T> onValue,
       Consumer<Throwable> onError) {
+    send(this::run, request, onValue, onError);
+  }
+
+  /** Sends a request and handles the reply in the mailbox, ahead of any backlog. */
+  public <T> void requestUrgent(
+      Function<Bucket, CompletionStage<T>> request,
+      Consumer<T> onValue,
+      Consumer<Throwable> onError) {
+    send(this::runUrgent, request, onValue, onError);
+  }
+
+  private <T> void send(
+      Executor lane,
+      Function<Bucket, CompletionStage<T>> request,
+      Consumer<T> onValue,
+      Consumer<Throwable> onError) {
     reachability.onRequest();
     CompletionStage<T> answer;
     try {
@@ -273,7 +309,7 @@ public final class Session {
     var unused =
         answer.whenComplete(
             (value, error) ->
-                run(
+                lane.execute(
                     () -> {
                       if (error == null) {
                         reachability.onReply();

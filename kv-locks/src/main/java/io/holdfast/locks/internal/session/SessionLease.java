@@ -172,7 +172,7 @@ public final class SessionLease {
   }
 
   void create() {
-    session.request(this::createIn, this::created, this::createFailed);
+    session.requestUrgent(this::createIn, this::created, this::createFailed);
   }
 
   private CompletionStage<Long> createIn(Bucket bucket) {
@@ -189,11 +189,11 @@ public final class SessionLease {
       fail(new UnavailableException("the store has only just connected: try again", error));
     } else if (error instanceof AlreadyExistsException
         || (over && error instanceof IndeterminateException)) {
-      session.request(
+      session.requestUrgent(
           bucket -> bucket.getAsync(record.key()), this::createdEarlier, this::createFailed);
     } else if (!over && Session.isRetryable(error) && age < createTimeoutNanos()) {
       waiting.forEach(each -> each.onRetry.accept(error));
-      session.after(createBackoff.next(), this::create);
+      session.afterUrgent(createBackoff.next(), this::create);
     } else if (!over && error instanceof NotFoundException && !bucketReopened) {
       // The session has dropped its handle of the missing bucket, so this request recreates it.
       bucketReopened = true;
@@ -229,7 +229,7 @@ public final class SessionLease {
             ttl(),
             margin,
             created,
-            () -> session.post(this::ended),
+            () -> session.postUrgent(this::ended),
             () -> renewal().inDoubt());
     ref = instance;
     term = begun;
@@ -266,7 +266,7 @@ public final class SessionLease {
     renewal().renewNow();
   }
 
-  /** Sends a renewal with the key's current value and returns its sequence number. */
+  /** Requests a renewal with the key's current value and returns its sequence number. */
   public long forceRenewal() {
     return renewal().forceRenewal();
   }
@@ -294,7 +294,7 @@ public final class SessionLease {
     }
     long left = term().nanosLeft();
     if (!renewal().isAutomatic()) {
-      deadlineTimer = session.after(Duration.ofNanos(Math.max(1, left)), this::watchDeadline);
+      deadlineTimer = session.afterUrgent(Duration.ofNanos(Math.max(1, left)), this::watchDeadline);
       return;
     }
     long riskyNanos = safeTime().toNanos() / 3;
@@ -312,7 +312,7 @@ public final class SessionLease {
       renewNow();
       pause = Math.min(left, riskyNanos / 3);
     }
-    deadlineTimer = session.after(Duration.ofNanos(Math.max(1, pause)), this::watchDeadline);
+    deadlineTimer = session.afterUrgent(Duration.ofNanos(Math.max(1, pause)), this::watchDeadline);
   }
 
   private void ended() {
@@ -342,7 +342,7 @@ public final class SessionLease {
     session.events.leaseLost(reason, excess(ttl(), renewal().sinceConfirmed()));
     if (reason instanceof LossReason.UnreachablePastDeadline) {
       // Give holders as much time to stop as expiry in the store would.
-      leaving = session.after(margin, this::leave);
+      leaving = session.afterUrgent(margin, this::leave);
     } else if (abandoned) {
       leaving = () -> {};
       gone.complete(true);
@@ -439,13 +439,13 @@ public final class SessionLease {
    * @param uncertain whether an earlier request may have been applied
    */
   private void deleteFromStore(Backoff backoff, int tries, boolean uncertain) {
-    session.request(
+    session.requestUrgent(
         bucket -> record.end(bucket, ref(), renewal().revision()),
         alive -> gone.complete(alive || uncertain),
         error -> {
           if (Session.isRetryable(error) && tries < 10) {
             boolean sent = uncertain || error instanceof IndeterminateException;
-            session.after(backoff.next(), () -> deleteFromStore(backoff, tries + 1, sent));
+            session.afterUrgent(backoff.next(), () -> deleteFromStore(backoff, tries + 1, sent));
           } else {
             log.debug(
                 "Lease {} was not deleted; it will expire after its TTL", record.key(), error);

@@ -57,6 +57,11 @@ final class Build {
     return equals(RELEASES.get(0));
   }
 
+  /** Leases, groups and the log position file came with the third release. */
+  boolean isThirdReleaseOrLater() {
+    return !RELEASES.subList(0, 2).contains(this);
+  }
+
   /** Runs a {@code holdfast} command, which must succeed. */
   void run(Path log, String... arguments) throws Exception {
     Process process = start(Holdfast.class, List.of(arguments), log);

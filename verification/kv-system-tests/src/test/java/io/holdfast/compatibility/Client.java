@@ -33,6 +33,12 @@ public interface Client extends AutoCloseable {
   /** Reads back what {@link #write} stored, one line per fact. */
   List<String> describe(String name, Path directory) throws Exception;
 
+  /** Writes a lease and a group member. Needs the third release. */
+  void writeLeases(String name) throws Exception;
+
+  /** Reads back what {@link #writeLeases} stored. */
+  List<String> describeLeases(String name) throws Exception;
+
   /** Like {@link #describe}, but only the facts that a restore keeps. */
   List<String> describeBackedUp(String name, Path directory) throws Exception;
 

@@ -8,6 +8,7 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Permissions;
@@ -48,6 +49,7 @@ final class CommandProbe {
       config(node.store());
       locks(node.store());
       electionsAndJobs(node.store());
+      leases(node.store());
     }
     administration();
     failures();
@@ -73,6 +75,7 @@ final class CommandProbe {
     }
     json("kv watch", "b", "--count", "2");
     json("kv ls");
+    json("kv info", "b");
     json("kv copy", "b", "copy", "--to", server.substring(server.indexOf("nats://")));
     json("kv ls", "b");
     exit("key exists", "kv create b k v" + server);
@@ -92,6 +95,7 @@ final class CommandProbe {
         Files.writeString(directory.resolve("app.yaml"), "k: 1\n").toString());
     json("config set", "app", "k=2");
     json("config get", "app");
+    json("config history", "app");
     json("config diff", "app", "1");
     json("config rollback", "app", "1");
     json("config stage", "app", "k=text");
@@ -129,6 +133,7 @@ final class CommandProbe {
       Eventually.until(Client.TIMEOUT, "a waiter", () -> !locks.status("l").waiters().isEmpty());
       json("lock ls");
       json("lock why", "l");
+      addJson("status", exit("problems found", "status --json" + server).out());
       exit("lock is busy", "lock l --try" + server + " -- true");
       json("lock evict", "l");
       deadlocked.get();
@@ -166,6 +171,13 @@ final class CommandProbe {
       for (String verb : List.of("status", "pause", "resume", "trigger")) {
         json("job " + verb, "j");
       }
+    }
+  }
+
+  private void leases(KeyValueStore store) throws Exception {
+    try (var leases = Leases.on(store)) {
+      leases.grant(Client.TIMEOUT).put("k", Bytes.utf8("v"));
+      json("lease ls");
     }
   }
 
@@ -237,6 +249,7 @@ final class CommandProbe {
 
   private void localCluster() throws Exception {
     server = "";
+    json("cluster init", "--dir=" + directory.resolve("secured"));
     String where = "--dir=" + directory.resolve("local");
     try {
       json("cluster start", where, "--local", "1", "--port", "0", "--wait", "2m");

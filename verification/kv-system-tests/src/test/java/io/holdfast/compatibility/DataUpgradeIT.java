@@ -13,6 +13,7 @@ import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.locks.Leases;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
 import io.holdfast.net.remote.RemoteStore;
@@ -27,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -60,16 +62,10 @@ class DataUpgradeIT {
       servers.start(release);
       List<String> written;
       try (Client client = release.connect(servers.urls(), LEASE_TTL)) {
-        client.write(IN_SNAPSHOT, directory);
-        if (consumers) {
-          StoredConsumers.write(servers, IN_SNAPSHOT);
-        }
+        write(release, client, servers, IN_SNAPSHOT);
         servers.forceSnapshot();
-        client.write(IN_LOG, directory);
-        if (consumers) {
-          StoredConsumers.write(servers, IN_LOG);
-        }
-        written = describe(client);
+        write(release, client, servers, IN_LOG);
+        written = describe(release, client);
         client.abandon();
       }
       try (var store = connect(servers)) {
@@ -81,13 +77,16 @@ class DataUpgradeIT {
       if (nodes > 1 && !release.isFirstRelease()) {
         assertTermHistoryOpens(servers);
       }
+      if (release.isThirdReleaseOrLater()) {
+        assertPositionFileIsRead(servers.data(0));
+      }
 
       servers.start(Build.CURRENT);
 
       for (String url : servers.urls()) {
         for (Build build : List.of(Build.CURRENT, release)) {
           try (Client client = build.connect(List.of(url), LEASE_TTL)) {
-            assertIterableEquals(written, describe(client), build + " client at " + url);
+            assertIterableEquals(written, describe(release, client), build + " client at " + url);
           }
         }
       }
@@ -97,6 +96,9 @@ class DataUpgradeIT {
           assertJobContinues(store, name);
           if (consumers) {
             StoredConsumers.assertResumes(servers, name);
+          }
+          if (release.isThirdReleaseOrLater()) {
+            assertKeyEndsWithItsLease(servers, store, name);
           }
         }
         assertLocksLastUntilTheirLeaseEnds(store);
@@ -161,10 +163,43 @@ class DataUpgradeIT {
     }
   }
 
-  private List<String> describe(Client client) throws Exception {
-    var lines = new ArrayList<>(client.describe(IN_SNAPSHOT, directory));
-    lines.addAll(client.describe(IN_LOG, directory));
+  /** A node also starts without this file, so check that damage to it is noticed. */
+  private static void assertPositionFileIsRead(Path data) throws Exception {
+    Path file = data.resolve("log").resolve("position");
+    byte[] written = Files.readAllBytes(file);
+    Files.write(file, Arrays.copyOf(written, written.length - 1));
+    assertEquals(7, CommandResult.of("doctor", data.toString()).exitCode());
+    Files.write(file, written);
+  }
+
+  private void write(Build release, Client client, Servers servers, String name) throws Exception {
+    client.write(name, directory);
+    if (!release.isFirstRelease()) {
+      StoredConsumers.write(servers, name);
+    }
+    if (release.isThirdReleaseOrLater()) {
+      client.writeLeases(name);
+    }
+  }
+
+  private List<String> describe(Build release, Client client) throws Exception {
+    var lines = new ArrayList<String>();
+    for (String name : List.of(IN_SNAPSHOT, IN_LOG)) {
+      lines.addAll(client.describe(name, directory));
+      if (release.isThirdReleaseOrLater()) {
+        lines.addAll(client.describeLeases(name));
+      }
+    }
     return lines;
+  }
+
+  private static void assertKeyEndsWithItsLease(Servers servers, KeyValueStore store, String name)
+      throws Exception {
+    var listed = CommandResult.of("lease ls --json --timeout 1m --url", servers.urls().get(0));
+    assertTrue(listed.out().contains("[\"" + name + "\"]"), listed.toString());
+    Bucket leases = store.bucket(Leases.BUCKET);
+    leases.purge(leases.get(name).orElseThrow().owner().orElseThrow().key());
+    assertEquals(Optional.empty(), leases.get(name));
   }
 
   private static void assertKeysStillWork(Bucket bucket) throws InterruptedException {

@@ -69,6 +69,16 @@ public final class LibraryClient implements Client {
   }
 
   @Override
+  public void writeLeases(String name) throws Exception {
+    StoredLeases.write(store, name);
+  }
+
+  @Override
+  public List<String> describeLeases(String name) throws Exception {
+    return StoredLeases.describe(store, name);
+  }
+
+  @Override
   public void abandon() {
     store.close();
   }

@@ -3,7 +3,9 @@ package io.holdfast.compatibility;
 import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
@@ -84,12 +86,15 @@ final class MonitoringProbe {
                     .build());
         var locks = Locks.on(node.store(), options -> options.meters(registry));
         var elections = Elections.on(store, options -> options.meters(registry));
+        var leases = Leases.on(store, options -> options.meters(registry));
         var jobs = Jobs.on(node.store(), options -> options.meters(registry));
         var config =
             ConfigView.on(
                 node.store().createBucket(BucketConfig.of("b")),
                 options -> options.meters(registry))) {
       locks.mutex("l").acquire(Client.TIMEOUT).release();
+      leases.grant(Client.TIMEOUT);
+      leases.group("g").join(Bytes.EMPTY);
       elections.election("e");
       StoredData.runOnce(jobs, "j", run -> {});
       config.ready(Client.TIMEOUT);

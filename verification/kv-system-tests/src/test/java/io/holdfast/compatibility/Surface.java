@@ -38,6 +38,7 @@ public final class Surface {
       surface.addSpringProperties();
       ConfigKeyProbe.run(surface, directory);
       MonitoringProbe.run(surface, directory);
+      AgentProbe.run(surface);
       new CommandProbe(surface, directory).run();
       Files.write(Path.of(args[1]), surface.lines);
       System.exit(0);

@@ -9,6 +9,8 @@ module io.holdfast.locks {
   exports io.holdfast.locks;
   exports io.holdfast.locks.fencing;
   exports io.holdfast.locks.fencing.servlet;
+  exports io.holdfast.locks.internal.fence to
+      io.holdfast.spring;
   exports io.holdfast.locks.internal.hold to
       io.holdfast.election,
       io.holdfast.schedule;

@@ -5,6 +5,9 @@ import java.sql.SQLException;
 
 /** The databases that need their own SQL. */
 enum Dialect {
+  H2,
+  /** MySQL and MariaDB. */
+  MYSQL,
   ORACLE,
   POSTGRESQL,
   SQL_SERVER,
@@ -12,6 +15,8 @@ enum Dialect {
 
   static Dialect of(Connection connection) throws SQLException {
     return switch (connection.getMetaData().getDatabaseProductName()) {
+      case "H2" -> H2;
+      case "MySQL", "MariaDB" -> MYSQL;
       case "Oracle" -> ORACLE;
       case "PostgreSQL" -> POSTGRESQL;
       case "Microsoft SQL Server" -> SQL_SERVER;

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Deleting a row discards its token. Mark the row as deleted instead, or use {@link FenceTable}.
  *
- * <p>Tested on PostgreSQL, H2, and MariaDB with the MySQL driver. Requires {@code SELECT … FOR
- * UPDATE}, or SQL Server's {@code UPDLOCK} hint, and a driver that reports matched rather than
- * changed rows, as the MySQL driver does by default.
+ * <p>Tested on PostgreSQL, H2, and MariaDB. Requires {@code SELECT … FOR UPDATE}, or SQL Server's
+ * {@code UPDLOCK} hint, and a driver that reports matched rather than changed rows, as the MySQL
+ * driver does by default.
  */
 public final class JdbcFence {
   /** The length of a token's text form. */
@@ -91,10 +91,14 @@ public final class JdbcFence {
       FencingToken token,
       Map<String, ? extends @Nullable Object> values)
       throws SQLException {
-    write(new RowWrite(connection, this, row, token, values), true);
+    var write = new RowWrite(connection, this, row, token, values);
+    if (!connection.getAutoCommit() && Dialect.of(connection) == Dialect.MYSQL) {
+      write.lockOrInsert();
+    }
+    write(write, true);
   }
 
-  private boolean write(RowWrite write, boolean insert) throws SQLException {
+  static boolean write(RowWrite write, boolean insert) throws SQLException {
     for (int i = 0; i < MAX_ATTEMPTS; i++) {
       if (write.update()) {
         return true;

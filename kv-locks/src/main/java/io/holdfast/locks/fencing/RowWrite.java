@@ -6,6 +6,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +23,9 @@ final class RowWrite {
 
   private static final String UNIQUE = "23505";
 
+  /** MySQL's error for an insert that omits a required column. */
+  private static final int NO_DEFAULT = 1364;
+
   private final Connection connection;
   private final JdbcFence names;
   private final Object row;
@@ -30,6 +34,8 @@ final class RowWrite {
 
   /** The column values, token and row ID, in the order that both statements use. */
   private final List<@Nullable Object> parameters = new ArrayList<>();
+
+  private int timeoutSeconds;
 
   RowWrite(
       Connection connection,
@@ -49,6 +55,11 @@ final class RowWrite {
     columns.add(names.fence);
     parameters.add(token.toString());
     parameters.add(row);
+  }
+
+  /** Limits the time of each statement. */
+  void limitTo(Duration timeout) {
+    timeoutSeconds = (int) Math.min(timeout.minusNanos(1).toSeconds(), Integer.MAX_VALUE - 1) + 1;
   }
 
   FencingToken token() {
@@ -75,10 +86,7 @@ final class RowWrite {
    * conflict aborts the transaction on some databases.
    */
   boolean insert() throws SQLException {
-    String sql =
-        "INSERT INTO %s (%s, %s) VALUES (?%s)"
-            .formatted(
-                names.table, String.join(", ", columns), names.id, ", ?".repeat(columns.size()));
+    String sql = insertStatement();
     try {
       return insert(sql);
     } catch (SQLException e) {
@@ -94,14 +102,52 @@ final class RowWrite {
     }
   }
 
+  /**
+   * Locks the row in MySQL, inserting it if necessary. An update of a missing row would instead
+   * lock the gap around it, and so deadlock with the insert of any neighbouring row.
+   */
+  void lockOrInsert() throws SQLException {
+    try {
+      execute(
+          insertStatement() + " ON DUPLICATE KEY UPDATE " + names.id + " = " + names.id,
+          parameters);
+    } catch (SQLException e) {
+      // These values may still be a valid update. If the row is missing, the insert reports them.
+      if (e.getErrorCode() != NO_DEFAULT && !isConstraintViolation(e)) {
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Returns whether the locked row differs from the transaction's snapshot. MySQL would not report
+   * that, and serve later reads from the snapshot.
+   */
+  boolean isChangedSinceSnapshot() throws SQLException {
+    String plainRead =
+        "SELECT %s FROM %s WHERE %s = ?".formatted(names.fence, names.table, names.id);
+    Optional<FencingToken> newest = newestToken();
+    // A stale token has its own exception, and no retry would help.
+    return newest.filter(seen -> seen.isAfter(token)).isEmpty() && !newest.equals(read(plainRead));
+  }
+
+  private String insertStatement() {
+    return "INSERT INTO %s (%s, %s) VALUES (?%s)"
+        .formatted(names.table, String.join(", ", columns), names.id, ", ?".repeat(columns.size()));
+  }
+
+  private static boolean isConstraintViolation(SQLException e) {
+    String state = e.getSQLState();
+    return state != null && state.startsWith(CONSTRAINT);
+  }
+
   private boolean insert(String sql) throws SQLException {
     Savepoint before = connection.getAutoCommit() ? null : connection.setSavepoint();
     try {
       execute(sql, parameters);
       return true;
     } catch (SQLException e) {
-      String state = e.getSQLState();
-      if (state == null || !state.startsWith(CONSTRAINT)) {
+      if (!isConstraintViolation(e)) {
         // Errors such as a deadlock roll back the transaction, including the savepoint.
         throw e;
       }
@@ -120,7 +166,10 @@ final class RowWrite {
    * could miss the conflicting write, and on MySQL would pin the snapshot for later reads.
    */
   Optional<FencingToken> newestToken() throws SQLException {
-    String sql = Dialect.of(connection).lockingSelect(names.fence, names.table, names.id);
+    return read(Dialect.of(connection).lockingSelect(names.fence, names.table, names.id));
+  }
+
+  private Optional<FencingToken> read(String sql) throws SQLException {
     try (PreparedStatement select = prepare(sql, Collections.singletonList(row));
         ResultSet found = select.executeQuery()) {
       if (!found.next()) {
@@ -140,6 +189,9 @@ final class RowWrite {
   private PreparedStatement prepare(String sql, List<? extends @Nullable Object> all)
       throws SQLException {
     PreparedStatement statement = connection.prepareStatement(sql);
+    if (timeoutSeconds > 0) {
+      statement.setQueryTimeout(timeoutSeconds);
+    }
     for (int i = 0; i < all.size(); i++) {
       statement.setObject(i + 1, all.get(i));
     }

@@ -28,7 +28,9 @@ class DialectTest {
       throws SQLException {
     try (var h2 = new Database("jdbc:h2:mem:NAME;MODE=" + mode).fresh().connect()) {
       Connection connection = imitate(h2, product, Pattern.compile(rejected));
-      try (var create = connection.prepareStatement(FenceTable.createStatement(connection))) {
+      // H2 has no collations for columns.
+      String table = FenceTable.createStatement(connection).replaceAll(" COLLATE \\w+", "");
+      try (var create = connection.prepareStatement(table)) {
         create.execute();
       }
       connection.setAutoCommit(false);

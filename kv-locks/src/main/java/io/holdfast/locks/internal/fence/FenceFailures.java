@@ -1,0 +1,38 @@
+package io.holdfast.locks.internal.fence;
+
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes and explains the ways in which a fence refuses a valid token. */
+public final class FenceFailures {
+  /** MariaDB's error for locking a row that changed after the transaction's snapshot. */
+  public static final int RECORD_CHANGED = 1020;
+
+  private static final int MYSQL_LOCK_WAIT_TIMEOUT = 1205;
+
+  /** A cancelled statement or a lock timeout in PostgreSQL, MySQL, H2 and SQL Server. */
+  private static final Set<String> TIMEOUTS = Set.of("57014", "55P03", "70100", "HYT00", "HY008");
+
+  private FenceFailures() {}
+
+  public static boolean isTimeout(@Nullable String sqlState, int errorCode) {
+    return sqlState != null
+        && (TIMEOUTS.contains(sqlState)
+            || (sqlState.equals("HY000") && errorCode == MYSQL_LOCK_WAIT_TIMEOUT));
+  }
+
+  public static String timedOut(String resource) {
+    return "cannot fence '"
+        + resource
+        + "': another open transaction has locked its row in holdfast_fence, probably that of a"
+        + " paused former holder. Retry later, and have the database end idle transactions"
+        + " (idle_in_transaction_session_timeout in PostgreSQL, idle_transaction_timeout in MariaDB)";
+  }
+
+  public static String outdated(String resource) {
+    return "cannot fence '"
+        + resource
+        + "': this transaction reads from a snapshot that is older than the previous holder's"
+        + " commit. Retry it, take the lock before it begins, or use READ COMMITTED";
+  }
+}

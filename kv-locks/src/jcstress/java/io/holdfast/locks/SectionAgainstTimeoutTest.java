@@ -15,7 +15,7 @@ import org.openjdk.jcstress.infra.results.LL_Result;
 /** The caller of {@code whileHeldAsync} times out while the lock is being granted to it. */
 @JCStressTest
 @Outcome(id = "not started, holds", expect = Expect.ACCEPTABLE, desc = "withdrawn or unclaimed")
-@Outcome(id = "cancelled, holds", expect = Expect.ACCEPTABLE, desc = "granted first")
+@Outcome(id = "running, holds", expect = Expect.ACCEPTABLE, desc = "granted first")
 @Outcome(expect = Expect.FORBIDDEN, desc = "the lock is leaked, or the task runs without it")
 @State
 public class SectionAgainstTimeoutTest {
@@ -49,6 +49,10 @@ public class SectionAgainstTimeoutTest {
   @Arbiter
   public void outcome(LL_Result result) {
     result.r1 = !started ? "not started" : work.isCancelled() ? "cancelled" : "running";
+    if (started && clients.first.holderAsync("a").join().isEmpty()) {
+      result.r1 = "running without the lock";
+    }
+    work.complete(null);
     result.r2 = TwoClients.state(clients.first.mutex("a").acquireAsync(TIMEOUT));
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.HoldfastException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when an operation requires a lock that is no longer held. Another client may already hold
@@ -10,9 +11,25 @@ import io.holdfast.kv.HoldfastException;
 public final class LockLostException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
+  /** What became of the work that ran under the lock. */
+  public enum Outcome {
+    /** The work did not start, or its transaction was rolled back. It can be retried. */
+    NOT_COMMITTED,
+    /**
+     * The work had finished, with its commit, when the loss was noticed. Another holder may have
+     * overlapped with it. A retry would apply it twice.
+     */
+    COMMITTED,
+    /** The work failed or was cancelled, or Holdfast did not run it. */
+    UNKNOWN
+  }
+
   private final String lock;
   private final FencingToken token;
   private final HoldState state;
+
+  /** Null if an earlier release serialized this exception. */
+  private final @Nullable Outcome outcome;
 
   /**
    * Creates the exception.
@@ -22,7 +39,27 @@ public final class LockLostException extends HoldfastException {
    * @param state the state in which the hold was found
    */
   public LockLostException(String lock, FencingToken token, HoldState state) {
-    super("lock '" + lock + "' with token " + token + " is not held: " + describe(state));
+    this(lock, token, state, Outcome.UNKNOWN);
+  }
+
+  /**
+   * Creates the exception for work whose outcome is known.
+   *
+   * @param lock the lock name
+   * @param token the token of the hold that ended
+   * @param state the state in which the hold was found
+   * @param outcome what became of the work
+   */
+  public LockLostException(String lock, FencingToken token, HoldState state, Outcome outcome) {
+    super(
+        "lock '"
+            + lock
+            + "' with token "
+            + token
+            + " is not held: "
+            + describe(state)
+            + describe(outcome));
+    this.outcome = outcome;
     this.lock = lock;
     this.token = token;
     this.state = state;
@@ -43,6 +80,19 @@ public final class LockLostException extends HoldfastException {
    */
   public HoldState state() {
     return state;
+  }
+
+  /** {@return whether the work under the lock took effect} */
+  public Outcome outcome() {
+    return outcome == null ? Outcome.UNKNOWN : outcome;
+  }
+
+  private static String describe(Outcome outcome) {
+    return switch (outcome) {
+      case NOT_COMMITTED -> "; the work was not committed";
+      case COMMITTED -> "; the work had already finished, so do not repeat it";
+      case UNKNOWN -> "";
+    };
   }
 
   private static String describe(HoldState state) {

@@ -172,10 +172,9 @@ public interface Mutex {
    * completes. The hold belongs to no thread.
    *
    * <p>Ending the returned future in any way, such as with {@code cancel} or {@code orTimeout},
-   * withdraws the request or cancels the task's stage, and so releases the lock. The stage is also
-   * cancelled if the lock is lost. If the work does not stop when its stage is cancelled, return a
-   * {@linkplain CompletableFuture#minimalCompletionStage stage that cannot be cancelled}: the lock
-   * is then kept until the work ends.
+   * withdraws a request that is still waiting. A task that has started keeps the lock until its own
+   * stage completes, so put a time limit on the work itself, or use {@link #atMost}. The stage is
+   * cancelled only if the lock is lost.
    *
    * @param <T> the result type
    * @param timeout the maximum time to wait for the lock, positive

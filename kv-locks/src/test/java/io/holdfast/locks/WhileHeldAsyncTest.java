@@ -58,29 +58,31 @@ class WhileHeldAsyncTest {
   }
 
   @Test
-  void shouldCancelTheStageWhenTheCallerTimesOut() {
+  void shouldKeepTheLockUntilTheTaskEndsWhenTheCallerTimesOut() {
     var result = mutex.whileHeldAsync(LONG, held -> work);
     world.settle();
 
     result.completeExceptionally(new TimeoutException());
-    world.settle();
-
-    assertTrue(work.isCancelled());
-    assertTrue(isFree());
-  }
-
-  @Test
-  void shouldKeepTheLockUntilAStageThatCannotBeCancelledEnds() {
-    var result = mutex.whileHeldAsync(LONG, held -> work.minimalCompletionStage());
-    world.settle();
-
-    result.cancel(true);
-    world.settle();
+    world.time.advance(TTL.multipliedBy(2));
+    assertFalse(work.isDone());
     assertFalse(isFree());
 
     work.complete("late");
     world.settle();
     assertTrue(isFree());
+  }
+
+  @Test
+  void shouldReportThatATaskFinishedAfterItsLockWasLost() {
+    var result = mutex.whileHeldAsync(LONG, held -> work.minimalCompletionStage());
+    world.settle();
+    alice.link.cut();
+    world.time.advance(TTL);
+
+    work.complete("late");
+
+    var lost = assertInstanceOf(LockLostException.class, failure(result));
+    assertEquals(LockLostException.Outcome.COMMITTED, lost.outcome());
   }
 
   @Test
@@ -114,7 +116,8 @@ class WhileHeldAsyncTest {
 
     alice.link.cut();
 
-    assertInstanceOf(LockLostException.class, failure(result));
+    var lost = assertInstanceOf(LockLostException.class, failure(result));
+    assertEquals(LockLostException.Outcome.UNKNOWN, lost.outcome());
     assertTrue(work.isCancelled());
   }
 

@@ -5,11 +5,13 @@ import io.holdfast.election.Revocation;
 import io.holdfast.election.TermListener;
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.Acquirable;
+import io.holdfast.locks.Hold;
 import io.holdfast.schedule.Job;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Every recipe, used the way its documentation shows. */
 enum Recipe {
@@ -63,9 +65,9 @@ enum Recipe {
       case MUTEX -> owning(locks.mutex(NAME).acquireAsync(LONG), work);
       case MULTI_LOCK -> owning(locks.multiLock(NAME, "b").acquireAsync(LONG), work);
       case READ_LOCK, WRITE_LOCK, SEMAPHORE -> owning(shared(client).acquireAsync(LONG), work);
-      case MUTEX_SECTION -> section(locks.mutex(NAME).whileHeldAsync(LONG, held -> endless(work)));
+      case MUTEX_SECTION -> section(work, task -> locks.mutex(NAME).whileHeldAsync(LONG, task));
       case READ_SECTION, WRITE_SECTION, SEMAPHORE_SECTION ->
-          section(shared(client).whileHeldAsync(LONG, held -> endless(work)));
+          section(work, task -> shared(client).whileHeldAsync(LONG, task));
       case CAMPAIGN -> owning(election.campaignAsync(Bytes.EMPTY), work);
       case CANDIDACY -> closing(election.startCandidacy(Bytes.EMPTY, onElected(work))::close);
       case LEADER_TASK -> closing(election.runWhileLeader(Bytes.EMPTY, term -> block(work))::close);
@@ -134,8 +136,21 @@ enum Recipe {
     };
   }
 
-  private static Call section(CompletableFuture<?> result) {
-    return how -> how.accept(result);
+  /** A task that has started keeps its lock, so the caller that stops also ends its task. */
+  private static Call section(
+      Runnable work,
+      Function<Function<Hold, CompletableFuture<Void>>, CompletableFuture<Void>> start) {
+    var task = new CompletableFuture<Void>();
+    CompletableFuture<Void> result =
+        start.apply(
+            held -> {
+              work.run();
+              return task;
+            });
+    return how -> {
+      how.accept(result);
+      task.complete(null);
+    };
   }
 
   private static Call closing(Runnable close) {
@@ -152,11 +167,6 @@ enum Recipe {
         throw new AssertionError(e);
       }
     }
-  }
-
-  private static CompletableFuture<Void> endless(Runnable work) {
-    work.run();
-    return new CompletableFuture<>();
   }
 
   private static boolean block(Runnable work) throws InterruptedException {

@@ -4,6 +4,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
+import io.holdfast.locks.LockLostException.Outcome;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +59,7 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
   private void enter(H held) {
     CompletionStage<T> stage = start(held);
     var unusedRelease = stage.whenComplete((value, error) -> exit(held, value, error));
-    var unused = result.whenComplete((value, error) -> cancel(stage));
+    // Cancelling a stage need not stop its work, so a caller that leaves must not cancel it.
     held.onLost(reason -> cancel(stage));
   }
 
@@ -75,7 +76,7 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
     try {
       stage.toCompletableFuture().cancel(true);
     } catch (UnsupportedOperationException notCancellable) {
-      log.debug("The task cannot be cancelled; its hold is released when it ends", notCancellable);
+      log.debug("The task of a lost lock cannot be cancelled", notCancellable);
     }
   }
 
@@ -99,7 +100,8 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
     if (held.held() || held.state() instanceof HoldState.Released) {
       return thrown;
     }
-    var lost = new LockLostException(held.name(), held.token(), held.state());
+    var outcome = thrown == null ? Outcome.COMMITTED : Outcome.UNKNOWN;
+    var lost = new LockLostException(held.name(), held.token(), held.state(), outcome);
     if (thrown != null && !(thrown instanceof CancellationException)) {
       lost.addSuppressed(thrown);
     }

@@ -4,6 +4,7 @@ import io.holdfast.kv.internal.InterruptibleTask;
 import io.holdfast.locks.GuardedTask;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
+import io.holdfast.locks.LockLostException.Outcome;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.internal.session.Session;
 import org.slf4j.Logger;
@@ -38,7 +39,7 @@ public final class GuardedSection {
     }
     execution.exit();
     if (isLost()) {
-      throw new LockLostException(held.name(), held.token(), held.state());
+      throw new LockLostException(held.name(), held.token(), held.state(), Outcome.COMMITTED);
     }
     return result;
   }

@@ -7,5 +7,6 @@ module io.holdfast.schedule {
   exports io.holdfast.schedule;
   exports io.holdfast.schedule.internal.model to
       io.holdfast.cli,
-      io.holdfast.console;
+      io.holdfast.console,
+      io.holdfast.spring;
 }

@@ -31,6 +31,16 @@ public interface Leadership extends AutoCloseable {
    */
   boolean isLeader();
 
+  /**
+   * Checks locally that no successor can have been elected. Unlike {@link #isLeader}, this stays
+   * true while a {@link Candidacy} waits for the term's work to finish, so that work may commit.
+   *
+   * @return whether this term still excludes other leaders, as far as this process knows
+   */
+  default boolean isExclusive() {
+    return isLeader();
+  }
+
   /** {@return how long this process remains leader without a further lease renewal} */
   Duration safeFor();
 

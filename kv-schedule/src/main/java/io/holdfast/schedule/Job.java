@@ -71,7 +71,8 @@ public final class Job {
   }
 
   private static RunningWork.Starter starter(String name, Work work) {
-    return (scheduler, run) -> ThreadWork.start(name, work, scheduler, run);
+    return (scheduler, run, authority) ->
+        ThreadWork.start(name, each -> authority.perform(work, each), scheduler, run);
   }
 
   /**

@@ -111,7 +111,7 @@ final class FleetSimulation {
         Job.of(
                 name,
                 Ticks.every(name, period),
-                (scheduler, run) -> {
+                (scheduler, run, authority) -> {
                   ledger.started(name, run);
                   var length = Duration.ofNanos(lengths.nextLong(2 * period.toNanos()));
                   return TimedWork.start(scheduler, length, run, done -> ledger.done(name, done));

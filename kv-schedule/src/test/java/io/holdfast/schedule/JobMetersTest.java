@@ -46,7 +46,8 @@ class JobMetersTest {
   @Test
   void shouldShowRunsAndWhatTheySkip() {
     run(
-        (scheduler, run) -> TimedWork.start(scheduler, Duration.ofSeconds(150), run, done -> {}),
+        (scheduler, run, authority) ->
+            TimedWork.start(scheduler, Duration.ofSeconds(150), run, done -> {}),
         Duration.ofSeconds(215));
 
     assertEquals(1, runs("succeeded"));
@@ -60,7 +61,8 @@ class JobMetersTest {
   @Test
   void shouldShowHowLateARunBegan() {
     run(
-        (scheduler, run) -> TimedWork.start(scheduler, Duration.ofSeconds(1), run, done -> {}),
+        (scheduler, run, authority) ->
+            TimedWork.start(scheduler, Duration.ofSeconds(1), run, done -> {}),
         Duration.ofSeconds(70));
 
     var lateness = registry.get("holdfast.job.lateness").timer();
@@ -89,7 +91,8 @@ class JobMetersTest {
 
     run(
         throwing,
-        (scheduler, run) -> TimedWork.start(scheduler, Duration.ofSeconds(1), run, done::add),
+        (scheduler, run, authority) ->
+            TimedWork.start(scheduler, Duration.ofSeconds(1), run, done::add),
         Duration.ofSeconds(190));
 
     assertEquals(3, done.size());

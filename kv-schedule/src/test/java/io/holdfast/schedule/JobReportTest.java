@@ -79,7 +79,7 @@ class JobReportTest {
     return Job.of(
         name,
         Ticks.every(name, PERIOD),
-        (scheduler, run) -> TimedWork.start(scheduler, length, run, done -> {}));
+        (scheduler, run, authority) -> TimedWork.start(scheduler, length, run, done -> {}));
   }
 
   private Jobs start(Job job) {

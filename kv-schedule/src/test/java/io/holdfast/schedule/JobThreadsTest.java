@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.locks.HoldState;
 import io.holdfast.schedule.Run.Cause;
 import io.holdfast.schedule.Run.Outcome;
+import io.holdfast.schedule.internal.model.RunAuthority;
 import io.holdfast.schedule.internal.model.RunningWork;
 import io.holdfast.schedule.internal.runner.ThreadWork;
 import io.holdfast.testkit.CallingThreads;
@@ -123,7 +125,9 @@ class JobThreadsTest {
             });
 
     try (var log = new LogText()) {
-      stubborn.set(job.spec().starter().start(time, RUN));
+      var held = new RunAuthority.Basis(() -> true, HoldState.Held::new);
+      stubborn.set(
+          job.spec().starter().start(time, RUN, new RunAuthority("job", RUN.token(), held)));
       time.run();
 
       assertEquals(1, log.lines("Job 'report' is still running"), log.all());

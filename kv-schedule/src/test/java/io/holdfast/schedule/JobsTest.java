@@ -70,7 +70,7 @@ class JobsTest {
     return Job.of(
         "poll",
         Ticks.every("poll", PERIOD),
-        (scheduler, run) -> {
+        (scheduler, run, authority) -> {
           begun.add(run);
           return TimedWork.start(scheduler, length, run, done::add);
         });
@@ -81,7 +81,7 @@ class JobsTest {
     return Job.of(
         "poll",
         Ticks.every("poll", PERIOD),
-        (scheduler, run) -> {
+        (scheduler, run, authority) -> {
           begun.add(run);
           return new EndlessWork(obedient);
         });

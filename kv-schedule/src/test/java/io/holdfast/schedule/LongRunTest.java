@@ -38,7 +38,8 @@ class LongRunTest {
       Job.of(
           "poll",
           Ticks.every("poll", Duration.ofSeconds(1)),
-          (scheduler, run) -> TimedWork.start(scheduler, Duration.ofMillis(10), run, polls::add));
+          (scheduler, run, authority) ->
+              TimedWork.start(scheduler, Duration.ofMillis(10), run, polls::add));
 
   @Test
   void shouldLogCountAndShowAnOverrun() {
@@ -175,7 +176,7 @@ class LongRunTest {
     return Job.of(
         "report",
         Ticks.every("report", PERIOD),
-        (scheduler, run) -> {
+        (scheduler, run, authority) -> {
           var started = new EndlessWork(stopsWhenInterrupted);
           reports.add(run);
           work.add(started);

@@ -57,6 +57,11 @@ final class MutexLeadership implements Leadership {
   }
 
   @Override
+  public boolean isExclusive() {
+    return held.held();
+  }
+
+  @Override
   public Duration safeFor() {
     return steppingDown ? Duration.ZERO : held.safeFor();
   }

@@ -10,7 +10,7 @@ public interface RunningWork {
   @FunctionalInterface
   interface Starter {
     /** Starts the work for {@code run}, with threads and time from {@code scheduler}. */
-    RunningWork start(Scheduler scheduler, Run run);
+    RunningWork start(Scheduler scheduler, Run run, RunAuthority authority);
   }
 
   /** Returns a stage that completes when the work has stopped, exceptionally if it failed. */

@@ -6,6 +6,7 @@ import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobSpec;
+import io.holdfast.schedule.internal.model.RunAuthority;
 import io.holdfast.schedule.internal.model.RunRecords;
 import io.holdfast.schedule.internal.model.RunningWork;
 import java.time.Duration;
@@ -25,6 +26,7 @@ final class ActiveRun {
 
   private final JobSpec job;
   private final Run run;
+  private final RunAuthority authority;
   private final Scheduler scheduler;
   private final long startNanos;
   private final RunningWork work;
@@ -36,13 +38,14 @@ final class ActiveRun {
   private @Nullable Run overrunning;
 
   /** Starts the work. */
-  ActiveRun(JobSpec job, Run run, Scheduler scheduler, Mailbox mailbox) {
+  ActiveRun(JobSpec job, Run run, RunAuthority authority, Scheduler scheduler, Mailbox mailbox) {
+    this.authority = authority;
     this.job = job;
     this.run = run;
     this.scheduler = scheduler;
     this.startNanos = scheduler.clock().nanos();
     this.countedUntil = run.started();
-    this.work = job.starter().start(scheduler, run);
+    this.work = job.starter().start(scheduler, run, authority);
     Duration limit = job.timeLimit();
     this.limitTimer =
         limit == null
@@ -52,6 +55,10 @@ final class ActiveRun {
 
   Run run() {
     return run;
+  }
+
+  RunAuthority authority() {
+    return authority;
   }
 
   CompletionStage<Void> ended() {

@@ -16,6 +16,8 @@ import io.holdfast.schedule.Run;
 import io.holdfast.schedule.internal.model.JobSpec;
 import io.holdfast.schedule.internal.model.JobState;
 import io.holdfast.schedule.internal.model.Planner;
+import io.holdfast.schedule.internal.model.RunAuthority;
+import io.holdfast.schedule.internal.model.RunAuthority.Basis;
 import io.holdfast.schedule.internal.model.RunRecords;
 import io.holdfast.schedule.internal.runner.JobListener.Result;
 import java.time.Duration;
@@ -54,13 +56,21 @@ public final class JobRunner {
   private static final Duration DRAIN_POLL_INTERVAL = Duration.ofSeconds(1);
 
   /** The right to write a job's state: the leadership, or the drain lock. */
-  record Term(FencingToken epoch, BooleanSupplier valid, Bucket bucket, GuardedBucket guarded) {
+  record Term(
+      FencingToken epoch,
+      BooleanSupplier valid,
+      Basis basis,
+      Bucket bucket,
+      GuardedBucket guarded) {
     static Term of(Leadership leadership, Bucket bucket) {
-      return new Term(leadership.epoch(), leadership::isLeader, bucket, leadership.guard(bucket));
+      var basis = new Basis(leadership::isExclusive, leadership::state);
+      return new Term(
+          leadership.epoch(), leadership::isLeader, basis, bucket, leadership.guard(bucket));
     }
 
     Term under(MutexHandle drainLock) {
-      return new Term(epoch, drainLock::held, bucket, new GuardedBucket(bucket, drainLock));
+      var locked = new Basis(drainLock::held, drainLock::state);
+      return new Term(epoch, drainLock::held, locked, bucket, new GuardedBucket(bucket, drainLock));
     }
   }
 
@@ -146,6 +156,9 @@ public final class JobRunner {
     HeldLock.keepOnClose(held);
     drainLock = held;
     term = leading.under(held);
+    if (running != null) {
+      running.authority().transferTo(term.basis);
+    }
     held.onLost(reason -> mailbox.run(this::stop));
     detached.complete(null);
     poll();
@@ -212,7 +225,7 @@ public final class JobRunner {
     // Reset the backoff only here: a readable store may still reject every write.
     failures.reset();
     if (step instanceof Planner.Step.Start start && now.valid.getAsBoolean()) {
-      start(start.run());
+      start(now, start.run());
     } else if (step instanceof Planner.Step.Wait wait) {
       warnOnClockSkew(state.newest(), time);
       schedulePoll(dirty ? Duration.ZERO : until(wait.until(), time));
@@ -306,10 +319,11 @@ public final class JobRunner {
     timer = scheduler.schedule(delay, () -> mailbox.run(this::poll));
   }
 
-  private void start(Run run) {
+  private void start(Term now, Run run) {
     skippedEarly = 0;
     report(() -> events.started(Duration.between(run.scheduled(), run.started())));
-    var work = new ActiveRun(job, run, scheduler, mailbox);
+    var authority = new RunAuthority(now.bucket.name() + "/" + job.name(), run.token(), now.basis);
+    var work = new ActiveRun(job, run, authority, scheduler, mailbox);
     running = work;
     pollAtNextTick(scheduler.clock().wallTime());
     var unused =

@@ -59,8 +59,8 @@
     <jnats.version>2.25.3</jnats.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <resilience4j.version>2.4.0</resilience4j.version>
-    <jackson.version>2.22.1</jackson.version>
-    <jackson-jr.version>2.22.1</jackson-jr.version>
+    <jackson.version>2.22.2</jackson.version>
+    <jackson-jr.version>2.22.2</jackson-jr.version>
     <caffeine.version>3.2.3</caffeine.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>

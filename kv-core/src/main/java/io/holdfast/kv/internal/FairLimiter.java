@@ -100,6 +100,11 @@ public final class FairLimiter {
     return lane == null ? 0 : lane.waiting.size();
   }
 
+  /** Returns the number of keys whose next task waits only for the total limit. */
+  public synchronized int waitingKeys() {
+    return ready.size();
+  }
+
   /** Returns whether the caller must drain. One thread drains at a time, which keeps the order. */
   private synchronized boolean remove(Permit permit) {
     if (permit.released) {

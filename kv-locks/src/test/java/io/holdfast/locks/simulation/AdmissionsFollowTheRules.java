@@ -6,8 +6,8 @@ import java.util.Comparator;
 
 /**
  * Whoever is admitted finds room: a writer nobody, a reader no writer, a permit one that is free;
- * nobody passes those who wait, but writers do pass readers where they are to; and sessions that
- * have ended neither hold nor wait.
+ * nobody passes those who wait, except that readers pass readers, and preferred writers do too; and
+ * sessions that have ended neither hold nor wait.
  */
 final class AdmissionsFollowTheRules implements SharedChecker {
   private final Violations violations;
@@ -39,7 +39,10 @@ final class AdmissionsFollowTheRules implements SharedChecker {
           "PERMITS", holder + " is one more than " + before.permits() + ": " + before.holders());
     }
     boolean writersFirst = before.name().startsWith(Discipline.WRITERS_FIRST);
+    boolean reads = holder.key().contains(".held.reader.");
     before.tickets().stream()
+        .filter(
+            ticket -> !reads || ticket.waitsToWrite() || ticket.attempt().equals(holder.attempt()))
         .filter(ticket -> ticket.waitsToWrite() || !(writersFirst && holder.writes()))
         .min(
             Comparator.comparing((Place ticket) -> !(writersFirst && ticket.waitsToWrite()))

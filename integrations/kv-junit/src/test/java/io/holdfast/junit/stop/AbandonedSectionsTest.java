@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
 class AbandonedSectionsTest {
   private static final int CALLS = Integer.getInteger("holdfast.sections", 10_000);
   private static final int IN_FLIGHT = 32;
-  private static final int CALLS_PER_ROUND_TRIP = 100;
   private static final Duration BOUND = Duration.ofMinutes(1);
 
   @Test
@@ -40,9 +39,7 @@ class AbandonedSectionsTest {
   @Test
   void shouldLeaveNoLockHeldInARemoteStore() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
-        var store =
-            RemoteStore.connect(
-                RemoteOptions.to(node.url().orElseThrow()).requestTimeout(BOUND).build())) {
+        var store = RemoteStore.connect(RemoteOptions.to(node.url().orElseThrow()).build())) {
       run(store);
     }
   }
@@ -55,10 +52,6 @@ class AbandonedSectionsTest {
     try (var first = Locks.on(store);
         var second = Locks.on(store)) {
       for (int i = 0; i < CALLS; i++) {
-        if (i % CALLS_PER_ROUND_TRIP == 0) {
-          // Abandoned calls free their slots at once, so wait for a slow store to catch up.
-          var unused = store.buckets();
-        }
         slots.acquire();
         Executor worker = after(random.nextInt(1_000));
         var result =

@@ -2,12 +2,14 @@ package io.holdfast.locks.internal.barrier;
 
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.BarrierBrokenException;
 import io.holdfast.locks.internal.session.LockListener;
 import io.holdfast.locks.internal.session.PendingCall;
 import io.holdfast.locks.internal.session.Session;
+import io.holdfast.locks.internal.session.SessionLease;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,7 @@ final class BarrierWait extends PendingCall<Integer> implements Participant.List
   private final NamedBarrier barrier;
   private final Backoff backoff;
   private @Nullable Participant participant;
+  private FairLimiter.@Nullable Permit window;
   private @Nullable Throwable lastError;
 
   BarrierWait(Session session, NamedBarrier barrier, Duration timeout) {
@@ -30,16 +33,30 @@ final class BarrierWait extends PendingCall<Integer> implements Participant.List
       return;
     }
     var lease = session.lease();
-    lease.whenReady(
-        () -> {
-          if (!over()) {
-            var begun = new Participant(session, lease, barrier, this);
-            participant = begun;
-            begun.start();
-          }
-        },
-        this::onRetry,
-        this::noLease);
+    lease.whenReady(() -> awaitWindow(lease), this::onRetry, this::noLease);
+  }
+
+  private void awaitWindow(SessionLease lease) {
+    if (!over()) {
+      window = session.windows.acquires().submit(barrier, permit -> arrive(lease, permit));
+    }
+  }
+
+  private void arrive(SessionLease lease, FairLimiter.Permit permit) {
+    window = permit;
+    if (!isUnwanted()) {
+      var begun = new Participant(session, lease, barrier, this);
+      participant = begun;
+      begun.start();
+    }
+  }
+
+  @Override
+  public void idle() {
+    if (window != null) {
+      // Queued behind the current step, so that the next arrival does not start in its middle.
+      session.run(window::release);
+    }
   }
 
   private void noLease(Throwable error) {
@@ -54,7 +71,10 @@ final class BarrierWait extends PendingCall<Integer> implements Participant.List
   /** Breaks the round unless it has completed meanwhile. */
   @Override
   protected void timedOut() {
-    if (participant == null) {
+    String reason = session.options.owner() + " timed out after " + DurationText.display(timeout);
+    if (participant == null && window != null) {
+      broken(reason);
+    } else if (participant == null) {
       fail(
           new UnavailableException(
               "cannot join "
@@ -63,8 +83,7 @@ final class BarrierWait extends PendingCall<Integer> implements Participant.List
                   + DurationText.of(timeout)
                   + (lastError == null ? "" : ", last error: " + lastError.getMessage())));
     } else {
-      participant.leave(
-          session.options.owner() + " timed out after " + DurationText.display(timeout));
+      participant.leave(reason);
       session.after(session.options.leaseTtl(), this::unknown);
     }
   }
@@ -77,7 +96,9 @@ final class BarrierWait extends PendingCall<Integer> implements Participant.List
 
   @Override
   protected void ended(LockListener.Outcome outcome) {
-    if (participant != null) {
+    if (participant == null) {
+      idle();
+    } else {
       participant.abandon(session.options.owner() + " cancelled its wait");
     }
   }

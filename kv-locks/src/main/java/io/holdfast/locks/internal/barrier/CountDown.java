@@ -6,6 +6,7 @@ import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.Transaction.Result;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.locks.internal.flow.ConflictBackoff;
 import io.holdfast.locks.internal.session.Session;
@@ -24,7 +25,7 @@ final class CountDown {
   private final CompletableFuture<Void> counted;
   private final Backoff backoff;
   private final ConflictBackoff conflicts;
-  private final long began;
+  private long began;
 
   /** Whether an earlier request may have been applied. */
   private boolean uncertain;
@@ -37,10 +38,23 @@ final class CountDown {
     this.counted = counted;
     this.backoff = session.backoff();
     this.conflicts = new ConflictBackoff(session.options.random());
-    this.began = session.clock.nanos();
   }
 
-  void refresh() {
+  /** Counts down when the window has room. It does so even if the caller has left. */
+  void start() {
+    session.windows.releases().submit(latch.key(), this::begin);
+  }
+
+  private void begin(FairLimiter.Permit permit) {
+    var unused = counted.whenComplete((nothing, error) -> session.run(permit::release));
+    // Only closing the client completes it this early.
+    if (!counted.isDone()) {
+      began = session.clock.nanos();
+      refresh();
+    }
+  }
+
+  private void refresh() {
     session.request(bucket -> bucket.getAsync(latch.key()), this::decide, this::onRetry);
   }
 

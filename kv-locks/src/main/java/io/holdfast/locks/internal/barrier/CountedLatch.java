@@ -59,9 +59,13 @@ public final class CountedLatch implements Latch {
   }
 
   private CompletableFuture<Void> count(String part) {
-    CompletableFuture<Void> counted = session.futures.create();
-    session.post(() -> new CountDown(session, latch, part, counted).refresh());
-    return counted;
+    return session.calls.limit(
+        "count down " + latch,
+        () -> {
+          CompletableFuture<Void> counted = session.futures.create();
+          session.post(() -> new CountDown(session, latch, part, counted).start());
+          return counted;
+        });
   }
 
   @Override

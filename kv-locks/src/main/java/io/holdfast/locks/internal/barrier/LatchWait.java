@@ -26,6 +26,10 @@ final class LatchWait extends PendingCall<Boolean> {
   /** Null until the latch was found closed. The waiters of one client share one watch. */
   private LocalQueues.@Nullable Place place;
 
+  /** Its place in the window, which a read that was sent releases itself. */
+  private FairLimiter.@Nullable Permit window;
+
+  private boolean awaitingWindow;
   private long closedAt;
   private long openedAt;
 
@@ -42,33 +46,49 @@ final class LatchWait extends PendingCall<Boolean> {
   }
 
   private void refresh() {
-    session.windows.acquires().submit(latch.name(), this::read);
+    if (!over() && !awaitingWindow) {
+      awaitingWindow = true;
+      window = session.windows.acquires().submit(latch.name(), this::read);
+    }
   }
 
   private void read(FairLimiter.Permit permit) {
-    if (over()) {
+    awaitingWindow = false;
+    if (isOverdue() && wasFoundClosed()) {
+      complete(false);
+    }
+    if (isUnwanted()) {
       permit.release();
     } else {
+      long sentNanos = session.clock.nanos();
       session.request(
-          permit, bucket -> bucket.entriesAsync(latch.key()), this::decide, this::onRetry);
+          permit,
+          bucket -> bucket.entriesAsync(latch.key()),
+          found -> decide(found, sentNanos),
+          this::onRetry);
     }
+  }
+
+  /** Returns whether another call has found the latch closed since this one began. */
+  private boolean wasFoundClosed() {
+    return session.contention.since(latch.key(), startNanos);
   }
 
   private void refreshLater() {
     session.after(backoff.next(), this::refresh);
   }
 
-  private void decide(Listing<Entry> found) {
-    if (over()) {
-      return;
-    }
+  private void decide(Listing<Entry> found, long sentNanos) {
     lastError = null;
     try {
       if (LatchState.of(latch, found.items().isEmpty() ? null : found.items().get(0)).left() == 0) {
         opened(found.revision());
-      } else if (isOverdue()) {
+        return;
+      }
+      session.contention.record(latch.key(), sentNanos);
+      if (isOverdue()) {
         complete(false);
-      } else {
+      } else if (!over()) {
         waitFrom(found.revision());
       }
     } catch (HoldfastException otherLatch) {
@@ -117,11 +137,11 @@ final class LatchWait extends PendingCall<Boolean> {
 
   @Override
   protected void timedOut() {
-    if (place == null && lastError == null && awaitFirstReply()) {
+    boolean closed = place != null || wasFoundClosed();
+    if (!closed && lastError == null && awaitFirstReply()) {
       return;
     }
-    var trouble =
-        place != null ? session.storeError(lastError) : session.unanswered(lastError, elapsed());
+    var trouble = closed ? session.storeError(lastError) : session.unanswered(lastError, elapsed());
     if (trouble == null) {
       complete(false);
     } else {
@@ -134,6 +154,9 @@ final class LatchWait extends PendingCall<Boolean> {
   @Override
   protected void ended(LockListener.Outcome outcome) {
     watcher.end();
+    if (awaitingWindow && window != null) {
+      window.release();
+    }
     if (place != null) {
       place.leave(openedAt);
     }

@@ -28,8 +28,11 @@ import org.jspecify.annotations.Nullable;
  * Its outcome is read only from the marker under its own key. Confined to the session's mailbox.
  */
 final class Participant implements LeaseListener {
-  /** Receives the outcome. Exactly one method is called. */
+  /** Receives the outcome. Exactly one of the last three methods is called. */
   interface Listener {
+    /** Called when the participant starts to wait or has ended, and so has no request to send. */
+    void idle();
+
     /** Called with the arrival index when all parties have arrived. */
     void passed(int place);
 
@@ -70,6 +73,9 @@ final class Participant implements LeaseListener {
   /** Whether the caller has stopped waiting for the outcome. */
   private boolean abandoned;
 
+  /** Whether it only watches the round. */
+  private boolean watching;
+
   Participant(Session session, SessionLease lease, NamedBarrier barrier, Listener listener) {
     this.session = session;
     this.lease = lease;
@@ -94,7 +100,10 @@ final class Participant implements LeaseListener {
   void leave(String why) {
     if (leaving == null && !requests.over()) {
       leaving = why;
-      refresh();
+      // Otherwise a request is in flight, and the step after it will leave.
+      if (watching || requests.isPaused()) {
+        refresh();
+      }
     }
   }
 
@@ -114,6 +123,7 @@ final class Participant implements LeaseListener {
   }
 
   private void refresh(boolean everybody) {
+    watching = false;
     requests.cancelRetry();
     if (!requests.over()) {
       var asked = Timestamp.now(session.clock);
@@ -153,6 +163,8 @@ final class Participant implements LeaseListener {
       breakUp(round, leaving);
     } else if (round.isIntact()) {
       watcher.waitFor(List.of(key, round.neighbour()), round.revision());
+      watching = true;
+      listener.idle();
     } else {
       breakUp(round, GONE);
     }
@@ -299,5 +311,6 @@ final class Participant implements LeaseListener {
     requests.end();
     lease.remove(this);
     watcher.end();
+    listener.idle();
   }
 }

@@ -1,6 +1,9 @@
 package io.holdfast.locks.internal.flow;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -36,6 +39,18 @@ public final class LocalQueues {
   public Place joinLast(String queue, Waiter waiter) {
     var places = queues.get(queue);
     return join(queue, places == null ? 0 : places.lastKey() + 1, waiter);
+  }
+
+  /** Returns the oldest waiters in {@code queue} whose tickets are older than {@code revision}. */
+  public List<Waiter> before(String queue, long revision, int limit) {
+    var waiters = new ArrayList<Waiter>();
+    var places = queues.getOrDefault(queue, Collections.emptyNavigableMap());
+    // Not a stream: that would count the whole view first.
+    var each = places.headMap(revision).values().iterator();
+    while (waiters.size() < limit && each.hasNext()) {
+      waiters.add(each.next().waiter);
+    }
+    return waiters;
   }
 
   /** The position of one waiter. */

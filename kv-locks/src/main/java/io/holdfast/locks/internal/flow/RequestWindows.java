@@ -7,9 +7,10 @@ import io.holdfast.kv.internal.FairLimiter;
  * client instead of ahead of a lease renewal. Renewals use no window. Each window is keyed by lock
  * name, so a busy lock does not delay the others.
  *
- * @param acquires attempts that are neither queued in the store nor finished
- * @param releases releases; they never wait behind acquires or cancellations
- * @param cancellations removals of tickets whose callers gave up
+ * @param acquires attempts that are neither queued in the store nor finished, including abandoned
+ *     ones until they are sealed
+ * @param releases releases and countdowns; they never wait behind acquires or cancellations
+ * @param cancellations batches that remove the tickets whose callers gave up
  * @param plainWaiters waiters on a plain NATS server, where each renews its own ticket and lists
  *     the queue
  */
@@ -18,12 +19,15 @@ public record RequestWindows(
     FairLimiter releases,
     FairLimiter cancellations,
     FairLimiter plainWaiters) {
+  /** The size of the acquire window for all locks together. */
+  public static final int MAX_ACQUIRES = 256;
+
   /** Creates the windows of one client. */
   public RequestWindows() {
     this(
-        new FairLimiter(16, 256),
+        new FairLimiter(16, MAX_ACQUIRES),
         new FairLimiter(64, 256),
-        new FairLimiter(16, 128),
+        new FairLimiter(4, 128),
         new FairLimiter(8, Long.MAX_VALUE));
   }
 }

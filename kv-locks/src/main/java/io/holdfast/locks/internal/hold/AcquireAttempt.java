@@ -10,4 +10,18 @@ public interface AcquireAttempt {
 
   /** Cancels the attempt, and releases a concurrent grant in the background. */
   void cancel();
+
+  /**
+   * Cancels the attempt, and runs {@code sealed} when none of its requests can succeed any more.
+   */
+  default void cancel(Runnable sealed) {
+    cancel();
+    sealed.run();
+  }
+
+  /**
+   * Leaves the queue if the lock could otherwise be handed to a caller that has left. The attempt
+   * then ends with a grant that came first, or with a restart.
+   */
+  default void withdraw() {}
 }

@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the result type
  */
-public final class Acquisition<T> extends PendingCall<T> implements AttemptListener {
+public final class Acquisition<T> extends PendingCall<T>
+    implements AttemptListener, OverloadGate.Caller {
   /** Converts the outcome to the caller's result. */
   public interface ResultMapper<T> {
     T granted(MutexHandle held);
@@ -49,6 +51,11 @@ public final class Acquisition<T> extends PendingCall<T> implements AttemptListe
       return "";
     }
 
+    /** Returns whether the request waits for an unavailable lock. */
+    default boolean queueing() {
+      return false;
+    }
+
     /** Returns the minimum and maximum hold times. */
     default HoldTimes times() {
       return HoldTimes.ANY;
@@ -63,9 +70,17 @@ public final class Acquisition<T> extends PendingCall<T> implements AttemptListe
   private final Request acquireRequest;
   private final ResultMapper<T> mapper;
   private final Backoff backoff;
+  private final OverloadControl overload;
   private LockListener.Span wait = LockListener.Span.NONE;
   private @Nullable AcquireAttempt attempt;
   private FairLimiter.@Nullable Permit window;
+
+  /** Whether the attempt has started and still counts against the window. */
+  private boolean inWindow;
+
+  private long windowNanos;
+  private OverloadGate.@Nullable Place place;
+  private @Nullable String contentionKey;
 
   /** Whether the store has shown that others hold the lock or wait ahead of this caller. */
   private boolean contended;
@@ -79,6 +94,7 @@ public final class Acquisition<T> extends PendingCall<T> implements AttemptListe
     this.acquireRequest = acquireRequest;
     this.mapper = mapper;
     this.backoff = session.backoff();
+    this.overload = registry.overload();
   }
 
   @Override
@@ -87,17 +103,50 @@ public final class Acquisition<T> extends PendingCall<T> implements AttemptListe
   }
 
   @Override
-  protected void begin() {
-    wait = session.events.waiting();
-    next();
+  protected void refused() {
+    session.events.acquired(LockListener.Outcome.FAILED, Duration.ZERO);
   }
 
-  private void next() {
+  @Override
+  protected void begin() {
+    wait = session.events.waiting();
+    if (overload.backlog.refuses(acquireRequest.name(), timeoutNanos(), session.clock.nanos())) {
+      fail(
+          new OverloadedException(
+              "cannot acquire "
+                  + description()
+                  + " in time: this client's calls arrive faster than the store answers them;"
+                  + " retry later or limit concurrency"));
+      return;
+    }
+    var gate =
+        overload.hasGates() && acquireRequest.queueing() ? overload.find(contentionKey()) : null;
+    place = gate == null ? null : gate.placeFor(this, startNanos, timeoutNanos());
+    if (place == null) {
+      admit();
+    } else {
+      place.enter();
+    }
+  }
+
+  private long timeoutNanos() {
+    return Session.clamp(timeout).toNanos();
+  }
+
+  @Override
+  public void admit() {
     window = session.windows.acquires().submit(acquireRequest.name(), this::startAttempt);
   }
 
+  @Override
+  public void withdraw() {
+    if (attempt != null) {
+      attempt.withdraw();
+    }
+  }
+
   private void startAttempt(FairLimiter.Permit permit) {
-    if (over()) {
+    if (isUnwanted()) {
       return;
     }
     window = permit;
@@ -108,30 +157,51 @@ public final class Acquisition<T> extends PendingCall<T> implements AttemptListe
     }
     var started = acquireRequest.attempt(session, this);
     attempt = started;
+    inWindow = true;
+    windowNanos = session.clock.nanos();
     started.start();
   }
 
   private void leaveWindow() {
+    inWindow = false;
     if (window != null) {
       // Queued behind the current step, so that the next attempt does not start in its middle.
       session.run(window::release);
+      window = null;
+    }
+  }
+
+  private void answered() {
+    if (inWindow) {
+      overload.backlog.occupied(session.clock.nanos() - windowNanos);
     }
   }
 
   @Override
   public void restart() {
     leaveWindow();
+    if (place != null && place.passOverIfWithdrawn()) {
+      return;
+    }
     session.after(
         backoff.next(),
         () -> {
           if (!over()) {
-            next();
+            admit();
           }
         });
   }
 
   @Override
+  public void missed() {
+    if (acquireRequest.queueing()) {
+      overload.gate(contentionKey()).missed();
+    }
+  }
+
+  @Override
   public void granted(Granted granted, FencingToken token, long revision) {
+    answered();
     end(LockListener.Outcome.GRANTED);
     var held = HeldLock.begin(registry, granted, acquireRequest.times(), token, revision);
     deliver(() -> mapper.granted(held), held::releaseUnclaimed);
@@ -139,6 +209,7 @@ public final class Acquisition<T> extends PendingCall<T> implements AttemptListe
 
   @Override
   public void busy() {
+    answered();
     end(LockListener.Outcome.BUSY);
     deliver(() -> mapper.notGranted(null), () -> {});
   }
@@ -154,6 +225,7 @@ public final class Acquisition<T> extends PendingCall<T> implements AttemptListe
     lastError = null;
     contended = true;
     session.contention.record(contentionKey(), session.clock.nanos());
+    answered();
     leaveWindow();
     endIfOverdue();
   }
@@ -180,6 +252,7 @@ public final class Acquisition<T> extends PendingCall<T> implements AttemptListe
   @Override
   protected void timedOut() {
     contended |= attempt == null && session.contention.since(contentionKey(), startNanos);
+    contended |= place != null && place.isHeldBack();
     if (contended || lastError != null || !awaitFirstReply()) {
       expire();
     }
@@ -187,7 +260,10 @@ public final class Acquisition<T> extends PendingCall<T> implements AttemptListe
 
   /** Identifies the lock and the mode in which it is requested. */
   private String contentionKey() {
-    return acquireRequest.description() + acquireRequest.mode();
+    if (contentionKey == null) {
+      contentionKey = acquireRequest.description() + acquireRequest.mode();
+    }
+    return contentionKey;
   }
 
   private void expire() {
@@ -203,13 +279,37 @@ public final class Acquisition<T> extends PendingCall<T> implements AttemptListe
   protected void ended(LockListener.Outcome outcome) {
     wait.end();
     session.events.acquired(outcome, elapsed());
+    if (place != null) {
+      place.leave();
+    }
+    boolean cancelled = outcome == LockListener.Outcome.CANCELLED;
+    boolean gaveUp = cancelled || outcome == LockListener.Outcome.TIMED_OUT;
+    if (gaveUp) {
+      recordGivingUp(cancelled);
+    }
+    if (attempt != null && (gaveUp || outcome == LockListener.Outcome.CLOSED)) {
+      // Until it is sealed, the attempt costs the store as much as a live one.
+      attempt.cancel(() -> free(false));
+    } else {
+      free(outcome == LockListener.Outcome.GRANTED);
+    }
+  }
+
+  private void recordGivingUp(boolean cancelled) {
+    long age = session.clock.nanos() - startNanos;
+    if (cancelled && window != null) {
+      overload.backlog.cancelled(timeoutNanos(), age);
+    }
+    if (acquireRequest.queueing()) {
+      overload.gate(contentionKey()).gaveUp(timeoutNanos(), age, cancelled);
+    }
+  }
+
+  private void free(boolean granted) {
     leaveWindow();
-    boolean abandoned =
-        outcome == LockListener.Outcome.CANCELLED
-            || outcome == LockListener.Outcome.CLOSED
-            || outcome == LockListener.Outcome.TIMED_OUT;
-    if (abandoned && attempt != null) {
-      attempt.cancel();
+    var taken = place;
+    if (taken != null) {
+      session.run(() -> taken.free(granted));
     }
   }
 }

@@ -24,4 +24,10 @@ public interface AttemptListener {
 
   /** Called when the attempt waits behind a holder or another waiter. */
   void queued();
+
+  /**
+   * Called when the attempt is sealed and finds that the lock was free or changed hands. The
+   * caller's wait then failed because of the queue, not because of one long hold.
+   */
+  void missed();
 }

@@ -14,10 +14,16 @@ public final class HoldRegistry {
   private final Set<HeldLock> holds = new LinkedHashSet<>();
   private final ThreadHolds threadHolds = new ThreadHolds();
   private final ReadWriteHolds readWriteHolds = new ReadWriteHolds();
+  private final OverloadControl overload;
   private @Nullable Runnable onEmpty;
 
   public HoldRegistry(Session session) {
     this.session = session;
+    this.overload = new OverloadControl(session);
+  }
+
+  OverloadControl overload() {
+    return overload;
   }
 
   public Session session() {

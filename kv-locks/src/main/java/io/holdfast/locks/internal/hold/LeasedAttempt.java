@@ -48,9 +48,23 @@ public final class LeasedAttempt implements AcquireAttempt {
 
   @Override
   public void cancel() {
+    cancel(() -> {});
+  }
+
+  @Override
+  public void cancel(Runnable sealed) {
     over = true;
+    if (begun == null) {
+      sealed.run();
+    } else {
+      begun.cancel(sealed);
+    }
+  }
+
+  @Override
+  public void withdraw() {
     if (begun != null) {
-      begun.cancel();
+      begun.withdraw();
     }
   }
 }

@@ -2,8 +2,11 @@ package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
+import io.holdfast.kv.Entry;
 import io.holdfast.kv.FencingToken;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 import io.holdfast.locks.Locks;
@@ -15,7 +18,10 @@ import io.holdfast.locks.internal.session.AttemptRequests;
 import io.holdfast.locks.internal.session.LeaseListener;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
+import io.holdfast.locks.internal.session.TicketRemovals;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +36,7 @@ public abstract class QueuedAttempt implements AcquireAttempt, Granted, LeaseLis
   public final AttemptListener listener;
   public final AttemptRequests requests;
   private LocalQueues.@Nullable Place place;
+  private boolean withdrawing;
 
   public QueuedAttempt(
       Session session,
@@ -50,6 +57,21 @@ public abstract class QueuedAttempt implements AcquireAttempt, Granted, LeaseLis
 
   /** Cancels this attempt's watches and timers. */
   public abstract void stopWaiting();
+
+  /** Returns whether the store may have granted the lock without this attempt knowing. */
+  protected boolean mayHold() {
+    return true;
+  }
+
+  /** Returns the range that shows who holds the lock. */
+  protected KeyRange holders() {
+    return KeyRange.key(keys().lock());
+  }
+
+  /** Returns whether {@link #holders} shows room, or a grant made while this attempt waited. */
+  protected boolean hasMoved(RangeResult holders) {
+    return false;
+  }
 
   /** Registers the ticket among those of this lease, unless that was done before. */
   public final void joinLocalQueue(String queue, long ticketRevision, LocalQueues.Waiter waiter) {
@@ -133,30 +155,85 @@ public abstract class QueuedAttempt implements AcquireAttempt, Granted, LeaseLis
 
   @Override
   public final void cancel() {
-    if (!requests.over()) {
-      finish();
-      // The next waiter is activated only then, or it would find this ticket ahead of it.
-      AttemptSealer.cancel(session, keys(), record, lease.term(), () -> leaveLocalQueue(0));
+    cancel(() -> {});
+  }
+
+  @Override
+  public final void cancel(Runnable sealed) {
+    if (requests.over()) {
+      sealed.run();
+      return;
     }
+    finish();
+    seal(
+        found -> {
+          found.ifPresent(this::release);
+          // The next waiter is activated only now, or it would find this ticket ahead of it.
+          leaveLocalQueue(0);
+          sealed.run();
+        });
+  }
+
+  private void release(Entry held) {
+    new Release(
+            session, keys(), id(), record.lease(), held.revision(), lease.term()::ended, done -> {})
+        .begin();
+  }
+
+  /** Gives up the place in the queue, but still accepts a grant that came first. */
+  protected final void leaveQueue() {
+    if (place != null && !withdrawing && !requests.over()) {
+      withdrawing = true;
+      resolveOutcome();
+    }
+  }
+
+  /** Returns whether the attempt is removing its own ticket. */
+  protected final boolean isWithdrawing() {
+    return withdrawing;
   }
 
   /** Resolves an unknown outcome by sealing the attempt and then reading the lock. */
   public final void resolveOutcome() {
-    new AttemptSealer(
-            session,
-            keys(),
-            record,
+    seal(
+        found -> {
+          // If the attempt was cancelled, its own cleanup releases the grant.
+          if (!requests.over() && found.isPresent()) {
+            granted(LockRecord.token(found.get()), found.get().revision());
+          } else if (!requests.over()) {
+            finish();
+            leaveLocalQueue(0);
+            listener.restart();
+          }
+        });
+  }
+
+  /**
+   * Writes a marker that makes the attempt's delayed transactions fail, and then reads whether one
+   * had succeeded.
+   *
+   * @param known receives the lock entry if the attempt holds it
+   */
+  private void seal(Consumer<Optional<Entry>> known) {
+    var own = KeyRange.key(keys().lock());
+    var holders = holders();
+    var removal =
+        new TicketRemovals.Removal(
+            keys().ticket(record.lease(), id()),
             lease.term(),
+            mayHold() ? List.of(own, holders) : List.of(holders),
             found -> {
-              // If the attempt was cancelled, its own cleanup releases the grant.
-              if (!requests.over() && found.isPresent()) {
-                granted(LockRecord.token(found.get()), found.get().revision());
-              } else if (!requests.over()) {
-                finish();
-                listener.restart();
+              var held =
+                  Optional.ofNullable(found.get(own))
+                      .flatMap(RangeResult::first)
+                      .filter(entry -> LockRecord.belongsTo(entry, id()));
+              RangeResult others = found.get(holders);
+              if (held.isPresent() || (others != null && hasMoved(others))) {
+                listener.missed();
               }
-            })
-        .seal();
+              known.accept(held);
+            });
+    session.removals.add(keys().name(), removal);
   }
 
   /**

@@ -120,8 +120,25 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
 
   @Override
   public void cancel() {
+    cancel(() -> {});
+  }
+
+  @Override
+  public void cancel(Runnable sealed) {
     requests.end();
-    pending.forEach(QueuedAttempt::cancel);
+    var unsealed = new ArrayList<>(pending);
+    if (pending.isEmpty()) {
+      sealed.run();
+    }
+    for (var each : pending) {
+      each.cancel(
+          () -> {
+            unsealed.remove(each);
+            if (unsealed.isEmpty()) {
+              sealed.run();
+            }
+          });
+    }
     pending.clear();
     request.taken().forEach(HeldLock::releaseUnclaimed);
     request.taken().clear();
@@ -155,5 +172,15 @@ final class MultiAttempt implements AcquireAttempt, AttemptListener {
   @Override
   public void queued() {
     listener.queued();
+  }
+
+  @Override
+  public void missed() {
+    listener.missed();
+  }
+
+  @Override
+  public void withdraw() {
+    List.copyOf(pending).forEach(MutexAttempt::withdraw);
   }
 }

@@ -63,7 +63,8 @@ final class MultiRequest implements Acquisition.Request {
     return locks;
   }
 
-  boolean queueing() {
+  @Override
+  public boolean queueing() {
     return queueing;
   }
 

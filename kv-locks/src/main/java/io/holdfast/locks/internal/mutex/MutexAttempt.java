@@ -3,6 +3,7 @@ package io.holdfast.locks.internal.mutex;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.MarkerReason;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
 import io.holdfast.locks.internal.hold.AttemptListener;
@@ -73,6 +74,18 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   public void stopWaiting() {
     lease.tickets().remove(ticketKey);
     watcher.end();
+  }
+
+  @Override
+  public void withdraw() {
+    leaveQueue();
+  }
+
+  @Override
+  protected boolean hasMoved(RangeResult lock) {
+    return lock.first()
+        .map(holder -> ticketRevision > 0 && LockRecord.grantRevision(holder) > ticketRevision)
+        .orElse(true);
   }
 
   /** Returns the transaction that acquires the free lock, for inclusion in a multi-lock write. */
@@ -188,7 +201,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   @Override
   public void refresh() {
     requests.cancelRetry();
-    if (requests.over()) {
+    if (requests.over() || isWithdrawing()) {
       return;
     }
     long assumed = ticketRevision;
@@ -200,7 +213,7 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   }
 
   private void decide(QueueSnapshot line, long assumedRevision) {
-    if (requests.over()) {
+    if (requests.over() || isWithdrawing()) {
       return;
     }
 

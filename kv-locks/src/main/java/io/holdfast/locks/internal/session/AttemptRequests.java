@@ -20,6 +20,7 @@ public final class AttemptRequests {
   private final Backoff backoff;
 
   private boolean over;
+  private boolean paused;
   private Scheduler.Cancellation pause = () -> {};
 
   /**
@@ -106,22 +107,30 @@ public final class AttemptRequests {
 
   /** Runs {@code step} after {@code delay}, replacing any pending retry. */
   public void after(Duration delay, Runnable step) {
-    pause.cancel();
+    cancelRetry();
     if (delay.isZero()) {
       step.run();
       return;
     }
+    paused = true;
     pause =
         session.after(
             delay,
             () -> {
+              paused = false;
               if (!over) {
                 step.run();
               }
             });
   }
 
+  /** Returns whether a retry is pending. */
+  public boolean isPaused() {
+    return paused;
+  }
+
   public void cancelRetry() {
+    paused = false;
     pause.cancel();
   }
 }

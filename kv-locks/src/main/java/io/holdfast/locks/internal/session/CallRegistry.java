@@ -1,13 +1,69 @@
 package io.holdfast.locks.internal.session;
 
+import io.holdfast.kv.OverloadedException;
+import io.holdfast.locks.Locks;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
-/** The waiting calls of one client. Confined to the session's mailbox. */
+/**
+ * The unfinished calls of one client. They are counted on the calling thread, which bounds the
+ * mailbox too. The set of waiting calls is confined to the session's mailbox.
+ */
 public final class CallRegistry {
   private final Set<PendingCall<?>> calls = new LinkedHashSet<>();
+  private final AtomicInteger unfinished = new AtomicInteger();
   private boolean closed;
+
+  /** Counts a call, unless the client has too many. Thread-safe. */
+  boolean tryReserve() {
+    int max = Locks.MAX_PENDING_CALLS;
+    return unfinished.getAndUpdate(count -> count < max ? count + 1 : count) < max;
+  }
+
+  /** Ends a reservation. Thread-safe. */
+  void unreserve() {
+    unfinished.decrementAndGet();
+  }
+
+  /** Returns the error for a call that could not be reserved. */
+  static OverloadedException refusal(String operation) {
+    return new OverloadedException(
+        "cannot "
+            + operation
+            + ": this client already has "
+            + Locks.MAX_PENDING_CALLS
+            + " waiting calls; retry later or limit concurrency",
+        Locks.MAX_PENDING_CALLS);
+  }
+
+  /**
+   * Starts a call that is not a {@link PendingCall}, unless the client has too many. Thread-safe.
+   *
+   * @param start returns a future that only the end of the call's work completes
+   */
+  public <T> CompletableFuture<T> limit(String operation, Supplier<CompletableFuture<T>> start) {
+    if (!tryReserve()) {
+      return CompletableFuture.failedFuture(refusal(operation));
+    }
+    var result = new CompletableFuture<T>();
+    var unused =
+        start
+            .get()
+            .whenComplete(
+                (value, error) -> {
+                  unreserve();
+                  if (error == null) {
+                    result.complete(value);
+                  } else {
+                    result.completeExceptionally(error);
+                  }
+                });
+    return result;
+  }
 
   /** Returns false if the client no longer accepts calls. */
   boolean add(PendingCall<?> call) {
@@ -16,10 +72,6 @@ public final class CallRegistry {
 
   void remove(PendingCall<?> call) {
     calls.remove(call);
-  }
-
-  int size() {
-    return calls.size();
   }
 
   /** Fails all current and future calls. */

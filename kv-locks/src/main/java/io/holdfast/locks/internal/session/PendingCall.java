@@ -1,11 +1,9 @@
 package io.holdfast.locks.internal.session;
 
 import io.holdfast.kv.InvalidArgumentException;
-import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.locks.Locks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -50,6 +48,11 @@ public abstract class PendingCall<T> {
   /** Releases the call's resources. Called once. */
   protected abstract void ended(LockListener.Outcome outcome);
 
+  /**
+   * Called on the calling thread, in place of all other steps, if the client has too many calls.
+   */
+  protected void refused() {}
+
   /** Starts the call. Dependent stages run outside the mailbox, in the caller's context. */
   public final CompletableFuture<T> start() {
     completer = session.context.running(session::runOutside);
@@ -69,32 +72,35 @@ public abstract class PendingCall<T> {
       throw new InvalidArgumentException(
           "timeout for " + description() + " must be positive, got " + DurationText.of(timeout));
     }
+    if (!session.calls.tryReserve()) {
+      refused();
+      return CompletableFuture.failedFuture(CallRegistry.refusal("wait for " + description()));
+    }
     mailbox.execute(this::register);
-    var unused =
-        result.whenComplete(
-            (value, error) -> {
-              if (!over) {
-                session.post(() -> end(LockListener.Outcome.CANCELLED));
-              }
-            });
+    var unused = result.whenComplete((value, error) -> onResult());
     return result;
   }
 
-  private void register() {
-    if (!session.calls.add(this)) {
-      closed();
-    } else if (session.calls.size() > Locks.MAX_PENDING_CALLS) {
-      fail(
-          new OverloadedException(
-              "cannot wait for "
-                  + description()
-                  + ": this client already has "
-                  + Locks.MAX_PENDING_CALLS
-                  + " waiting calls; retry later or limit concurrency",
-              Locks.MAX_PENDING_CALLS));
+  private void onResult() {
+    if (over) {
+      session.calls.unreserve();
     } else {
-      deadline = session.after(timeout, this::onDeadline);
+      session.post(
+          () -> {
+            session.calls.unreserve();
+            end(LockListener.Outcome.CANCELLED);
+          });
+    }
+  }
+
+  private void register() {
+    if (session.calls.add(this)) {
+      // The timeout includes the time in the mailbox.
+      Duration left = timeout.minus(elapsed());
+      deadline = session.after(left.isNegative() ? Duration.ZERO : left, this::onDeadline);
       begin();
+    } else {
+      closed();
     }
   }
 
@@ -125,6 +131,11 @@ public abstract class PendingCall<T> {
 
   protected final boolean over() {
     return over;
+  }
+
+  /** Returns whether the call has ended, or its caller has left and the mailbox will end it. */
+  protected final boolean isUnwanted() {
+    return over || result.isDone();
   }
 
   protected final Duration elapsed() {

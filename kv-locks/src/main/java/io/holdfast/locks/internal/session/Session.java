@@ -64,6 +64,7 @@ public final class Session {
   public final RecentContention contention = new RecentContention();
   public final LocalQueues latchWaiters = new LocalQueues();
   public final RequestWindows windows = new RequestWindows();
+  public final TicketRemovals removals = new TicketRemovals(this);
 
   final Map<String, PlainQueue> plainQueues = new LinkedHashMap<>();
   private final KeyValueStore store;
@@ -341,6 +342,11 @@ public final class Session {
   /** Sends one request from any thread and returns its reply, converted by {@code view}. */
   public <A, T> CompletableFuture<T> requestAsync(
       Function<Bucket, CompletionStage<A>> request, Function<A, T> view) {
+    return context.around(calls.limit("send a request", () -> send(request, view)));
+  }
+
+  private <A, T> CompletableFuture<T> send(
+      Function<Bucket, CompletionStage<A>> request, Function<A, T> view) {
     var result = new CompletableFuture<T>();
     post(
         () ->
@@ -348,7 +354,7 @@ public final class Session {
                 request,
                 reply -> runOutside(() -> complete(result, () -> view.apply(reply))),
                 error -> runOutside(() -> result.completeExceptionally(error))));
-    return context.around(result);
+    return result;
   }
 
   private static <T> void complete(CompletableFuture<T> result, Supplier<T> value) {

@@ -4,8 +4,11 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.KeyRange;
+import io.holdfast.kv.RangeResult;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
+import io.holdfast.locks.internal.flow.LocalQueues;
 import io.holdfast.locks.internal.hold.AttemptListener;
 import io.holdfast.locks.internal.hold.QueuedAttempt;
 import io.holdfast.locks.internal.protocol.HoldKeys;
@@ -15,13 +18,14 @@ import io.holdfast.locks.internal.protocol.SharedKeys;
 import io.holdfast.locks.internal.session.KeyWatcher;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * One attempt to acquire a shared hold; see "Read-write locks and semaphores" in {@code
  * docs/contributing/lock-protocol.md}. Confined to the session's mailbox.
  */
-final class SharedAttempt extends QueuedAttempt {
+final class SharedAttempt extends QueuedAttempt implements LocalQueues.Waiter {
   private final SharedKeys keys;
   private final HoldKeys own;
   private final AdmissionRule admission;
@@ -38,8 +42,20 @@ final class SharedAttempt extends QueuedAttempt {
   /** Whether a request to take the hold may have succeeded without a reply. */
   private boolean mayHold;
 
+  /** The number of requests to take the hold that were sent and not refused. */
+  private int takes;
+
   /** Whether this is the first waiter, and one release is enough to admit it. */
   private boolean nextToEnter;
+
+  /** Whether this is a reader, which need not wait for the readers before it. */
+  private final boolean reader;
+
+  /** For a reader: no writer's ticket is older than this revision. */
+  private long noWriterBefore;
+
+  /** Whether a {@link ReaderGroup} is taking the hold. */
+  private boolean inGroup;
 
   SharedAttempt(
       Session session, SessionLease lease, SharedRequest request, AttemptListener ending) {
@@ -47,6 +63,7 @@ final class SharedAttempt extends QueuedAttempt {
     this.keys = request.keys();
     this.admission = request.admission();
     this.queueing = request.queueing();
+    this.reader = request.holders().equals(keys.readers());
     this.own = keys.of(record.attempt(), request.holders());
     this.ticketKey = own.ticket(lease.ref(), record.attempt());
     this.writes = new SharedWrites(keys, record, own.lock(), ticketKey);
@@ -74,8 +91,34 @@ final class SharedAttempt extends QueuedAttempt {
     watcher.end();
   }
 
+  @Override
+  protected boolean mayHold() {
+    return takes > 0;
+  }
+
+  @Override
+  protected KeyRange holders() {
+    return KeyRange.newest(admission.blockers().get(0), 1);
+  }
+
+  @Override
+  protected boolean hasMoved(RangeResult holders) {
+    return queued
+        && (admission.admits(holders.count())
+            || holders
+                .first()
+                .filter(newest -> ticketRevision > 0 && newest.revision() > ticketRevision)
+                .isPresent());
+  }
+
+  @Override
+  public void activate(long servedAt) {
+    refresh();
+  }
+
   private void tryImmediate() {
     var take = writes.tryImmediate(admission);
+    takes++;
     requests.commit(
         take, this::taken, why -> notTaken(take, why), this::begin, this::immediateFailed);
   }
@@ -85,6 +128,7 @@ final class SharedAttempt extends QueuedAttempt {
   }
 
   private void notTaken(Transaction take, Result.Refused why) {
+    takes--;
     if (SharedWrites.hasOtherSize(take, why)) {
       refresh();
     } else {
@@ -138,7 +182,7 @@ final class SharedAttempt extends QueuedAttempt {
 
   /** Waits without requests if an older waiter of this lease is queued, and returns whether so. */
   private boolean park() {
-    joinLocalQueue(keys.line(), ticketRevision, servedAt -> refresh());
+    joinLocalQueue(keys.line(), ticketRevision, this);
     if (isParked()) {
       listener.queued();
     }
@@ -147,20 +191,20 @@ final class SharedAttempt extends QueuedAttempt {
 
   private void refresh() {
     requests.cancelRetry();
-    if (requests.over()) {
+    if (requests.over() || inGroup) {
       return;
     }
     long assumed = ticketRevision;
+    var ranges =
+        SharedQueueSnapshot.ranges(keys, own.lock(), ticketKey, assumed, admission, reader);
     session.request(
-        bucket ->
-            bucket.rangesAsync(
-                SharedQueueSnapshot.ranges(keys, own.lock(), ticketKey, assumed, admission)),
-        found -> decide(SharedQueueSnapshot.of(found), assumed),
+        bucket -> bucket.rangesAsync(ranges),
+        found -> decide(SharedQueueSnapshot.of(found, reader), assumed),
         error -> requests.retryOrFail(error, this::refresh));
   }
 
   private void decide(SharedQueueSnapshot line, long assumedRevision) {
-    if (requests.over()) {
+    if (requests.over() || inGroup) {
       return;
     }
     Entry held = line.own().lock();
@@ -200,11 +244,15 @@ final class SharedAttempt extends QueuedAttempt {
   private void waitIn(SharedQueueSnapshot line) {
     Entry previous = line.own().before();
     Entry blocker = line.blocker();
-    nextToEnter = previous == null && admission.admits(line.blockers() - 1);
+    Entry ahead = line.ahead();
+    nextToEnter = ahead == null && admission.admits(line.blockers() - 1);
+    noWriterBefore = line.noWriterBefore();
     if (previous != null && LockRecord.isForeignTicket(previous)) {
       remove(previous);
-    } else if (previous != null) {
-      waitFor(List.of(previous.key()), line);
+    } else if (ahead != null && LockRecord.isForeignTicket(ahead)) {
+      remove(ahead);
+    } else if (ahead != null) {
+      waitFor(List.of(ahead.key()), line);
     } else if (admission.admits(line.blockers())) {
       acquireAsHead();
     } else if (blocker == null) {
@@ -236,12 +284,66 @@ final class SharedAttempt extends QueuedAttempt {
 
   private void acquireAsHead() {
     watcher.end();
+    if (reader) {
+      admitReaders();
+      return;
+    }
+    takes++;
     requests.commit(
         writes.acquireAsHead(ticketRevision, admission),
         this::taken,
-        why -> refresh(),
+        why -> {
+          takes--;
+          refresh();
+        },
         this::refresh,
         error -> requests.retryOrFail(error, this::refresh));
+  }
+
+  /** Acquires for this reader and for the client's other readers that no writer precedes. */
+  private void admitReaders() {
+    var readers = new ArrayList<SharedAttempt>();
+    readers.add(this);
+    for (var waiter : lease.queues().before(keys.line(), noWriterBefore, ReaderGroup.MAX_READERS)) {
+      if (waiter instanceof SharedAttempt other && other != this && other.mayJoin(admission)) {
+        readers.add(other);
+      }
+    }
+    ReaderGroup.admit(readers, admission);
+  }
+
+  private boolean mayJoin(AdmissionRule rule) {
+    return reader && admission.equals(rule) && !requests.over() && !inGroup;
+  }
+
+  /** Returns this reader's part of a group's write, and waits for the outcome. */
+  Transaction joinGroup() {
+    inGroup = true;
+    takes++;
+    watcher.end();
+    return writes.acquireAsReader();
+  }
+
+  /** Continues after the group's write was refused. A parked reader stays parked. */
+  void groupRefused() {
+    inGroup = false;
+    takes--;
+    if (!isParked()) {
+      refresh();
+    }
+  }
+
+  /** Continues after an error. Even a parked reader must read, because it may hold the lock. */
+  void groupFailed(Throwable error) {
+    inGroup = false;
+    requests.retryOrFail(error, this::refresh);
+  }
+
+  /** Continues after the store rejected the lease as the owner of the group's holds. */
+  void groupDisowned() {
+    inGroup = false;
+    takes--;
+    requests.retryLater(this::refresh);
   }
 
   /** Removes a blocking ticket, such as one written after a delayed request was admitted. */

@@ -50,6 +50,17 @@ record SharedWrites(SharedKeys keys, LockRecord record, String holder, String ti
         .build();
   }
 
+  /**
+   * Acquires a read hold for a live ticket. The caller adds the admission conditions, and must have
+   * seen that no writer's ticket is older, which then stays true.
+   */
+  Transaction acquireAsReader() {
+    return Transaction.when(new Condition.KeyLive(ticket))
+        .then(record.put(holder))
+        .then(LockRecord.removeGranted(ticket))
+        .build();
+  }
+
   /** Returns whether the transaction failed because the size entry changed. */
   static boolean hasOtherSize(Transaction refused, Result.Refused why) {
     return refused.conditions().get(why.conditionIndex()) instanceof Condition.KeyAt;

@@ -1,0 +1,43 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.locks.internal.session.Session;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one client knows about overload: of its acquire window, and of the locks whose callers have
+ * recently given up. Confined to the session's mailbox.
+ */
+final class OverloadControl {
+  /** A forgotten gate still serves the callers that it has. */
+  private static final int MAX_GATES = 1024;
+
+  final WindowBacklog backlog;
+
+  private final Session session;
+  private final Map<String, OverloadGate> gates = new LinkedHashMap<>(16, 0.75f, true);
+
+  OverloadControl(Session session) {
+    this.session = session;
+    this.backlog = new WindowBacklog(session);
+  }
+
+  boolean hasGates() {
+    return !gates.isEmpty();
+  }
+
+  /** Returns the gate of a lock and mode, or null if none of its callers has given up. */
+  @Nullable OverloadGate find(String request) {
+    return gates.get(request);
+  }
+
+  /** Returns the gate of a lock and mode, creating it if necessary. */
+  OverloadGate gate(String request) {
+    var gate = gates.computeIfAbsent(request, unused -> new OverloadGate(session, backlog));
+    if (gates.size() > MAX_GATES) {
+      gates.remove(gates.keySet().iterator().next());
+    }
+    return gate;
+  }
+}

@@ -1,0 +1,63 @@
+package io.holdfast.locks.internal.hold;
+
+import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.locks.internal.flow.Patience;
+import io.holdfast.locks.internal.flow.RequestWindows;
+import io.holdfast.locks.internal.session.Session;
+import java.time.Duration;
+
+/**
+ * Bounds the wait for the acquire window when callers of many locks arrive faster than the store
+ * answers. Times are in nanoseconds. Confined to the session's mailbox.
+ */
+final class WindowBacklog {
+  /** A backlog that is younger than this is a burst, and a shorter wait is never refused. */
+  private static final long TOLERANCE = Duration.ofMillis(100).toNanos();
+
+  private final Session session;
+  private Patience patience = new Patience();
+  private long latency;
+  private boolean backlogged;
+  private long backloggedSince;
+
+  WindowBacklog(Session session) {
+    this.session = session;
+  }
+
+  /** Records how long an attempt occupied the window. */
+  void occupied(long time) {
+    latency = latency == 0 ? time : latency + (time - latency) / 16;
+  }
+
+  /** Returns the average time that an attempt occupies the window: one or two round trips. */
+  long latency() {
+    return latency;
+  }
+
+  /** Records that a caller cancelled before the store had answered it. */
+  void cancelled(long timeout, long age) {
+    if (backlogged) {
+      patience.cancelled(timeout, age);
+    }
+  }
+
+  /** Returns whether a new caller would spend more than half of its time waiting for the window. */
+  boolean refuses(String lock, long timeout, long now) {
+    FairLimiter window = session.windows.acquires();
+    int locks = window.waitingKeys();
+    if (locks == 0) {
+      backlogged = false;
+      return false;
+    }
+    if (!backlogged) {
+      backlogged = true;
+      backloggedSince = now;
+      patience = new Patience();
+    }
+    // The locks take turns.
+    double ahead = (window.waiting(lock) + 1.0) * locks;
+    double wait = ahead / RequestWindows.MAX_ACQUIRES * latency;
+    return now - backloggedSince > TOLERANCE
+        && wait > Math.max(TOLERANCE, patience.of(timeout) / 2);
+  }
+}

@@ -20,6 +20,8 @@ final class BenchOptions {
   private static final int START_KEYS = 100_000;
   private static final List<Workload> QUEUES =
       List.of(Workload.QUEUE_MUTEX, Workload.QUEUE_SEMAPHORE, Workload.QUEUE_READERS);
+  private static final List<Workload> OVERLOADS =
+      List.of(Workload.OVERLOAD_HOT, Workload.OVERLOAD_FREE);
 
   @Parameters(
       arity = "0..*",
@@ -28,7 +30,8 @@ final class BenchOptions {
       description =
           "Workloads to run: put, get, counter, create-delete, lock, contended-lock,"
               + " election, watch, fan-out, start (default: all of these); queue-mutex,"
-              + " queue-semaphore, queue-readers, or queue for those three.")
+              + " queue-semaphore, queue-readers, or queue for those three; overload-hot,"
+              + " overload-free, or overload for both.")
   private List<String> workloads = List.of();
 
   @Option(
@@ -37,7 +40,8 @@ final class BenchOptions {
       description =
           "Concurrent callers, or watchers for fan-out, 1 to 1024 (default: both 1 and 64"
               + " for put and lock, 64 for get and create-delete, 8 for counter, 16 for"
-              + " contended-lock, 3 for election, 100 for fan-out).")
+              + " contended-lock, 3 for election, 100 for fan-out; 16 and 256 to measure the"
+              + " capacity in overload-hot and overload-free).")
   private @Nullable Integer callers;
 
   @Option(
@@ -45,7 +49,8 @@ final class BenchOptions {
       paramLabel = "N",
       description =
           "Connections that the callers share, 1 to 256 (default: 8; one per caller for"
-              + " contended-lock, election and fan-out; both 1 and 100 for queue).")
+              + " contended-lock, election and fan-out; both 1 and 100 for queue; 4 for"
+              + " overload).")
   private @Nullable Integer connections;
 
   @Option(
@@ -159,8 +164,7 @@ final class BenchOptions {
   private List<Workload> chosen(boolean startable) {
     List<Workload> chosen = new ArrayList<>();
     try {
-      workloads.forEach(
-          word -> chosen.addAll(word.equals("queue") ? QUEUES : List.of(Workload.named(word))));
+      workloads.forEach(word -> chosen.addAll(named(word)));
     } catch (IllegalArgumentException e) {
       throw new InvalidArgumentException(String.valueOf(e.getMessage()));
     }
@@ -172,6 +176,7 @@ final class BenchOptions {
     if (chosen.isEmpty()) {
       chosen.addAll(List.of(Workload.values()));
       chosen.removeAll(QUEUES);
+      chosen.removeAll(OVERLOADS);
       chosen.removeIf(one -> (one == Workload.START && !startable) || (rate > 0 && !one.paced()));
     }
     chosen.stream()
@@ -183,6 +188,14 @@ final class BenchOptions {
                   "workload '" + one.word() + "' does not support a fixed rate: omit --rate");
             });
     return chosen;
+  }
+
+  private static List<Workload> named(String word) {
+    return switch (word) {
+      case "queue" -> QUEUES;
+      case "overload" -> OVERLOADS;
+      default -> List.of(Workload.named(word));
+    };
   }
 
   /** Returns a workload's rows. By default some workloads run with both one caller and many. */

@@ -1,5 +1,6 @@
 package io.holdfast.bench;
 
+import io.holdfast.bench.load.OverloadLoad;
 import io.holdfast.bench.load.Load;
 import io.holdfast.bench.load.Loads;
 import io.holdfast.bench.load.Metric;
@@ -109,10 +110,14 @@ public final class BenchRun {
     if (queue.isPresent() && !target.queues(queue.get())) {
       return;
     }
-    Load load =
-        queue.isPresent()
-            ? new QueueLoad(row, target, plan.queueTimeout(), progress::detail)
-            : Loads.prepare(row, target, plan.load());
+    Load load;
+    if (queue.isPresent()) {
+      load = new QueueLoad(row, target, plan.queueTimeout(), progress::detail);
+    } else if (row.workload().overloads()) {
+      load = new OverloadLoad(row, target, progress::detail);
+    } else {
+      load = Loads.prepare(row, target, plan.load());
+    }
     loads.put(contender, load);
     if (!plan.warmUp().isZero()) {
       load.warmUp(plan.warmUp());

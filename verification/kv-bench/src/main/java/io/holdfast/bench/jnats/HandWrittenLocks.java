@@ -1,5 +1,6 @@
 package io.holdfast.bench.jnats;
 
+import java.time.Duration;
 import io.holdfast.bench.target.BenchLock;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -19,7 +20,7 @@ import java.util.concurrent.TimeoutException;
  * deletion while waiting, and delete it to release. It has no lease or fencing token.
  */
 final class HandWrittenLocks implements JnatsClient.LockSource {
-  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
   /**
    * On a cluster, a stale read can fail the create of a free lock, and then no deletion follows.
@@ -60,12 +61,20 @@ final class HandWrittenLocks implements JnatsClient.LockSource {
     @Override
     public void acquire()
         throws IOException, JetStreamApiException, InterruptedException, TimeoutException {
-      long deadline = System.nanoTime() + MAX_WAIT_NANOS;
+      if (!tryAcquire(MAX_WAIT)) {
+        throw new TimeoutException("lock '" + key + "' was not acquired within 30 s");
+      }
+    }
+
+    @Override
+    public boolean tryAcquire(Duration timeout)
+        throws IOException, JetStreamApiException, InterruptedException {
+      long deadline = System.nanoTime() + timeout.toNanos();
       deletions.drainPermits();
       while (!created()) {
         long left = deadline - System.nanoTime();
         if (left <= 0) {
-          throw new TimeoutException("lock '" + key + "' was not acquired within 30 s");
+          return false;
         }
         if (!watching) {
           // Retry once after starting the watch, which would miss an earlier deletion.
@@ -77,6 +86,7 @@ final class HandWrittenLocks implements JnatsClient.LockSource {
           deletions.drainPermits();
         }
       }
+      return true;
     }
 
     private boolean created() throws IOException, JetStreamApiException {

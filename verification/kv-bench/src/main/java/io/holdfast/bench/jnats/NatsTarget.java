@@ -192,6 +192,11 @@ public final class NatsTarget implements BenchTarget {
     return new HoldfastQueueClient(kind, options(url), lockBucket());
   }
 
+  @Override
+  public boolean locksAsynchronously() {
+    return holdfast;
+  }
+
   private String lockBucket() {
     return bucket + "-locks";
   }

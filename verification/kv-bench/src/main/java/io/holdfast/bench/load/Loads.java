@@ -59,6 +59,8 @@ public final class Loads {
       }
       case QUEUE_MUTEX, QUEUE_SEMAPHORE, QUEUE_READERS ->
           throw new IllegalArgumentException("cannot prepare a queue workload here; use QueueLoad");
+      case OVERLOAD_HOT, OVERLOAD_FREE ->
+          throw new IllegalArgumentException("cannot prepare an overload here; use OverloadLoad");
       case START ->
           throw new IllegalArgumentException("the start workload is not a load; use StartProbe");
       case PUT, GET, COUNTER, CREATE_DELETE, LOCK -> {
@@ -121,7 +123,7 @@ public final class Loads {
           START,
           QUEUE_MUTEX,
           QUEUE_SEMAPHORE,
-          QUEUE_READERS ->
+          QUEUE_READERS, OVERLOAD_HOT, OVERLOAD_FREE ->
           throw new IllegalArgumentException(row.workload() + " has no per-caller operation");
     };
   }

@@ -59,7 +59,25 @@ public enum Metric {
   /** {@link #BYTES_PER_GRANT} divided by its baseline. */
   BYTES_RATIO("bytes relative to 100 waiters", "×", Better.LESS),
   /** {@link #CPU_PER_GRANT} divided by its baseline. */
-  CPU_RATIO("server cpu relative to 100 waiters", "×", Better.LESS);
+  CPU_RATIO("server cpu relative to 100 waiters", "×", Better.LESS),
+  /** Successful lock calls per second in a closed loop. */
+  CAPACITY("capacity", "/s", Better.MORE),
+  /** Calls that arrived per second at the rate of {@link #CAPACITY}. */
+  OFFERED_AT_1("offered at 1×", "/s", Better.MORE),
+  /** Calls that arrived per second at twice that rate. */
+  OFFERED_AT_2("offered at 2×", "/s", Better.MORE),
+  /** Calls that arrived per second at ten times that rate. */
+  OFFERED_AT_10("offered at 10×", "/s", Better.MORE),
+  /** The calls of {@link #OFFERED_AT_1} that succeeded. */
+  SUCCESSFUL_AT_1("successful at 1×", "/s", Better.MORE),
+  /** The calls of {@link #OFFERED_AT_2} that succeeded. */
+  SUCCESSFUL_AT_2("successful at 2×", "/s", Better.MORE),
+  /** The calls of {@link #OFFERED_AT_10} that succeeded. */
+  SUCCESSFUL_AT_10("successful at 10×", "/s", Better.MORE),
+  /** The longest time from the end of a load until a new caller succeeded. */
+  GRANT_AFTER_LOAD("grant after the load", "ms", Better.LESS),
+  /** CPU cores used by this process in the step of an overload that needed most. */
+  PEAK_CLIENT_CPU("peak client cpu", "", Better.LESS);
 
   /** The direction in which a metric improves. */
   public enum Better {

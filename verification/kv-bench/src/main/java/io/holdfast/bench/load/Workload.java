@@ -33,7 +33,11 @@ public enum Workload {
   /** Waiters queue for a semaphore that has no free permit. */
   QUEUE_SEMAPHORE("queue-semaphore", "semaphore queue", 10_000, 100),
   /** Readers queue behind a writer. */
-  QUEUE_READERS("queue-readers", "readers behind a writer", 10_000, 100);
+  QUEUE_READERS("queue-readers", "readers behind a writer", 10_000, 100),
+  /** More callers arrive at one mutex than it can serve. */
+  OVERLOAD_HOT("overload-hot", "overload of one mutex", 16, 4),
+  /** More callers arrive at free mutexes than the server can serve. */
+  OVERLOAD_FREE("overload-free", "overload of free mutexes", 256, 4);
 
   private final String word;
   private final String label;
@@ -71,7 +75,7 @@ public enum Workload {
   public boolean paced() {
     return switch (this) {
       case PUT, GET, COUNTER, CREATE_DELETE, LOCK, WATCH -> true;
-      case CONTENDED_LOCK, ELECTION, FAN_OUT, START, QUEUE_MUTEX, QUEUE_SEMAPHORE, QUEUE_READERS ->
+      case CONTENDED_LOCK, ELECTION, FAN_OUT, START, QUEUE_MUTEX, QUEUE_SEMAPHORE, QUEUE_READERS, OVERLOAD_HOT, OVERLOAD_FREE ->
           false;
     };
   }
@@ -79,6 +83,11 @@ public enum Workload {
   /** Returns whether the workload needs watches. */
   public boolean watches() {
     return this == WATCH || this == FAN_OUT;
+  }
+
+  /** Returns whether callers arrive at multiples of the measured capacity. */
+  public boolean overloads() {
+    return this == OVERLOAD_HOT || this == OVERLOAD_FREE;
   }
 
   /** Returns what the waiters request, or empty if this is not a queue workload. */
@@ -113,6 +122,8 @@ public enum Workload {
               Metric.CPU_PER_GRANT,
               Metric.BASELINE_CPU_PER_GRANT,
               Metric.CPU_RATIO);
+      case OVERLOAD_HOT, OVERLOAD_FREE ->
+          List.of(Metric.CAPACITY, Metric.SUCCESSFUL_AT_1, Metric.SUCCESSFUL_AT_2, Metric.SUCCESSFUL_AT_10, Metric.OFFERED_AT_10, Metric.LEASES_LOST, Metric.GRANT_AFTER_LOAD, Metric.PEAK_CLIENT_CPU);
     };
   }
 

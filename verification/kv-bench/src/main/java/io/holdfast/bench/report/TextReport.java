@@ -31,8 +31,8 @@ public final class TextReport implements Report {
 
   @Override
   public void row(RowReport row) {
-    // A queue has many figures and a long title, so the title gets its own line.
-    boolean titled = row.row().workload().queue().isPresent();
+    // A queue or overload has many figures and a long title, so the title gets its own line.
+    boolean titled = row.row().workload().queue().isPresent() || row.row().workload().overloads();
     if (titled) {
       out.println(row.row().label());
     }

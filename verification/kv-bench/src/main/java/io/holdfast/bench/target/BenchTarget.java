@@ -34,6 +34,11 @@ public interface BenchTarget extends AutoCloseable {
     throw new UnsupportedOperationException(name() + " has no queue of kind " + kind);
   }
 
+  /** Returns whether {@link QueueClient#enqueue} keeps its timeout and needs no thread. */
+  default boolean locksAsynchronously() {
+    return false;
+  }
+
   /** Returns the tail of the server's log for error messages, if this process started it. */
   default String logTail() {
     return "";

@@ -1,5 +1,10 @@
 package io.holdfast.bench.peers;
 
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -36,7 +41,7 @@ final class EtcdClient implements BenchClient {
 
   private final Client client;
   private final KV keys;
-  private final List<CloseableClient> renewals = new CopyOnWriteArrayList<>();
+  private final Map<Long, CloseableClient> renewals = new ConcurrentHashMap<>();
 
   EtcdClient(String... urls) {
     client = Client.builder().endpoints(urls).build();
@@ -106,7 +111,7 @@ final class EtcdClient implements BenchClient {
   /** Creates a lease that is renewed until this client closes. */
   private long lease() throws Exception {
     long lease = answer(client.getLeaseClient().grant(LEASE_SECONDS)).getID();
-    renewals.add(client.getLeaseClient().keepAlive(lease, Observers.observer(renewed -> {})));
+    renewals.put(lease, client.getLeaseClient().keepAlive(lease, Observers.observer(renewed -> {})));
     return lease;
   }
 
@@ -139,7 +144,7 @@ final class EtcdClient implements BenchClient {
    */
   private final class LeasedLock implements BenchLock {
     private final ByteSequence name;
-    private final long lease;
+    private long lease;
     private ByteSequence held = ByteSequence.EMPTY;
 
     LeasedLock(ByteSequence name, long lease) {
@@ -150,6 +155,23 @@ final class EtcdClient implements BenchClient {
     @Override
     public void acquire() throws Exception {
       held = answer(client.getLockClient().lock(name, lease)).getKey();
+    }
+
+    /** Revokes the lease after a timeout, because jetcd cannot cancel a call. */
+    @Override
+    public boolean tryAcquire(Duration timeout) throws Exception {
+      if (!renewals.containsKey(lease)) {
+        lease = lease();
+      }
+      try {
+        var granted = client.getLockClient().lock(name, lease);
+        held = granted.get(timeout.toMillis(), TimeUnit.MILLISECONDS).getKey();
+        return true;
+      } catch (TimeoutException | ExecutionException notGranted) {
+        Objects.requireNonNull(renewals.remove(lease)).close();
+        answer(client.getLeaseClient().revoke(lease));
+        return false;
+      }
     }
 
     @Override
@@ -175,7 +197,7 @@ final class EtcdClient implements BenchClient {
 
   @Override
   public void close() {
-    renewals.forEach(CloseableClient::close);
+    renewals.values().forEach(CloseableClient::close);
     client.close();
   }
 }

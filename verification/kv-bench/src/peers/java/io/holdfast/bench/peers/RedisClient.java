@@ -127,6 +127,11 @@ final class RedisClient implements BenchClient {
     }
 
     @Override
+    public boolean tryAcquire(Duration timeout) throws InterruptedException {
+      return lock.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
     public void release() {
       lock.unlock();
     }

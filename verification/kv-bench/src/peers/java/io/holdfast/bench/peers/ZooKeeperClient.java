@@ -1,5 +1,6 @@
 package io.holdfast.bench.peers;
 
+import java.time.Duration;
 import io.holdfast.bench.target.BenchClient;
 import io.holdfast.bench.target.BenchLock;
 import java.io.IOException;
@@ -107,6 +108,11 @@ final class ZooKeeperClient implements BenchClient {
       if (!mutex.acquire(MAX_WAIT_SECONDS, TimeUnit.SECONDS)) {
         throw new TimeoutException("lock '" + name + "' was not acquired within 30 s");
       }
+    }
+
+    @Override
+    public boolean tryAcquire(Duration timeout) throws Exception {
+      return mutex.acquire(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

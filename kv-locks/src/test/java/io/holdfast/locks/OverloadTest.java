@@ -85,6 +85,7 @@ class OverloadTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void shouldNotHandAMutexToCallersThatAreLeavingOnManyClients(Exit exit) {
     var clients = clients(100, ROUND_TRIP);
 
@@ -202,6 +203,7 @@ class OverloadTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void shouldRefuseTheExcessOfCallsForFreeLocks(Exit exit) {
     var client = clients(1, ofMillis(100)).get(0);
     var patience = ofSeconds(1);
@@ -236,6 +238,7 @@ class OverloadTest {
   }
 
   @Test
+  @Tag("extended")
   void shouldRefuseOnTheCallingThreadBeyondTheLimit() {
     var locks = world.peer("flood").locks;
     var latch = locks.latch("a", 1);
@@ -259,6 +262,23 @@ class OverloadTest {
     calls.forEach(call -> call.cancel(false));
     world.settle();
     assertTrue(world.get(locks.mutex("a").acquireAsync(LONG)).held());
+  }
+
+  @Test
+  void shouldRefuseCallsThatWouldWaitTooLongInTheMailbox() {
+    var client = clients(1, ofMillis(50)).get(0);
+    var mutex = client.locks.mutex("a");
+    world.get(mutex.acquireAsync(LONG));
+
+    client.scheduler.pause();
+    var burst = Stream.generate(() -> mutex.acquireAsync(PATIENCE)).limit(2_000).toList();
+    world.time.advance(ofMillis(200));
+
+    assertFalse(burst.stream().anyMatch(CompletableFuture::isDone));
+    assertFalse(mutex.acquireAsync(LONG).isDone());
+    var excess =
+        assertThrows(CompletionException.class, () -> mutex.acquireAsync(PATIENCE).getNow(null));
+    assertInstanceOf(OverloadedException.class, excess.getCause());
   }
 
   private List<LockWorld.Peer> clients(int count, Duration roundTrip) {

@@ -1,9 +1,9 @@
 package io.holdfast.bench;
 
-import io.holdfast.bench.load.OverloadLoad;
 import io.holdfast.bench.load.Load;
 import io.holdfast.bench.load.Loads;
 import io.holdfast.bench.load.Metric;
+import io.holdfast.bench.load.OverloadLoad;
 import io.holdfast.bench.load.QueueLoad;
 import io.holdfast.bench.load.RoundResult;
 import io.holdfast.bench.load.Row;

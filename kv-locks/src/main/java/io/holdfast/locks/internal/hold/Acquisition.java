@@ -1,7 +1,6 @@
 package io.holdfast.locks.internal.hold;
 
 import io.holdfast.kv.FencingToken;
-import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.internal.FairLimiter;
 import io.holdfast.kv.time.Backoff;
@@ -103,6 +102,11 @@ public final class Acquisition<T> extends PendingCall<T>
   }
 
   @Override
+  protected boolean tryEnter() {
+    return overload.backlog.tryEnter(acquireRequest.name(), timeoutNanos(), startNanos);
+  }
+
+  @Override
   protected void refused() {
     session.events.acquired(LockListener.Outcome.FAILED, Duration.ZERO);
   }
@@ -110,15 +114,7 @@ public final class Acquisition<T> extends PendingCall<T>
   @Override
   protected void begin() {
     wait = session.events.waiting();
-    if (overload.backlog.refuses(acquireRequest.name(), timeoutNanos(), session.clock.nanos())) {
-      fail(
-          new OverloadedException(
-              "cannot acquire "
-                  + description()
-                  + " in time: this client's calls arrive faster than the store answers them;"
-                  + " retry later or limit concurrency"));
-      return;
-    }
+    overload.backlog.begun();
     var gate =
         overload.hasGates() && acquireRequest.queueing() ? overload.find(contentionKey()) : null;
     place = gate == null ? null : gate.placeFor(this, startNanos, timeoutNanos());

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What one client knows about overload: of its acquire window, and of the locks whose callers have
- * recently given up. Confined to the session's mailbox.
+ * recently given up. The gates are confined to the session's mailbox.
  */
 final class OverloadControl {
   /** A forgotten gate still serves the callers that it has. */

@@ -7,8 +7,9 @@ import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
 
 /**
- * Bounds the wait for the acquire window when callers of many locks arrive faster than the store
- * answers. Times are in nanoseconds. Confined to the session's mailbox.
+ * Bounds the wait for the mailbox and the acquire window when callers of many locks arrive faster
+ * than the store answers. Times are in nanoseconds. Thread-safe, so that the excess is refused on
+ * the calling thread and never delays the replies in the mailbox.
  */
 final class WindowBacklog {
   /** A backlog that is younger than this is a burst, and a shorter wait is never refused. */
@@ -17,6 +18,7 @@ final class WindowBacklog {
   private final Session session;
   private Patience patience = new Patience();
   private long latency;
+  private int inMailbox;
   private boolean backlogged;
   private long backloggedSince;
 
@@ -25,39 +27,49 @@ final class WindowBacklog {
   }
 
   /** Records how long an attempt occupied the window. */
-  void occupied(long time) {
+  synchronized void occupied(long time) {
     latency = latency == 0 ? time : latency + (time - latency) / 16;
   }
 
   /** Returns the average time that an attempt occupies the window: one or two round trips. */
-  long latency() {
+  synchronized long latency() {
     return latency;
   }
 
   /** Records that a caller cancelled before the store had answered it. */
-  void cancelled(long timeout, long age) {
+  synchronized void cancelled(long timeout, long age) {
     if (backlogged) {
       patience.cancelled(timeout, age);
     }
   }
 
-  /** Returns whether a new caller would spend more than half of its time waiting for the window. */
-  boolean refuses(String lock, long timeout, long now) {
+  /**
+   * Counts a call that is about to enter the mailbox. Returns false instead if it would spend more
+   * than half of its time waiting for the window.
+   */
+  synchronized boolean tryEnter(String lock, long timeout, long now) {
     FairLimiter window = session.windows.acquires();
     int locks = window.waitingKeys();
-    if (locks == 0) {
+    if (locks == 0 && inMailbox < RequestWindows.MAX_ACQUIRES) {
       backlogged = false;
-      return false;
-    }
-    if (!backlogged) {
+    } else if (!backlogged) {
       backlogged = true;
       backloggedSince = now;
       patience = new Patience();
+    } else if (now - backloggedSince > TOLERANCE) {
+      // The locks take turns.
+      double ahead = inMailbox + (window.waiting(lock) + 1.0) * locks;
+      double wait = ahead / RequestWindows.MAX_ACQUIRES * latency;
+      if (wait > Math.max(TOLERANCE, patience.of(timeout) / 2)) {
+        return false;
+      }
     }
-    // The locks take turns.
-    double ahead = (window.waiting(lock) + 1.0) * locks;
-    double wait = ahead / RequestWindows.MAX_ACQUIRES * latency;
-    return now - backloggedSince > TOLERANCE
-        && wait > Math.max(TOLERANCE, patience.of(timeout) / 2);
+    inMailbox++;
+    return true;
+  }
+
+  /** Records that the mailbox has taken up a call. */
+  synchronized void begun() {
+    inMailbox--;
   }
 }

@@ -16,11 +16,20 @@ import java.util.function.Supplier;
 public final class CallRegistry {
   private final Set<PendingCall<?>> calls = new LinkedHashSet<>();
   private final AtomicInteger unfinished = new AtomicInteger();
+  private final int max;
   private boolean closed;
+
+  /** Creates a registry with the client's limit. */
+  public CallRegistry() {
+    this(Locks.MAX_PENDING_CALLS);
+  }
+
+  CallRegistry(int max) {
+    this.max = max;
+  }
 
   /** Counts a call, unless the client has too many. Thread-safe. */
   boolean tryReserve() {
-    int max = Locks.MAX_PENDING_CALLS;
     return unfinished.getAndUpdate(count -> count < max ? count + 1 : count) < max;
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.session;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
@@ -48,9 +49,12 @@ public abstract class PendingCall<T> {
   /** Releases the call's resources. Called once. */
   protected abstract void ended(LockListener.Outcome outcome);
 
-  /**
-   * Called on the calling thread, in place of all other steps, if the client has too many calls.
-   */
+  /** Returns false to refuse a call that cannot be answered in time. Runs on the calling thread. */
+  protected boolean tryEnter() {
+    return true;
+  }
+
+  /** Runs on the calling thread, in place of all other steps, if the call is refused. */
   protected void refused() {}
 
   /** Starts the call. Dependent stages run outside the mailbox, in the caller's context. */
@@ -73,12 +77,25 @@ public abstract class PendingCall<T> {
           "timeout for " + description() + " must be positive, got " + DurationText.of(timeout));
     }
     if (!session.calls.tryReserve()) {
-      refused();
-      return CompletableFuture.failedFuture(CallRegistry.refusal("wait for " + description()));
+      return refuse(CallRegistry.refusal("wait for " + description()));
+    }
+    if (!tryEnter()) {
+      session.calls.unreserve();
+      return refuse(
+          new OverloadedException(
+              "cannot wait for "
+                  + description()
+                  + ": this client's calls arrive faster than they can be answered in time;"
+                  + " retry later or limit concurrency"));
     }
     mailbox.execute(this::register);
     var unused = result.whenComplete((value, error) -> onResult());
     return result;
+  }
+
+  private CompletableFuture<T> refuse(OverloadedException error) {
+    refused();
+    return CompletableFuture.failedFuture(error);
   }
 
   private void onResult() {

@@ -1,6 +1,5 @@
 package io.holdfast.bench.jnats;
 
-import java.time.Duration;
 import io.holdfast.bench.target.BenchLock;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -11,6 +10,7 @@ import io.nats.client.api.KeyValueWatchOption;
 import io.nats.client.api.KeyValueWatcher;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;

@@ -123,7 +123,9 @@ public final class Loads {
           START,
           QUEUE_MUTEX,
           QUEUE_SEMAPHORE,
-          QUEUE_READERS, OVERLOAD_HOT, OVERLOAD_FREE ->
+          QUEUE_READERS,
+          OVERLOAD_HOT,
+          OVERLOAD_FREE ->
           throw new IllegalArgumentException(row.workload() + " has no per-caller operation");
     };
   }

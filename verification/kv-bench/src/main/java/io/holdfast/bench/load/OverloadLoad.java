@@ -71,7 +71,8 @@ public final class OverloadLoad implements Load {
 
   private RoundResult measure(Arrivals arrivals, Duration length) throws InterruptedException {
     // The first timeouts, and what they cause, belong to the ramp.
-    Duration ramp = length.compareTo(TIMEOUT.multipliedBy(2)) < 0 ? length : TIMEOUT.multipliedBy(2);
+    Duration ramp =
+        length.compareTo(TIMEOUT.multipliedBy(2)) < 0 ? length : TIMEOUT.multipliedBy(2);
     progress.accept("capacity");
     double capacity = arrivals.closedLoop(row.callers(), ramp, length);
     arrivals.drain(MAX_RECOVERY);

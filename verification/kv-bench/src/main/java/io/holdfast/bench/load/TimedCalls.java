@@ -1,9 +1,9 @@
 package io.holdfast.bench.load;
 
-import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.bench.target.BenchClient;
 import io.holdfast.bench.target.BenchLock;
 import io.holdfast.bench.target.QueueClient;
+import io.holdfast.kv.internal.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

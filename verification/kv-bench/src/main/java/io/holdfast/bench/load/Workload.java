@@ -75,7 +75,15 @@ public enum Workload {
   public boolean paced() {
     return switch (this) {
       case PUT, GET, COUNTER, CREATE_DELETE, LOCK, WATCH -> true;
-      case CONTENDED_LOCK, ELECTION, FAN_OUT, START, QUEUE_MUTEX, QUEUE_SEMAPHORE, QUEUE_READERS, OVERLOAD_HOT, OVERLOAD_FREE ->
+      case CONTENDED_LOCK,
+          ELECTION,
+          FAN_OUT,
+          START,
+          QUEUE_MUTEX,
+          QUEUE_SEMAPHORE,
+          QUEUE_READERS,
+          OVERLOAD_HOT,
+          OVERLOAD_FREE ->
           false;
     };
   }
@@ -123,7 +131,15 @@ public enum Workload {
               Metric.BASELINE_CPU_PER_GRANT,
               Metric.CPU_RATIO);
       case OVERLOAD_HOT, OVERLOAD_FREE ->
-          List.of(Metric.CAPACITY, Metric.SUCCESSFUL_AT_1, Metric.SUCCESSFUL_AT_2, Metric.SUCCESSFUL_AT_10, Metric.OFFERED_AT_10, Metric.LEASES_LOST, Metric.GRANT_AFTER_LOAD, Metric.PEAK_CLIENT_CPU);
+          List.of(
+              Metric.CAPACITY,
+              Metric.SUCCESSFUL_AT_1,
+              Metric.SUCCESSFUL_AT_2,
+              Metric.SUCCESSFUL_AT_10,
+              Metric.OFFERED_AT_10,
+              Metric.LEASES_LOST,
+              Metric.GRANT_AFTER_LOAD,
+              Metric.PEAK_CLIENT_CPU);
     };
   }
 

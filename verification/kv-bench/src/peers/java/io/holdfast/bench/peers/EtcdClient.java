@@ -1,10 +1,5 @@
 package io.holdfast.bench.peers;
 
-import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -23,11 +18,15 @@ import io.holdfast.bench.target.BenchClient;
 import io.holdfast.bench.target.BenchLock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +110,8 @@ final class EtcdClient implements BenchClient {
   /** Creates a lease that is renewed until this client closes. */
   private long lease() throws Exception {
     long lease = answer(client.getLeaseClient().grant(LEASE_SECONDS)).getID();
-    renewals.put(lease, client.getLeaseClient().keepAlive(lease, Observers.observer(renewed -> {})));
+    renewals.put(
+        lease, client.getLeaseClient().keepAlive(lease, Observers.observer(renewed -> {})));
     return lease;
   }
 

@@ -1,10 +1,10 @@
 package io.holdfast.bench.peers;
 
-import java.time.Duration;
 import io.holdfast.bench.target.BenchClient;
 import io.holdfast.bench.target.BenchLock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;

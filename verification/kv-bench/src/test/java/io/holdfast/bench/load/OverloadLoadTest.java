@@ -71,7 +71,8 @@ class OverloadLoadTest {
     assertEquals(Optional.empty(), arrivals(minute.negated(), prompt).timeToSucceed(SHORT));
   }
 
-  private static Arrivals arrivals(Duration timeout, Function<Runnable, CompletableFuture<?>> call) {
+  private static Arrivals arrivals(
+      Duration timeout, Function<Runnable, CompletableFuture<?>> call) {
     return new Arrivals(new FakeCalls(call), caller -> "lock", timeout);
   }
 

@@ -171,10 +171,37 @@ class LockLossTest {
   }
 
   @Test
-  void shouldNotBeHeldAfterASuspendUntilARenewalIsConfirmed() {
+  void shouldSubtractAStepOfTheWallClockFromTheSafeTimeAndRenew() {
+    var held = alice.acquire("a");
+
+    alice.scheduler.wallError(Duration.ofSeconds(2));
+
+    assertTrue(held.held());
+    assertEquals(new HoldState.Held(), held.state());
+    assertEquals(Duration.ofSeconds(7), held.safeFor());
+    world.settle();
+    assertEquals(Duration.ofSeconds(9).minusMillis(1), held.safeFor());
+  }
+
+  @Test
+  void shouldCountASuspendAgainstTheSafeTimeWhileTheStoreIsUnreachable() {
+    var held = alice.acquire("a");
+    alice.link.cut();
+    alice.scheduler.suspend();
+    world.time.advance(Duration.ofSeconds(5));
+    alice.scheduler.resume();
+
+    world.time.advance(Duration.ofSeconds(4).minusMillis(1));
+    assertTrue(held.held());
+    world.settle();
+    assertFalse(held.held());
+  }
+
+  @Test
+  void shouldNotBeHeldAfterASuspendPastTheDeadlineUntilARenewalIsConfirmed() {
     var held = alice.acquire("a");
     alice.scheduler.suspend();
-    world.time.advance(TTL.dividedBy(2));
+    world.time.advance(Duration.ofMillis(9500));
 
     alice.scheduler.resume();
     assertFalse(held.held(), "wall time went on, monotonic time did not");

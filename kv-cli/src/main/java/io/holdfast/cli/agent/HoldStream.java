@@ -79,30 +79,48 @@ final class HoldStream {
   private void granted(Hold held) {
     state = State.HOLDING;
     exchange.beginStream("application/x-ndjson");
-    sendDeadline("granted", held);
+    Duration safe = sendDeadline("granted", held);
     held.onLost(reason -> exchange.executor().execute(() -> lost(held, reason.describe())));
-    exchange.schedule(heartbeatInterval, () -> heartbeat(held));
+    scheduleHeartbeat(held, safe);
   }
 
-  private void heartbeat(Hold held) {
-    if (state == State.HOLDING) {
-      // Skipping a heartbeat bounds the buffer, and only shortens the caller's deadline.
-      if (exchange.isWritable()) {
-        sendDeadline("heartbeat", held);
-      }
-      exchange.schedule(heartbeatInterval, () -> heartbeat(held));
+  /**
+   * After a suspend or a step of the wall clock, the safe time can end before the deadline that was
+   * sent. Reading it starts a renewal, and the caller is stopped unless that is confirmed in time.
+   */
+  private void scheduleHeartbeat(Hold held, Duration safe) {
+    boolean inDoubt = safe.isZero();
+    Duration pause = inDoubt || safe.compareTo(heartbeatInterval) > 0 ? heartbeatInterval : safe;
+    exchange.schedule(pause, () -> heartbeat(held, inDoubt));
+  }
+
+  private void heartbeat(Hold held, boolean wasInDoubt) {
+    if (state != State.HOLDING) {
+      return;
     }
+    Duration safe = held.safeFor();
+    if (safe.isZero() && wasInDoubt) {
+      askToStop(held, "no renewal was confirmed after a suspend or a step of the wall clock");
+      return;
+    }
+    // Skipping a heartbeat bounds the buffer, and only shortens the caller's deadline.
+    if (!safe.isZero() && exchange.isWritable()) {
+      safe = sendDeadline("heartbeat", held);
+    }
+    scheduleHeartbeat(held, safe);
   }
 
   /**
    * The deadline counts from the request, so that it stays valid however late the caller reads it.
-   * The clock is read first, so a pause here can only make it earlier.
+   * The clock is read first, so a pause here can only make it earlier. It never falls. Returns the
+   * safe time.
    */
-  private void sendDeadline(String event, Hold held) {
+  private Duration sendDeadline(String event, Hold held) {
     long elapsedNanos = clock.nanos() - startNanos;
     long safeNanos = held.safeFor().toNanos();
     promisedNanos = Math.max(promisedNanos, elapsedNanos + safeNanos);
-    exchange.writeLine(Json.line(event(event, held, safeNanos, elapsedNanos + safeNanos)));
+    exchange.writeLine(Json.line(event(event, held, safeNanos, promisedNanos)));
+    return Duration.ofNanos(safeNanos);
   }
 
   private static Map<String, Object> event(
@@ -134,11 +152,15 @@ final class HoldStream {
       release();
       exchange.respond(Responses.error(503, STOPPING));
     } else if (state == State.HOLDING && hold != null) {
-      state = State.STOPPING;
-      sendLost(hold, STOPPING);
-      // The stream stays open, because HTTP clients disconnect by themselves when it ends.
-      exchange.schedule(Duration.ofNanos(promisedNanos - (clock.nanos() - startNanos)), this::end);
+      askToStop(hold, STOPPING);
     }
+  }
+
+  private void askToStop(Hold held, String reason) {
+    state = State.STOPPING;
+    sendLost(held, reason);
+    // The stream stays open, because HTTP clients disconnect by themselves when it ends.
+    exchange.schedule(Duration.ofNanos(promisedNanos - (clock.nanos() - startNanos)), this::end);
   }
 
   private void end() {

@@ -10,6 +10,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.kv.time.Clock;
+import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
@@ -22,6 +24,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class AgentTest {
@@ -39,12 +43,43 @@ class AgentTest {
   private final ThreadScheduler scheduler = ThreadScheduler.create("agent-test");
   private final KeyValueStore store = InMemoryStore.open(scheduler);
   private final Locks locks = Locks.on(store, LocksOptions.on(scheduler));
+  private final SteppedTime agentTime = new SteppedTime();
   private final Agent agent =
-      new Agent(store, LocksOptions.on(scheduler).owner("agent").leaseTtl(Duration.ofSeconds(3)));
+      new Agent(store, LocksOptions.on(agentTime).owner("agent").leaseTtl(Duration.ofSeconds(3)));
   private final int port =
       URI.create(agent.listen(HttpEndpoint.listenAddress(InetAddress.getLoopbackAddress(), 0)))
           .getPort();
   private final List<Call> calls = new ArrayList<>();
+
+  /** Real time with a wall clock that can be stepped. */
+  private final class SteppedTime implements Scheduler, Clock {
+    volatile Duration ahead = Duration.ZERO;
+
+    @Override
+    public Clock clock() {
+      return this;
+    }
+
+    @Override
+    public long nanos() {
+      return System.nanoTime();
+    }
+
+    @Override
+    public Instant wallTime() {
+      return Instant.now().plus(ahead);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      scheduler.execute(task);
+    }
+
+    @Override
+    public Cancellation schedule(Duration delay, Runnable task) {
+      return scheduler.schedule(delay, task);
+    }
+  }
 
   private final class Call {
     final long startNanos = System.nanoTime();
@@ -125,6 +160,22 @@ class AgentTest {
 
     holder.socket.close();
     assertTrue(locks.mutex("orders/a+b é").acquire(LONG).token().isAfter(stored.token()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PT1S", "PT1H"})
+  void shouldNotLowerTheDeadlineWhenTheWallClockSteps(Duration step) throws Exception {
+    Call holder = call("POST /v1/locks/a");
+    int deadline = (int) holder.granted().get("deadline_ms");
+
+    agentTime.ahead = step;
+
+    for (int i = 0; i < 3; i++) {
+      var event = holder.next();
+      assertEquals("heartbeat", event.get("event"));
+      assertTrue((int) event.get("deadline_ms") >= deadline, event + " after " + deadline);
+      deadline = (int) event.get("deadline_ms");
+    }
   }
 
   @Test

@@ -53,15 +53,19 @@ public final class LeaseTerm {
     return !remaining().isZero();
   }
 
-  /** Returns the time until the deadline, or zero if the term has ended or is in doubt. */
+  /**
+   * Returns the time until the deadline, less any apparent suspend, or zero if the term has ended.
+   * A suspend alone does not end it, because it may be a step of the wall clock.
+   */
   public Duration remaining() {
     while (phase.get() instanceof Alive alive) {
       var now = Timestamp.now(clock);
       long left = alive.deadlineNanos - now.nanos;
       if (left > 0) {
-        if (suspendedSince(alive.sent, now)) {
+        long suspended = suspendedNanos(alive.sent, now);
+        if (suspended > 0) {
           inDoubt.run();
-          return Duration.ZERO;
+          return Duration.ofNanos(Math.max(0, left - suspended));
         }
         return Duration.ofNanos(left);
       }
@@ -124,8 +128,9 @@ public final class LeaseTerm {
    * Monotonic time may stand still while a machine is suspended; the store's does not. Half of the
    * margin is left for clocks of different rates.
    */
-  private boolean suspendedSince(Timestamp sent, Timestamp now) {
-    return (now.wallNanos - sent.wallNanos) - (now.nanos - sent.nanos) > marginNanos / 2;
+  private long suspendedNanos(Timestamp sent, Timestamp now) {
+    long ahead = (now.wallNanos - sent.wallNanos) - (now.nanos - sent.nanos);
+    return ahead > marginNanos / 2 ? ahead : 0;
   }
 
   private sealed interface Phase {}

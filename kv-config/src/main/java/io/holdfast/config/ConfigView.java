@@ -153,11 +153,11 @@ public interface ConfigView extends AutoCloseable {
   enum State {
     /** The store has not replied yet, and every value is its default. */
     LOADING,
-    /** The values come from the local copy; the store has not replied yet. */
+    /** The values come from the local copy; the store has not replied yet, or has lost them. */
     RESTORED,
     /** The values are up to date with the store. */
     CURRENT,
-    /** The store is unreachable; the values are the last ones received. */
+    /** The store is unreachable or has lost the bucket; the values are the last ones received. */
     STALE,
     /** The view is closed; the last values remain readable. */
     CLOSED

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.config.ConfigView.State;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.WriteOptions;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
@@ -62,6 +65,47 @@ class StartTest {
     assertEquals(State.CURRENT, ready(view));
     world.time().advance(Duration.ofSeconds(1));
     view.close();
+  }
+
+  private void recreateTheBucket() {
+    var store = world.server().store();
+    settings.get(store.deleteBucketAsync(BUCKET));
+    settings.get(store.createBucketAsync(BucketConfig.of(BUCKET)));
+    world.time().advance(Duration.ofMinutes(2));
+  }
+
+  @Test
+  void shouldKeepItsValuesAndItsCopyWhenTheBucketReturnsUnwritten() {
+    settings.write("limit", "7");
+    var view = start();
+    var limit = view.value("limit", 1);
+    assertEquals(State.CURRENT, ready(view));
+
+    recreateTheBucket();
+
+    assertEquals(7, limit.get());
+    assertEquals(State.STALE, view.state());
+    assertTrue(view.problem().orElseThrow().contains("never been written"));
+    view.close();
+    var restarted = start();
+    assertEquals(State.RESTORED, ready(restarted));
+    assertEquals(7, restarted.value("limit", 1).get());
+  }
+
+  @Test
+  void shouldFollowARecreatedBucketFromItsFirstWrite() {
+    settings.write("limit", "7");
+    var view = start();
+    var limit = view.value("limit", 1);
+    ready(view);
+    recreateTheBucket();
+
+    var bucket = settings.get(world.server().store().bucketAsync(BUCKET));
+    settings.get(bucket.putAsync("other", Bytes.utf8("x"), WriteOptions.DEFAULT));
+    world.time().advance(Duration.ofSeconds(1));
+
+    assertEquals(State.CURRENT, view.state());
+    assertEquals(1, limit.get());
   }
 
   @Test

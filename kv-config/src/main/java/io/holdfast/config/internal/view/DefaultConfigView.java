@@ -157,6 +157,11 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
   @Override
   public void onListing(Listing<Entry> found) {
     var before = current;
+    if (found.revision() == 0 && !Snapshots.items(before.snapshot).isEmpty()) {
+      // Someone has created the bucket again in a store that lost it. That is no configuration.
+      failed("the bucket is new and has never been written to; write a key to accept its contents");
+      return;
+    }
     var now = staging.apply(Snapshots.of(found.items(), found.revision()));
     current = new ViewState(now, State.CURRENT, scheduler.clock().nanos(), "");
     if (now.revision() < before.snapshot.revision()) {

@@ -12,8 +12,13 @@ import io.holdfast.locks.internal.protocol.LeasedKey;
 import io.holdfast.locks.internal.protocol.PlainRecord;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,10 +27,14 @@ import org.slf4j.LoggerFactory;
  * Keeps one member in its group. Mutable state is confined to the session's mailbox.
  *
  * <p>The member's key is owned by a lease of its own, so a delayed write cannot bring back a member
- * that has left. On plain NATS the key itself is the lease.
+ * that has left. After a loss the key moves to a new lease before the old one is deleted, so that
+ * observers see no change if the store still had it. On plain NATS the key itself is the lease.
  */
 final class GroupMember implements Group.Membership, LeaseClient.Activity {
   private static final Logger log = LoggerFactory.getLogger(GroupMember.class);
+
+  /** Bounds the memory while leases are lost faster than the member can rejoin. */
+  private static final int MAX_FORMER_LEASES = 4;
 
   private final LeaseClient client;
   private final Session session;
@@ -36,6 +45,9 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
 
   /** The latest lease that may own the member's key. */
   private @Nullable SessionLease current;
+
+  /** Earlier leases that may own the key, oldest first. */
+  private final Deque<SessionLease> former = new ArrayDeque<>(0);
 
   private boolean joinedBefore;
   private boolean stopped;
@@ -87,6 +99,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
           if (plain) {
             joined();
           } else {
+            lease.keepAfterLoss();
             register(lease);
           }
         },
@@ -94,7 +107,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
         error -> {
           // A store that connects in the background may only now have turned out to be plain NATS.
           if (joinedBefore || plain != session.isPlain()) {
-            retry(this::start, error);
+            retry(lease, this::start, error);
           } else {
             client.fail(result, error);
           }
@@ -115,18 +128,33 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
         revision -> {
           if (lease.term().ended() == null) {
             joined();
-            scheduleKeyCheck(lease);
+            deleteFormerLeases(lease);
           }
         },
         error -> {
           if (error instanceof LeaseGoneException) {
             lease.verify();
           } else if (joinedBefore || Session.isRetryable(error)) {
-            retry(() -> register(lease), error);
+            retry(lease, () -> register(lease), error);
           } else {
             client.fail(result, error);
           }
         });
+  }
+
+  /** Checks the key afterwards, because a delayed write may have attached it to one of them. */
+  private void deleteFormerLeases(SessionLease lease) {
+    if (former.isEmpty()) {
+      scheduleKeyCheck(lease);
+    } else {
+      var unused = closeAll(former).thenRun(() -> checkKey(lease));
+      former.clear();
+    }
+  }
+
+  private static CompletableFuture<Void> closeAll(Collection<SessionLease> leases) {
+    return CompletableFuture.allOf(
+        leases.stream().map(SessionLease::close).toArray(CompletableFuture<?>[]::new));
   }
 
   /** Renewals do not touch the member's key, so they would not notice that it was deleted. */
@@ -161,7 +189,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
   }
 
   private void lost(SessionLease lease, LeasedKey record, LossReason reason) {
-    if (stopped) {
+    if (stopped || lease != current) {
       return;
     }
     if (!joinedBefore) {
@@ -173,8 +201,19 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     }
     log.warn(
         "Member {} of group '{}' will rejoin: {}", member.id(), keys.name(), reason.describe());
-    // Ends the old lease first. A delayed write could otherwise attach the key to it again.
-    var unused = lease.close().thenRun(() -> rejoinOnceDeleted(lease, record));
+    if (record instanceof PlainRecord) {
+      var unused = lease.close().thenRun(() -> rejoinOnceDeleted(lease, record));
+    } else {
+      replace(lease);
+    }
+  }
+
+  private void replace(SessionLease lease) {
+    if (former.size() == MAX_FORMER_LEASES) {
+      var unused = former.remove().close();
+    }
+    former.add(lease);
+    start();
   }
 
   private void rejoinOnceDeleted(SessionLease old, LeasedKey record) {
@@ -189,17 +228,24 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
           if (error instanceof NotFoundException) {
             start();
           } else {
-            retry(() -> rejoinOnceDeleted(old, record), error);
+            retry(old, () -> rejoinOnceDeleted(old, record), error);
           }
         });
   }
 
-  private void retry(Runnable step, Throwable error) {
+  /** Retries a step, unless its lease has been replaced by then. */
+  private void retry(SessionLease lease, Runnable step, Throwable error) {
     if (!stopped) {
       log.atLevel(
               Session.isRetryable(error) ? org.slf4j.event.Level.DEBUG : org.slf4j.event.Level.WARN)
           .log("Cannot join group '{}', retrying: {}", keys.name(), error.getMessage());
-      session.afterUnlessClosed(backoff.next(), step);
+      session.afterUnlessClosed(
+          backoff.next(),
+          () -> {
+            if (lease == current) {
+              step.run();
+            }
+          });
     }
   }
 
@@ -209,9 +255,11 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     if (!joinedBefore) {
       client.fail(result, LeaseClient.closedError());
     }
-    if (current != null) {
-      var unused = current.close();
-    }
+    var unused = closeAll(leases());
+  }
+
+  private List<SessionLease> leases() {
+    return Stream.concat(former.stream(), Stream.ofNullable(current)).toList();
   }
 
   @Override
@@ -225,10 +273,17 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     session.post(
         () -> {
           client.stop(this);
-          SessionLease last = Objects.requireNonNull(current);
-          var unused = last.close().thenRun(() -> client.finish(left, last.deleteFailure()));
+          var unused = closeAll(leases()).thenRun(() -> client.finish(left, deleteFailure()));
         });
     return session.context.around(left);
+  }
+
+  private @Nullable Throwable deleteFailure() {
+    return leases().stream()
+        .map(SessionLease::deleteFailure)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
   @Override

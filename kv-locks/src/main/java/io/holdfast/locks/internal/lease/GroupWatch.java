@@ -4,6 +4,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.ListenerCall;
+import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.Group.Member;
 import io.holdfast.locks.Observation;
@@ -27,6 +28,9 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
   private static final Logger log = LoggerFactory.getLogger(GroupWatch.class);
   private static final int POLLS_PER_TTL = 5;
 
+  /** Members need one TTL to notice a loss, and after a restore the lock delay takes another. */
+  private static final int TTLS_TO_RETURN = 2;
+
   private record Change(Member member, boolean joined) {}
 
   private final LeaseClient client;
@@ -40,7 +44,18 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
   private final Set<Change> pending = new LinkedHashSet<>();
 
   /** The initial entries of a watch, until they are complete. */
-  private @Nullable Map<String, Member> initial;
+  private @Nullable Map<String, Entry> initial;
+
+  /** Members that the store has lost, and that are not reported yet because they may return. */
+  private final Set<String> missing = new LinkedHashSet<>();
+
+  private Scheduler.Cancellation missingTimer = () -> {};
+
+  /** The bucket's incarnation in the latest entry. */
+  private long incarnation;
+
+  /** Whether the store has shown, since the last gap, that it still has its data. */
+  private boolean intact;
 
   private @Nullable LockWatch watch;
   private Backoff backoff;
@@ -76,6 +91,7 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
       poll();
     } else {
       initial = new LinkedHashMap<>();
+      intact = false;
       var options = WatchOptions.matching(keys.filter());
       watch = LockWatch.open(session, options, this::onEntry, this::onSynced, this::onGap);
     }
@@ -88,7 +104,8 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
         found -> {
           var listed = new LinkedHashMap<String, Member>();
           keys.members(found.items()).forEach(member -> listed.put(member.id(), member));
-          replaceWith(listed);
+          // On plain NATS, keys expire during an outage too.
+          replaceWith(listed, failing);
           session.afterUnlessClosed(
               session.options.leaseTtl().dividedBy(POLLS_PER_TTL), this::start);
         },
@@ -97,13 +114,15 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
 
   private void onEntry(Entry entry) {
     Member member = keys.member(entry);
+    intact |= entry.token().incarnation() == incarnation;
     if (initial == null) {
+      incarnation = entry.token().incarnation();
       update(member.id(), entry.isMarker() ? null : member);
       deliver();
     } else if (entry.isMarker()) {
       initial.remove(member.id());
     } else {
-      initial.put(member.id(), member);
+      initial.put(member.id(), entry);
     }
   }
 
@@ -112,7 +131,13 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
       // The store was still connecting when the watch was opened.
       onGap();
     } else if (initial != null) {
-      replaceWith(initial);
+      var listed = new LinkedHashMap<String, Member>();
+      for (Entry entry : initial.values()) {
+        incarnation = entry.token().incarnation();
+        Member member = keys.member(entry);
+        listed.put(member.id(), member);
+      }
+      replaceWith(listed, !intact);
       initial = null;
     }
   }
@@ -131,15 +156,34 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
     session.afterUnlessClosed(backoff.next(), this::start);
   }
 
-  private void replaceWith(Map<String, Member> current) {
+  /**
+   * Applies a listing.
+   *
+   * @param lossy whether the store may have lost members that are still running
+   */
+  private void replaceWith(Map<String, Member> current, boolean lossy) {
     failing = false;
     backoff = session.backoff();
-    List.copyOf(members.keySet()).forEach(id -> update(id, current.get(id)));
+    var absent = members.keySet().stream().filter(id -> !current.containsKey(id)).toList();
+    if (lossy && !absent.isEmpty()) {
+      missing.addAll(absent);
+      missingTimer.cancel();
+      missingTimer =
+          session.after(
+              session.options.leaseTtl().multipliedBy(TTLS_TO_RETURN), this::reportMissing);
+    }
+    absent.stream().filter(id -> !missing.contains(id)).forEach(id -> update(id, null));
     current.forEach(this::update);
     deliver();
   }
 
+  private void reportMissing() {
+    List.copyOf(missing).forEach(id -> update(id, null));
+    deliver();
+  }
+
   private void update(String id, @Nullable Member now) {
+    missing.remove(id);
     Member before = now == null ? members.remove(id) : members.put(id, now);
     if (before != null && !before.equals(now)) {
       enqueue(before, false);
@@ -194,6 +238,7 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
   @Override
   public void stop() {
     closed = true;
+    missingTimer.cancel();
     closeWatch();
   }
 

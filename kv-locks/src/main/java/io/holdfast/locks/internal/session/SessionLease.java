@@ -58,6 +58,7 @@ public final class SessionLease {
   private boolean over;
   private boolean bucketReopened;
   private boolean abandoned;
+  private boolean keptAfterLoss;
   private @Nullable Throwable deleteFailure;
   private Scheduler.Cancellation deadlineTimer = () -> {};
   private @Nullable TicketWatch tickets;
@@ -342,7 +343,7 @@ public final class SessionLease {
     session.events.leaseLost(reason, excess(ttl(), renewal().sinceConfirmed()));
     if (reason instanceof LossReason.UnreachablePastDeadline) {
       // Give holders as much time to stop as expiry in the store would.
-      leaving = session.afterUrgent(margin, this::leave);
+      leaving = keptAfterLoss ? () -> {} : session.afterUrgent(margin, this::leave);
     } else if (abandoned) {
       leaving = () -> {};
       gone.complete(true);
@@ -396,6 +397,7 @@ public final class SessionLease {
    * still alive.
    */
   public CompletableFuture<Boolean> close() {
+    keptAfterLoss = false;
     if (term != null) {
       term.end(new LossReason.Closed());
       // After a close no holder needs the safety margin, so delete a lost lease now.
@@ -418,6 +420,11 @@ public final class SessionLease {
   /** Makes the next {@link #close} stop the renewals and leave the lease to expire. */
   public void abandon() {
     abandoned = true;
+  }
+
+  /** Leaves the lease in the store after its local deadline, until {@link #close} or its expiry. */
+  public void keepAfterLoss() {
+    keptAfterLoss = true;
   }
 
   public boolean isAbandoned() {

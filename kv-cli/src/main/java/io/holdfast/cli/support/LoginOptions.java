@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -112,8 +113,7 @@ final class LoginOptions {
   private void login(RemoteOptions.Builder options) {
     boolean byFlag = hasOtherLoginFlag() || user != null;
     String name = user();
-    String token =
-        tokenFile == null ? environmentUnless(byFlag, "HOLDFAST_TOKEN") : firstLine(tokenFile);
+    Supplier<String> token = secret(tokenFile, environmentUnless(byFlag, "HOLDFAST_TOKEN"));
     Path seed = nkey == null ? path(environmentUnless(byFlag, "HOLDFAST_NKEY")) : nkey;
     Path file =
         credentials == null ? path(environmentUnless(byFlag, "HOLDFAST_CREDS")) : credentials;
@@ -147,11 +147,18 @@ final class LoginOptions {
     }
   }
 
-  private String password(String name) {
-    String found =
-        passwordFile == null
-            ? environmentUnless(false, "HOLDFAST_PASSWORD")
-            : firstLine(passwordFile);
+  /** Returns a supplier that reads the file each time, or else the fixed value, or else null. */
+  private static @Nullable Supplier<String> secret(@Nullable Path file, @Nullable String fixed) {
+    if (file == null) {
+      return fixed == null ? null : () -> fixed;
+    }
+    // Fail at once, instead of in each connection attempt.
+    firstLine(file);
+    return () -> firstLine(file);
+  }
+
+  private Supplier<String> password(String name) {
+    Supplier<String> found = secret(passwordFile, environmentUnless(false, "HOLDFAST_PASSWORD"));
     if (found == null) {
       throw new InvalidArgumentException(
           "user '"

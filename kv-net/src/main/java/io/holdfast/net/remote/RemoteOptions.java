@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -388,6 +390,30 @@ public final class RemoteOptions {
      */
     public Builder user(String user, String password) {
       login = new ClientCredentials.Password(user, password);
+      return this;
+    }
+
+    /**
+     * Authenticates with a password that can change.
+     *
+     * @param user the user name
+     * @param password called for each connection attempt, possibly on several threads at once; it
+     *     may block, and if it throws, the attempt fails like a refused login
+     * @return this builder
+     */
+    public Builder user(String user, Supplier<String> password) {
+      login = new ClientCredentials.Supplied(Objects.requireNonNull(user), password);
+      return this;
+    }
+
+    /**
+     * Authenticates with a token that can change.
+     *
+     * @param token called as the password of {@link #user(String, Supplier)} is
+     * @return this builder
+     */
+    public Builder token(Supplier<String> token) {
+      login = new ClientCredentials.Supplied(null, token);
       return this;
     }
 

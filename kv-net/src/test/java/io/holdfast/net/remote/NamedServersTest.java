@@ -3,10 +3,12 @@ package io.holdfast.net.remote;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.net.server.ServerFixture;
 import io.holdfast.net.tls.ClientTls;
 import io.holdfast.net.tls.TlsOptions;
+import io.holdfast.testkit.LogText;
 import io.holdfast.testkit.TestAuthority;
 import io.nats.client.support.NatsInetAddress;
 import io.nats.client.support.NatsInetAddressProvider;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Encrypting to servers that are known by their names, which their certificates must have. */
 @Timeout(60)
@@ -35,6 +39,7 @@ class NamedServersTest {
     authority =
         TestAuthority.in(folder)
             .issue("localhost", "CN=any", "DNS:localhost")
+            .issue("address", "CN=any", "IP:127.0.0.1")
             .issue("elsewhere", "CN=any", "DNS:elsewhere.example");
   }
 
@@ -84,6 +89,36 @@ class NamedServersTest {
         told.stop();
         told.startAgain(server -> server.tls(tls("localhost")));
         assertEquals(List.of(), store.buckets());
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"localhost", "address"})
+  void shouldAcceptTheConfiguredNameOrTheAddressOfAnAdvertisedNode(String certificate)
+      throws Exception {
+    try (var named = serve("localhost");
+        var told = serve(certificate)) {
+      named.server().advertise(List.of("127.0.0.1:" + told.port()));
+      try (var store = RemoteStore.connect(options("localhost", named.port()))) {
+        named.stop();
+
+        assertEquals(List.of(), store.buckets());
+      }
+    }
+  }
+
+  @Test
+  void shouldReportAFailedHandshakeWithAnAdvertisedAddressOnce() throws Exception {
+    try (var log = new LogText();
+        var named = serve("localhost");
+        var told = serve("elsewhere")) {
+      named.server().advertise(List.of("127.0.0.1:" + told.port()));
+      try (var store = RemoteStore.connect(options("localhost", named.port()))) {
+        named.stop();
+
+        assertThrows(HoldfastException.class, store::buckets);
+        assertEquals(1, log.lines("TLS handshake with tls://127.0.0.1:" + told.port()), log.all());
       }
     }
   }

@@ -1,7 +1,10 @@
 package io.holdfast.net.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.kv.HoldfastException;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.NkeySeed;
 import io.holdfast.net.access.Permissions;
@@ -17,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -124,6 +128,26 @@ class RenewedFilesTest {
 
       assertEquals(List.of(), store.buckets());
     }
+  }
+
+  @Test
+  void shouldAskASupplierForThePasswordOfEachConnectionUntilItSucceeds() throws Exception {
+    var passwords = new ConcurrentLinkedQueue<>(List.of("first"));
+    try (var served = ServerFixture.start(server -> server.access(withPassword("first")));
+        var store = RemoteStore.connect(to(served).user("app", passwords::remove).build())) {
+      served.stop();
+      served.startAgain(server -> server.access(withPassword("second")));
+      var failure = assertThrows(HoldfastException.class, store::buckets);
+      assertTrue(failure.toString().contains("supplier of the password failed"), failure::toString);
+
+      passwords.add("second");
+
+      assertEquals(List.of(), store.buckets());
+    }
+  }
+
+  private static AccessRules withPassword(String password) {
+    return AccessRules.ofUsers(List.of(User.withPassword("app", password, Permissions.ALL)));
   }
 
   private static AccessRules only(String seed) {

@@ -1,29 +1,52 @@
 package io.holdfast.net.remote.internal.connection;
 
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.net.remote.internal.connection.ServerConnection.Endpoint;
 import io.nats.client.Options;
 import io.nats.client.impl.SocketDataPort;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The socket of a {@link JnatsConnection}. jnats alone cannot reset a socket at once, report its
- * traffic, or verify a host name at a chosen address. Public because jnats creates it by
- * reflection.
+ * traffic, verify a host name at a chosen address, or check the greeting before it logs in. Public
+ * because jnats creates it by reflection.
  */
 public final class AbortableDataPort extends SocketDataPort {
   /** The connection that uses a port. It is found through the options, as their error listener. */
   interface Owner {
     void attach(AbortableDataPort port);
 
-    /** Returns the name that the server's certificate must have. */
-    String hostName();
+    Endpoint endpoint();
+
+    /** Receives the server's first line before the client sends anything, and may refuse it. */
+    void greeted(String line) throws IOException;
+
+    void handshakeFailed(SSLException failure);
 
     /** Called on the reading thread when the socket has closed. */
     void endOfInput();
   }
 
+  /** Far above the size of any greeting. */
+  private static final int MAX_GREETING_BYTES = 64 * 1024;
+
   private @Nullable Owner owner;
+
+  /** The first line, until it is complete. */
+  private @Nullable ByteArrayOutputStream greeting = new ByteArrayOutputStream();
+
+  private @Nullable SSLContext tls;
 
   /** The socket beneath TLS, whose close neither blocks nor flushes. */
   private volatile @Nullable Socket plain;
@@ -37,16 +60,48 @@ public final class AbortableDataPort extends SocketDataPort {
   @Override
   public void afterConstruct(Options options) {
     owner = (Owner) options.getErrorListener();
+    tls = options.getSslContext();
     owner.attach(this);
   }
 
   @Override
   public void upgradeToSecure() throws IOException {
     plain = socket;
-    if (owner != null) {
-      host = owner.hostName();
+    Endpoint endpoint = requireNonNull(owner).endpoint();
+    var secure =
+        (SSLSocket)
+            requireNonNull(tls)
+                .getSocketFactory()
+                .createSocket(socket, endpoint.url().host(), port, true);
+    secure.setUseClientMode(true);
+    acceptAlias(secure, endpoint.alias());
+    try {
+      secure.startHandshake();
+    } catch (SSLException e) {
+      // A connection that merely broke says nothing about the certificate.
+      if (!aborted && !(e.getCause() instanceof IOException)) {
+        owner.handshakeFailed(e);
+      }
+      throw e;
     }
-    super.upgradeToSecure();
+    socket = secure;
+    in = secure.getInputStream();
+    out = secure.getOutputStream();
+    isSecure = true;
+  }
+
+  /** The JDK accepts a certificate for the server name that it sent, or else for the host. */
+  private static void acceptAlias(SSLSocket secure, String alias) {
+    if (alias.isEmpty()) {
+      return;
+    }
+    try {
+      SSLParameters parameters = secure.getSSLParameters();
+      parameters.setServerNames(List.of(new SNIHostName(alias)));
+      secure.setSSLParameters(parameters);
+    } catch (IllegalArgumentException notADnsName) {
+      // The certificate must have the address then.
+    }
   }
 
   @Override
@@ -57,11 +112,24 @@ public final class AbortableDataPort extends SocketDataPort {
       // An abort can precede the creation of the socket.
       count = aborted ? -1 : super.read(buffer, offset, length);
       received += Math.max(0, count);
+      readGreeting(buffer, offset, count);
       return count;
     } finally {
       if (count < 0 && owner != null) {
         owner.endOfInput();
       }
+    }
+  }
+
+  private void readGreeting(byte[] buffer, int offset, int count) throws IOException {
+    ByteArrayOutputStream line = greeting;
+    for (int i = 0; line != null && i < count; i++) {
+      if (buffer[offset + i] == '\n' || line.size() == MAX_GREETING_BYTES) {
+        greeting = null;
+        requireNonNull(owner).greeted(line.toString(StandardCharsets.UTF_8));
+        return;
+      }
+      line.write(buffer[offset + i]);
     }
   }
 

@@ -1,10 +1,14 @@
 package io.holdfast.net.remote.internal.connection;
 
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.tls.KeyFiles;
 import io.nats.client.AuthHandler;
 import io.nats.client.Options;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The credentials of a client connection. Thread-safe. {@code toString} omits secrets. */
 public sealed interface ClientCredentials {
@@ -32,6 +36,29 @@ public sealed interface ClientCredentials {
     @Override
     public String toString() {
       return "Token[not shown]";
+    }
+  }
+
+  /** A password or token that is requested for each connection. */
+  record Supplied(@Nullable String user, Supplier<String> secret) implements ClientCredentials {
+    @Override
+    public void applyTo(Options.Builder jnats) {
+      (user == null ? new Token(current()) : new Password(user, current())).applyTo(jnats);
+    }
+
+    private String current() {
+      try {
+        return Objects.requireNonNull(secret.get(), "it returned null");
+      } catch (RuntimeException e) {
+        throw new UnauthorisedException(
+            "cannot log in, because the supplier of the %s failed: %s"
+                .formatted(user == null ? "token" : "password", e));
+      }
+    }
+
+    @Override
+    public String toString() {
+      return user == null ? "Token[not shown]" : "Password[" + user + "]";
     }
   }
 

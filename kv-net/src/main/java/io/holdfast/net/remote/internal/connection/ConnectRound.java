@@ -104,11 +104,10 @@ final class ConnectRound<C extends ServerConnection> {
     if (cancelled || !resolving.remove(url)) {
       return;
     }
-    boolean configured = context.servers().isConfigured(url);
     for (String address : addresses == null ? List.<String>of() : addresses) {
       // Among servers of equal rank, the order is random.
       waiting.add(
-          context.random().nextInt(waiting.size() + 1), new Endpoint(url, address, configured));
+          context.random().nextInt(waiting.size() + 1), context.servers().endpoint(url, address));
     }
     if (started) {
       advance();

@@ -13,6 +13,8 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
   private static final Duration MAX_RETIREMENT = Duration.ofSeconds(10);
 
   private static final int MAX_RETIRED = 4;
+  private static final int MAX_REPORTED = 16;
   private static final Duration MIN_DENIED_PAUSE = Duration.ofSeconds(2);
   private static final Duration MAX_DENIED_PAUSE = Duration.ofSeconds(30);
 
@@ -49,6 +52,9 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
 
   /** Replaced connections, which stay open for the replies that are on their way. */
   private final Deque<C> retired = new ArrayDeque<>();
+
+  /** The refusals that have been logged since the last connection. */
+  private final Set<String> reported = new HashSet<>();
 
   private volatile @Nullable C current;
   private volatile boolean connected;
@@ -94,7 +100,9 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
     return connected;
   }
 
-  /** Returns why a server rejected the login since the last connection, or an empty string. */
+  /**
+   * Returns why a login failed or was not attempted since the last connection, or an empty string.
+   */
   String refusal() {
     return refusal;
   }
@@ -157,8 +165,9 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
     current = next;
     connected = true;
     refusal = "";
+    reported.clear();
     probe = null;
-    servers.learn(health, next.advertised());
+    servers.learn(health, next);
     if (reason == Reason.FIRST) {
       log.info("Connected to {}", next.endpoint().url());
     } else {
@@ -193,9 +202,9 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
   public void attemptFailed(Throwable failure) {
     Throwable cause = Waiting.causeOf(failure);
     log.debug("A connection attempt failed: {}", cause.toString());
-    if (cause instanceof UnauthorisedException) {
+    if (cause instanceof UnauthorisedException || cause instanceof UntrustedServerException) {
       String text = String.valueOf(cause.getMessage());
-      if (current != null && !text.equals(refusal)) {
+      if (current != null && reported.size() < MAX_REPORTED && reported.add(text)) {
         log.warn("Cannot reconnect, will keep retrying: {}", text);
       }
       refusal = text;
@@ -246,7 +255,7 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
                   whileCurrent(
                       connection,
                       () -> {
-                        servers.learn(health, connection.advertised());
+                        servers.learn(health, connection);
                         followLeader(connection, health);
                       }));
     }

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +64,7 @@ final class JnatsConnection implements ServerConnection {
   private volatile @Nullable Future<?> connecting;
   private volatile @Nullable AbortableDataPort port;
   private volatile @Nullable Open open;
+  private volatile ServerIdentity identity = ServerIdentity.UNKNOWN;
 
   JnatsConnection(JnatsConnector connector, Endpoint endpoint) {
     this.connector = connector;
@@ -104,7 +106,7 @@ final class JnatsConnection implements ServerConnection {
               });
     } catch (AuthenticationException e) {
       refused(String.valueOf(e.getMessage()));
-    } catch (InvalidArgumentException | LinkageError e) {
+    } catch (InvalidArgumentException | UnauthorisedException | LinkageError e) {
       opened.completeExceptionally(e);
     } catch (IOException | InterruptedException | RuntimeException e) {
       // The message of jnats may contain credentials.
@@ -147,6 +149,11 @@ final class JnatsConnection implements ServerConnection {
   @Override
   public List<String> advertised() {
     return List.copyOf(serverInfo().getConnectURLs());
+  }
+
+  @Override
+  public ServerIdentity identity() {
+    return identity;
   }
 
   @Override
@@ -294,8 +301,30 @@ final class JnatsConnection implements ServerConnection {
     }
 
     @Override
-    public String hostName() {
-      return endpoint.url().host();
+    public Endpoint endpoint() {
+      return endpoint;
+    }
+
+    @Override
+    public void greeted(String line) throws IOException {
+      identity = ServerIdentity.of(line);
+      ServerIdentity cluster = endpoint.cluster();
+      if (cluster != null && !cluster.admits(identity)) {
+        var stranger =
+            new UntrustedServerException(
+                "the advertised server %s is not part of the cluster, so the client did not log in"
+                    .formatted(endpoint.url()));
+        opened.completeExceptionally(stranger);
+        throw stranger;
+      }
+    }
+
+    @Override
+    public void handshakeFailed(SSLException failure) {
+      opened.completeExceptionally(
+          new UntrustedServerException(
+              "the TLS handshake with %s failed: %s; check its certificate and the trusted CAs"
+                  .formatted(endpoint.url(), failure.getMessage())));
     }
 
     /** Reports the end behind the server's last error, which may explain it. */

@@ -8,11 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The configured servers, every member that they have advertised, and the order in which to try
- * them. A member that is no longer advertised is kept, because the server may be the one that is
- * cut off. Not thread-safe.
+ * The configured servers, the members that they have advertised, and the order in which to try
+ * them. Not thread-safe.
  */
 final class KnownServers {
   /** Far above any cluster's size. Bounds the memory when members keep changing their addresses. */
@@ -29,6 +29,14 @@ final class KnownServers {
   private final Map<String, ServerUrl> advertised = new LinkedHashMap<>();
   private final Map<String, History> histories = new LinkedHashMap<>();
   private String cluster = "";
+  private @Nullable ServerIdentity identity;
+
+  /** The most members that the cluster has advertised at once. */
+  private int clusterSize;
+
+  /** The host name by which a configured server was last reached, or empty. */
+  private String dialledName = "";
+
   private long failures;
 
   KnownServers(List<ServerUrl> configured) {
@@ -45,6 +53,13 @@ final class KnownServers {
     return configured.stream().anyMatch(url::isSameServer);
   }
 
+  /** Returns an address of a server, with what the client must verify there. */
+  Endpoint endpoint(ServerUrl url, String address) {
+    return isConfigured(url)
+        ? new Endpoint(url, address, true, null, "")
+        : new Endpoint(url, address, false, identity, url.isAddress() ? dialledName : "");
+  }
+
   /** Returns the URL of an advertised {@code HOST:PORT}, or empty if that is malformed. */
   Optional<ServerUrl> urlOf(String address) {
     try {
@@ -56,17 +71,36 @@ final class KnownServers {
   }
 
   /** Records what the server in use reports. A new cluster replaces the members of the old one. */
-  void learn(Health health, List<String> members) {
+  void learn(Health health, ServerConnection connection) {
+    ServerIdentity now = connection.identity();
+    boolean same = isSameCluster(health) && (identity == null || identity.admits(now));
+    if (!same) {
+      advertised.clear();
+      clusterSize = 0;
+    }
+    // A node of an older release says less about the same cluster.
+    if (!same || identity == null || identity.id().isEmpty() || !now.id().isEmpty()) {
+      identity = now;
+    }
     if (!health.cluster().isEmpty()) {
-      if (!isSameCluster(health)) {
-        advertised.clear();
-      }
       cluster = health.cluster();
     }
-    learn(members);
+    Endpoint endpoint = connection.endpoint();
+    if (endpoint.configured() && !endpoint.url().isAddress()) {
+      dialledName = endpoint.url().host();
+    }
+    learn(connection.advertised());
   }
 
+  /**
+   * Records the advertised members. Others are forgotten only if these are a majority, because the
+   * server may be the one that is cut off.
+   */
   void learn(List<String> members) {
+    clusterSize = Math.max(clusterSize, members.size());
+    if (members.size() > clusterSize / 2) {
+      advertised.keySet().retainAll(members);
+    }
     for (String member : members) {
       urlOf(member)
           .filter(url -> !isConfigured(url))

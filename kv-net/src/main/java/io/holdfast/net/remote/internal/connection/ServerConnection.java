@@ -4,6 +4,7 @@ import io.holdfast.net.remote.internal.connection.Transport.Incoming;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One connection to one server, as {@link Failover} sees it. It never reconnects, and its unsent
@@ -33,6 +34,9 @@ interface ServerConnection {
   /** Returns the nodes that the server advertises, as {@code HOST:PORT}. */
   List<String> advertised();
 
+  /** Returns what the server's greeting said. */
+  ServerIdentity identity();
+
   /** Resets the connection and discards everything unsent, without blocking. Idempotent. */
   void abort();
 
@@ -41,8 +45,15 @@ interface ServerConnection {
    *
    * @param address an IP address of the URL's host
    * @param configured whether the user listed the URL, rather than a server advertising it
+   * @param cluster the identity that must admit the server before the client logs in, or null
+   * @param alias a name that the server's certificate may have instead of the URL's host, or empty
    */
-  record Endpoint(ServerUrl url, String address, boolean configured) {
+  record Endpoint(
+      ServerUrl url,
+      String address,
+      boolean configured,
+      @Nullable ServerIdentity cluster,
+      String alias) {
     /** Identifies the server, whichever name led to it. */
     String key() {
       return address + ":" + url.port();

@@ -22,6 +22,7 @@ public record ServerUrl(String text, String host, int port) {
   private static final Set<String> SCHEMES = Set.of("nats", "tls", "opentls", "ws", "wss");
   private static final Pattern HOST = Pattern.compile("[\\p{L}\\p{N}._%-]+");
   private static final Pattern ADDRESS_OF_IPV6 = Pattern.compile("[\\p{XDigit}:.]+(%[^\\]]+)?");
+  private static final Pattern IPV4 = Pattern.compile("[\\d.]+");
   private static final Pattern PORT = Pattern.compile("\\d{1,5}");
   private static final Pattern LOGIN = Pattern.compile("\\s*(\\w+://)?[^/@]*@");
   private static final String DEFAULT_PORT = "4222";
@@ -140,6 +141,11 @@ public record ServerUrl(String text, String host, int port) {
   /** Returns whether both URLs have the same host and port, ignoring case. */
   boolean isSameServer(ServerUrl other) {
     return host.equalsIgnoreCase(other.host) && port == other.port;
+  }
+
+  /** Returns whether the host is an IP address. */
+  boolean isAddress() {
+    return host.indexOf(':') >= 0 || IPV4.matcher(host).matches();
   }
 
   /** Returns a URL with the same scheme for {@code address}, given as {@code HOST:PORT}. */

@@ -217,6 +217,29 @@ class FailoverSimulationTest {
         });
   }
 
+  @Test
+  void shouldForgetAMemberThatAHealthyServerHasWithdrawn() {
+    simulate(
+        "n1",
+        world -> {
+          world.servers.set("n3", State.DOWN);
+          world.servers.advertised = List.of("n1:4222", "n2:4222", "moved:4222");
+          world.servers.forgetConnections();
+          world.assertWithin(RESUMPTION, world.write());
+          world.servers.links.clear();
+
+          world.servers.set("n3", State.HEALTHY);
+          world.servers.set("n2", State.DOWN);
+          world.servers.set("n1", State.DOWN);
+          world.current().abort();
+
+          assertEquals(NEVER, world.write());
+          assertTrue(world.servers.links.stream().noneMatch(link -> link.host.equals("n3")));
+          world.servers.set("n2", State.HEALTHY);
+          world.assertWithin(RESUMPTION, world.write());
+        });
+  }
+
   @ParameterizedTest
   @CsvSource({"400, 1500, HUNG", "1000, 1500, ISOLATED", "5000, 30000, HUNG"})
   void shouldFailOverWithinTheRequestTimeout(int requestMillis, int attemptMillis, State fault) {

@@ -167,6 +167,11 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     }
 
     @Override
+    public ServerIdentity identity() {
+      return ServerIdentity.UNKNOWN;
+    }
+
+    @Override
     public void abort() {
       if (!closed) {
         closed = true;

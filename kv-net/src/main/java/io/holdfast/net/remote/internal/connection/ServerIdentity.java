@@ -1,0 +1,47 @@
+package io.holdfast.net.remote.internal.connection;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.net.json.JsonFields;
+import io.holdfast.net.json.MalformedJsonException;
+
+/**
+ * What a server's greeting says about its cluster. It exposes an address that has been reused, but
+ * only TLS exposes a server that lies.
+ *
+ * @param holdfast whether the server is Holdfast
+ * @param name the cluster's name, or empty for a single server and for the first release
+ * @param id identifies a Holdfast cluster, or empty if the server does not send it
+ * @param hasPeers whether the server advertises other nodes
+ */
+record ServerIdentity(boolean holdfast, String name, String id, boolean hasPeers) {
+  static final ServerIdentity UNKNOWN = new ServerIdentity(false, "", "", false);
+
+  /** Reads an {@code INFO} line. */
+  static ServerIdentity of(String greeting) {
+    try {
+      var info = JsonFields.parse(Bytes.utf8(greeting.substring(greeting.indexOf(' ') + 1)));
+      return new ServerIdentity(
+          info.has("holdfast"),
+          info.textOrEmpty("cluster"),
+          info.objectOrEmpty("holdfast").textOrEmpty("cluster_id"),
+          info.has("connect_urls"));
+    } catch (MalformedJsonException notNats) {
+      return UNKNOWN;
+    }
+  }
+
+  /** Returns whether {@code other} can be a node of this server's cluster. */
+  boolean admits(ServerIdentity other) {
+    if (holdfast != other.holdfast) {
+      return false;
+    }
+    if (!id.isEmpty() && !other.id.isEmpty()) {
+      return id.equals(other.id);
+    }
+    if (holdfast && (name.isEmpty() || other.name.isEmpty())) {
+      // During an upgrade from the first release, only some nodes have a name.
+      return name.isEmpty() || other.hasPeers;
+    }
+    return name.equals(other.name);
+  }
+}

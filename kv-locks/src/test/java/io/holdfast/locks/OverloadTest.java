@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.OverloadedException;
+import io.holdfast.testkit.simulation.FaultPlan;
+import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -66,7 +69,7 @@ class OverloadTest {
   })
   void shouldServeNearCapacityAndInOrder(Recipe recipe, Exit exit, int clientCount, int load) {
     var clients = clients(clientCount, ROUND_TRIP);
-    int capacity = capacity(recipe, clients);
+    int capacity = capacity(i -> recipe, clients);
 
     arrive(load * capacity, 6, i -> call(recipe, clients.get(i % clientCount), exit, i));
 
@@ -81,6 +84,74 @@ class OverloadTest {
       assertInFlight(clients.get(i));
     }
     assertGrantedWithin(PATIENCE.plusMillis(100), recipe, clients.get(0));
+  }
+
+  @Test
+  void shouldServeReadersAndWritersAlikeNearCapacity() {
+    var client = clients(1, ROUND_TRIP).get(0);
+    IntFunction<Recipe> mix = i -> i % 3 == 0 ? Recipe.WRITER : Recipe.READER;
+    int capacity = capacity(mix, List.of(client));
+
+    arrive(5 * capacity, 6, i -> call(mix.apply(i), client, Exit.TIMEOUT, i));
+
+    assertTrue(succeeded >= 0.7 * 6 * capacity, succeeded / 6 + "/s of " + capacity + "/s");
+    long writers = granted.stream().filter(call -> mix.apply(call) == Recipe.WRITER).count();
+    assertEquals(1 / 3.0, (double) writers / granted.size(), 0.1);
+  }
+
+  @Test
+  void shouldServeMultiLocksThatShareOnlyTheirBusyMutex() {
+    var locks = clients(1, ROUND_TRIP).get(0).locks;
+
+    arrive(
+        1_000,
+        4,
+        i -> {
+          var unused =
+              locks
+                  .multiLock("a" + i, "busy")
+                  .acquireAsync(PATIENCE)
+                  .thenAccept(
+                      held -> {
+                        succeeded++;
+                        world.time.schedule(WORK, held::releaseAsync);
+                      });
+        });
+
+    assertTrue(succeeded >= 0.7 * 4 * 110, succeeded / 4 + "/s of 110/s");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldLeaveNothingBehindAfterAnOverloadUnderFaults(Recipe recipe) {
+    for (int seed = 1; seed <= (Boolean.getBoolean("holdfast.soak") ? 100 : 2); seed++) {
+      var faulty = SimulatedWorld.of(seed);
+      var time = faulty.time();
+      var choice = new SplittableRandom(seed);
+      faulty.faults(seed % 2 == 0 ? FaultPlan.HARSH : FaultPlan.HARSH.scaledBy(0.1));
+      var clients =
+          Stream.of("a", "b")
+              .map(faulty::client)
+              .map(one -> Locks.on(one.store(), LocksOptions.on(one.scheduler()).random(choice)))
+              .toList();
+      var calls = new ArrayList<CompletableFuture<?>>();
+      for (int i = 0; i < 400; i++) {
+        var timeout = i % 5 == 0 ? LONG : ofSeconds(1);
+        var call = (i % 4 == 0 ? recipe.blocker() : recipe).tryAcquire(clients.get(i % 2), timeout);
+        if (i % 5 == 0 && choice.nextInt(10) > 0) {
+          time.schedule(ofSeconds(1), () -> call.cancel(false));
+        }
+        calls.add(call.thenAccept(grant -> grant.ifPresent(it -> time.schedule(ofMillis(50), it))));
+        time.advance(ofMillis(choice.nextInt(30)));
+      }
+      faulty.faults(FaultPlan.NONE);
+      time.advance(ofSeconds(30));
+
+      assertTrue(calls.stream().allMatch(CompletableFuture::isDone), "seed " + seed);
+      var last = recipe.blocker().tryAcquire(clients.get(0), ofSeconds(1));
+      time.advance(ofSeconds(1));
+      assertTrue(last.getNow(Optional.empty()).isPresent(), "seed " + seed);
+    }
   }
 
   @ParameterizedTest
@@ -226,14 +297,16 @@ class OverloadTest {
                     if (error != null) {
                       failures.add(error);
                     } else {
-                      succeeded += world.time.elapsed().compareTo(deadline) <= 0 ? 1 : 0;
+                      // The first three seconds are the ramp.
+                      boolean inTime = world.time.elapsed().compareTo(deadline) <= 0;
+                      succeeded += inTime && i >= 3 * 3 * capacity ? 1 : 0;
                       var unusedRelease = held.releaseAsync();
                     }
                   });
         });
 
-    double share = exit == Exit.CANCEL ? 0.6 : 0.8;
-    assertTrue(succeeded >= share * 5 * capacity, succeeded / 5 + "/s of " + capacity + "/s");
+    world.time.advance(patience);
+    assertTrue(succeeded >= 0.8 * 2 * capacity, succeeded / 2 + "/s of " + capacity + "/s");
     assertInstanceOf(OverloadedException.class, failures.get(failures.size() - 1));
   }
 
@@ -288,11 +361,12 @@ class OverloadTest {
   }
 
   /** Returns the grants per second of a queue whose callers all stay. */
-  private int capacity(Recipe recipe, List<LockWorld.Peer> clients) {
+  private int capacity(IntFunction<Recipe> recipe, List<LockWorld.Peer> clients) {
     var served = new ArrayList<Integer>();
     var start = world.time.elapsed();
     for (int i = 0; i < 100; i++) {
-      whenGranted(recipe.tryAcquire(clients.get(i % clients.size()).locks, LONG), served, i);
+      whenGranted(
+          recipe.apply(i).tryAcquire(clients.get(i % clients.size()).locks, LONG), served, i);
       world.settle();
     }
     assertTrue(world.time.runUntil(() -> served.size() == 100, LONG));

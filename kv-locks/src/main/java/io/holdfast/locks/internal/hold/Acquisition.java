@@ -9,6 +9,7 @@ import io.holdfast.locks.internal.session.LockListener;
 import io.holdfast.locks.internal.session.PendingCall;
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,16 @@ public final class Acquisition<T> extends PendingCall<T>
       return false;
     }
 
+    /** Identifies the queue in which the request waits now. */
+    default String queue() {
+      return description();
+    }
+
+    /** Identifies all queues in which the request may have to wait. */
+    default List<String> queues() {
+      return List.of(queue());
+    }
+
     /** Returns the minimum and maximum hold times. */
     default HoldTimes times() {
       return HoldTimes.ANY;
@@ -78,6 +89,7 @@ public final class Acquisition<T> extends PendingCall<T>
   private boolean inWindow;
 
   private long windowNanos;
+  private @Nullable OverloadGate gate;
   private OverloadGate.@Nullable Place place;
   private @Nullable String contentionKey;
 
@@ -115,8 +127,7 @@ public final class Acquisition<T> extends PendingCall<T>
   protected void begin() {
     wait = session.events.waiting();
     overload.backlog.begun();
-    var gate =
-        overload.hasGates() && acquireRequest.queueing() ? overload.find(contentionKey()) : null;
+    gate = acquireRequest.queueing() ? overload.overloadedGate(acquireRequest) : null;
     place = gate == null ? null : gate.placeFor(this, startNanos, timeoutNanos());
     if (place == null) {
       admit();
@@ -191,7 +202,7 @@ public final class Acquisition<T> extends PendingCall<T>
   @Override
   public void missed() {
     if (acquireRequest.queueing()) {
-      overload.gate(contentionKey()).missed();
+      gate().missed();
     }
   }
 
@@ -297,8 +308,12 @@ public final class Acquisition<T> extends PendingCall<T>
       overload.backlog.cancelled(timeoutNanos(), age);
     }
     if (acquireRequest.queueing()) {
-      overload.gate(contentionKey()).gaveUp(timeoutNanos(), age, cancelled);
+      gate().gaveUp(timeoutNanos(), age, cancelled);
     }
+  }
+
+  private OverloadGate gate() {
+    return gate == null ? overload.gate(acquireRequest.queue()) : gate;
   }
 
   private void free(boolean granted) {

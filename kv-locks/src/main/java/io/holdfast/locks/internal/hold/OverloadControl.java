@@ -23,18 +23,23 @@ final class OverloadControl {
     this.backlog = new WindowBacklog(session);
   }
 
-  boolean hasGates() {
-    return !gates.isEmpty();
+  /** Returns the gate of the first overloaded queue that the request needs, or null. */
+  @Nullable OverloadGate overloadedGate(Acquisition.Request request) {
+    if (gates.isEmpty()) {
+      return null;
+    }
+    for (String queue : request.queues()) {
+      OverloadGate gate = gates.get(queue);
+      if (gate != null && gate.appliesToNewCallers()) {
+        return gate;
+      }
+    }
+    return null;
   }
 
-  /** Returns the gate of a lock and mode, or null if none of its callers has given up. */
-  @Nullable OverloadGate find(String request) {
-    return gates.get(request);
-  }
-
-  /** Returns the gate of a lock and mode, creating it if necessary. */
-  OverloadGate gate(String request) {
-    var gate = gates.computeIfAbsent(request, unused -> new OverloadGate(session, backlog));
+  /** Returns the gate of a queue, creating it if necessary. */
+  OverloadGate gate(String queue) {
+    var gate = gates.computeIfAbsent(queue, unused -> new OverloadGate(session, backlog));
     if (gates.size() > MAX_GATES) {
       gates.remove(gates.keySet().iterator().next());
     }

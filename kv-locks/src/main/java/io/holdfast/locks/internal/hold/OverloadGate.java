@@ -96,15 +96,20 @@ final class OverloadGate {
     return misses >= MISSES;
   }
 
+  /** Returns whether the lock is overloaded. If not, earlier callers are admitted first. */
+  boolean appliesToNewCallers() {
+    if (isOverloaded()) {
+      return true;
+    }
+    admitWaiting();
+    return false;
+  }
+
   /**
    * Returns the place of a new caller, who must then call {@link Place#enter}, or null if it may
    * queue in the store at once.
    */
   @Nullable Place placeFor(Caller caller, long start, long timeout) {
-    if (!isOverloaded()) {
-      admitWaiting();
-      return null;
-    }
     if (timeout / 2 < missedTimeout.get()) {
       return new Place(caller, start, timeout);
     }

@@ -102,6 +102,16 @@ final class MultiRequest implements Acquisition.Request {
   }
 
   @Override
+  public String queue() {
+    return waitedFor.queue();
+  }
+
+  @Override
+  public List<String> queues() {
+    return locks.stream().map(LockKeys::queue).toList();
+  }
+
+  @Override
   public AcquireAttempt attempt(Session session, AttemptListener ending) {
     return new LeasedAttempt(
         session, ending, lease -> new MultiAttempt(registry, lease, this, ending));

@@ -26,6 +26,11 @@ record MutexRequest(
   }
 
   @Override
+  public String queue() {
+    return keys.queue();
+  }
+
+  @Override
   public AcquireAttempt attempt(Session session, AttemptListener ending) {
     return session.isPlain()
         ? new PlainAttempt(session, this, ending)

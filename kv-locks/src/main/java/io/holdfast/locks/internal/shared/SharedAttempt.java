@@ -98,17 +98,18 @@ final class SharedAttempt extends QueuedAttempt implements LocalQueues.Waiter {
 
   @Override
   protected KeyRange holders() {
-    return KeyRange.newest(admission.blockers().get(0), 1);
+    return KeyRange.newest(keys.held(), 1);
   }
 
   @Override
   protected boolean hasMoved(RangeResult holders) {
-    return queued
-        && (admission.admits(holders.count())
-            || holders
-                .first()
-                .filter(newest -> ticketRevision > 0 && newest.revision() > ticketRevision)
-                .isPresent());
+    if (!queued) {
+      return false;
+    }
+    // Other readers leave room for a reader, but not for the writer that it waits behind.
+    boolean room = reader ? holders.count() == 0 : admission.admits(holders.count());
+    long newest = holders.first().map(Entry::revision).orElse(0L);
+    return room || (ticketRevision > 0 && newest > ticketRevision);
   }
 
   @Override

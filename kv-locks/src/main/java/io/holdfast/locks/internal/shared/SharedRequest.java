@@ -47,6 +47,11 @@ record SharedRequest(
   }
 
   @Override
+  public String queue() {
+    return keys.line();
+  }
+
+  @Override
   public AcquireAttempt attempt(Session session, AttemptListener ending) {
     return new LeasedAttempt(
         session, ending, lease -> new SharedAttempt(session, lease, this, ending));

@@ -86,6 +86,29 @@ class OverloadTest {
     assertGrantedWithin(PATIENCE.plusMillis(100), recipe, clients.get(0));
   }
 
+  @ParameterizedTest
+  @CsvSource({"MUTEX, TIMEOUT", "MULTI_LOCK, CANCEL", "SEMAPHORE, TIMEOUT", "WRITER, CANCEL"})
+  void shouldKeepGrantingWhileTheFirstLongQueueTimesOut(Recipe recipe, Exit exit) {
+    var clients = clients(2, ROUND_TRIP);
+    int capacity = capacity(i -> recipe, clients);
+    var patience = ofSeconds(2);
+
+    arrive(
+        5 * capacity,
+        5,
+        i -> {
+          var locks = clients.get(i % 2).locks;
+          var call = recipe.tryAcquire(locks, exit == Exit.CANCEL ? LONG : patience);
+          if (exit == Exit.CANCEL) {
+            cancelAfter(patience, call);
+          }
+          whenGranted(call, granted, i);
+        });
+
+    int rate = granted.size() / 5;
+    assertTrue(rate >= 0.85 * capacity, rate + "/s of " + capacity + "/s");
+  }
+
   @Test
   void shouldServeReadersAndWritersAlikeNearCapacity() {
     var client = clients(1, ROUND_TRIP).get(0);

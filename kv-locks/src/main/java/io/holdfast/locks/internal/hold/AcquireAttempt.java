@@ -19,9 +19,6 @@ public interface AcquireAttempt {
     sealed.run();
   }
 
-  /**
-   * Leaves the queue if the lock could otherwise be handed to a caller that has left. The attempt
-   * then ends with a grant that came first, or with a restart.
-   */
+  /** Leaves the queue early. The attempt then ends with a grant that came first, or a restart. */
   default void withdraw() {}
 }

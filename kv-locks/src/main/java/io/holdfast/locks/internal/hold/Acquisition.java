@@ -128,15 +128,54 @@ public final class Acquisition<T> extends PendingCall<T>
     wait = session.events.waiting();
     overload.backlog.begun();
     gate = acquireRequest.queueing() ? overload.overloadedGate(acquireRequest) : null;
-    place = gate == null ? null : gate.placeFor(this, startNanos, timeoutNanos());
+    place = gate == null ? null : gate.placeFor(this);
     if (place == null) {
       admit();
+      if (attempt == null) {
+        track();
+      }
     } else {
       place.enter();
     }
   }
 
-  private long timeoutNanos() {
+  /** Makes a waiting caller known to the gate of its current queue, in case of an overload. */
+  private void track() {
+    if (place == null && !over() && acquireRequest.queueing()) {
+      untrack();
+      gate = overload.gate(acquireRequest.queue());
+      gate.track(this);
+    }
+  }
+
+  private void untrack() {
+    if (gate != null) {
+      gate.untrack(this);
+    }
+  }
+
+  @Override
+  public void assign(OverloadGate.Place assigned) {
+    place = assigned;
+  }
+
+  @Override
+  public boolean recall() {
+    if (attempt == null && window != null) {
+      // Not through the mailbox, where the attempt could start first.
+      window.release();
+      window = null;
+    }
+    return attempt == null;
+  }
+
+  @Override
+  public long startNanos() {
+    return startNanos;
+  }
+
+  @Override
+  public long timeoutNanos() {
     return Session.clamp(timeout).toNanos();
   }
 
@@ -233,6 +272,7 @@ public final class Acquisition<T> extends PendingCall<T>
     contended = true;
     session.contention.record(contentionKey(), session.clock.nanos());
     answered();
+    track();
     leaveWindow();
     endIfOverdue();
   }
@@ -286,6 +326,7 @@ public final class Acquisition<T> extends PendingCall<T>
   protected void ended(LockListener.Outcome outcome) {
     wait.end();
     session.events.acquired(outcome, elapsed());
+    untrack();
     if (place != null) {
       place.leave();
     }

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one client knows about overload: of its acquire window, and of the locks whose callers have
- * recently given up. The gates are confined to the session's mailbox.
+ * What one client knows about overload: of its acquire window, and of the locks for which its
+ * callers have recently waited. The gates are confined to the session's mailbox.
  */
 final class OverloadControl {
   /** A forgotten gate still serves the callers that it has. */

@@ -6,6 +6,7 @@ import io.holdfast.locks.internal.flow.RecentMax;
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,10 @@ final class OverloadGate {
   /** One ticket to be granted next, and one to keep the queue filled meanwhile. */
   private static final int MIN_TICKETS = 2;
 
+  /** A client with no more waiters than this does not thin them out. */
+  private static final int SHORT_QUEUE = 8;
+
+  private static final long MIN_SWEEP_INTERVAL = Duration.ofMillis(5).toNanos();
   private static final long MIN_MEMORY = Duration.ofSeconds(1).toNanos();
 
   /** A call that waits for the lock. */
@@ -32,12 +37,25 @@ final class OverloadGate {
 
     /** Asks an admitted caller to {@linkplain AcquireAttempt#withdraw withdraw}. */
     void withdraw();
+
+    /** Gives a place to a caller that was admitted without one. */
+    void assign(Place place);
+
+    /** Takes an admitted caller back if it has sent nothing yet, and returns whether so. */
+    boolean recall();
+
+    long startNanos();
+
+    long timeoutNanos();
   }
 
   private final Session session;
   private final WindowBacklog backlog;
   private final Patience patience = new Patience();
   private final Set<Place> waiting = new LinkedHashSet<>();
+
+  /** The waiters without a place, such as those from before the overload. */
+  private final Set<Caller> ungated = new LinkedHashSet<>();
 
   /** The recent time from admission to a grant. */
   private RecentMax queueTime = new RecentMax();
@@ -55,6 +73,7 @@ final class OverloadGate {
   private long memory;
 
   private boolean recheckScheduled;
+  private boolean sweepScheduled;
   private boolean admitting;
 
   OverloadGate(Session session, WindowBacklog backlog) {
@@ -80,6 +99,45 @@ final class OverloadGate {
     forgetIfCalm();
     lastMoved = session.clock.nanos();
     misses = Math.min(MISSES, misses + 1);
+    if (!sweepScheduled) {
+      sweepAfter(0);
+    }
+  }
+
+  /** Registers a caller that waits without a place. */
+  void track(Caller caller) {
+    ungated.add(caller);
+  }
+
+  void untrack(Caller caller) {
+    ungated.remove(caller);
+  }
+
+  private void sweepAfter(long delay) {
+    sweepScheduled = isOverloaded() && ungated.size() > SHORT_QUEUE;
+    if (sweepScheduled) {
+      session.afterUnlessClosed(Duration.ofNanos(delay), this::sweep);
+    }
+  }
+
+  /**
+   * Thins out the long queue from before the overload. Waiters that are about to leave withdraw
+   * together, so that the head of the queue is stable until the next sweep.
+   */
+  private void sweep() {
+    long now = session.clock.nanos();
+    long reach = Math.min(32 * backlog.latency(), patience.of(missedTimeout.get()) / 4);
+    for (Caller caller : List.copyOf(ungated)) {
+      long remaining = patience.of(caller.timeoutNanos()) - (now - caller.startNanos());
+      if (remaining > 0 && remaining < reach && !isPatient(caller) && ungated.remove(caller)) {
+        new Place(caller).takeBack();
+      }
+    }
+    sweepAfter(Math.max(MIN_SWEEP_INTERVAL, reach / 2));
+  }
+
+  private boolean isPatient(Caller caller) {
+    return caller.timeoutNanos() / 2 >= missedTimeout.get();
   }
 
   private void forgetIfCalm() {
@@ -109,9 +167,9 @@ final class OverloadGate {
    * Returns the place of a new caller, who must then call {@link Place#enter}, or null if it may
    * queue in the store at once.
    */
-  @Nullable Place placeFor(Caller caller, long start, long timeout) {
-    if (timeout / 2 < missedTimeout.get()) {
-      return new Place(caller, start, timeout);
+  @Nullable Place placeFor(Caller caller) {
+    if (!isPatient(caller)) {
+      return new Place(caller);
     }
     // A more patient caller keeps its position among all clients, and must not overtake here.
     while (!waiting.isEmpty()) {
@@ -169,10 +227,10 @@ final class OverloadGate {
     private boolean withdrawing;
     private boolean left;
 
-    private Place(Caller caller, long start, long timeout) {
+    private Place(Caller caller) {
       this.caller = caller;
-      this.start = start;
-      this.timeout = timeout;
+      this.start = caller.startNanos();
+      this.timeout = caller.timeoutNanos();
     }
 
     void enter() {
@@ -199,11 +257,26 @@ final class OverloadGate {
       return remaining() < Math.min(needed, patience.of(timeout) / 4 * 3);
     }
 
-    private void admit() {
-      waiting.remove(this);
+    private void takeBack() {
+      caller.assign(this);
+      if (caller.recall()) {
+        passOver();
+      } else {
+        takeTicket();
+        withdrawing = true;
+        caller.withdraw();
+      }
+    }
+
+    private void takeTicket() {
       admitted = true;
       admittedAt = session.clock.nanos();
       tickets++;
+    }
+
+    private void admit() {
+      waiting.remove(this);
+      takeTicket();
       long margin = Math.min(2 * backlog.latency(), patience.of(timeout) / 4);
       if (isOverloaded() && remaining() > margin) {
         after(

@@ -180,8 +180,8 @@ public abstract class QueuedAttempt implements AcquireAttempt, Granted, LeaseLis
         .begin();
   }
 
-  /** Gives up the place in the queue, but still accepts a grant that came first. */
-  protected final void leaveQueue() {
+  @Override
+  public final void withdraw() {
     if (place != null && !withdrawing && !requests.over()) {
       withdrawing = true;
       resolveOutcome();

@@ -15,12 +15,16 @@ final class WindowBacklog {
   /** A backlog that is younger than this is a burst, and a shorter wait is never refused. */
   private static final long TOLERANCE = Duration.ofMillis(100).toNanos();
 
+  /** A backlog that refusals keep short does not end in the moments when it is empty. */
+  private static final long MEMORY = Duration.ofSeconds(1).toNanos();
+
   private final Session session;
   private Patience patience = new Patience();
   private long latency;
   private int inMailbox;
   private boolean backlogged;
   private long backloggedSince;
+  private long backloggedUntil;
 
   WindowBacklog(Session session) {
     this.session = session;
@@ -45,22 +49,24 @@ final class WindowBacklog {
 
   /**
    * Counts a call that is about to enter the mailbox. Returns false instead if it would spend more
-   * than half of its time waiting for the window.
+   * than half of its time waiting for the window and the first reply.
    */
   synchronized boolean tryEnter(String lock, long timeout, long now) {
     FairLimiter window = session.windows.acquires();
     int locks = window.waitingKeys();
     if (locks == 0 && inMailbox < RequestWindows.MAX_ACQUIRES) {
-      backlogged = false;
+      backlogged &= now - backloggedUntil < 0;
     } else if (!backlogged) {
       backlogged = true;
       backloggedSince = now;
+      backloggedUntil = now;
       patience = new Patience();
     } else if (now - backloggedSince > TOLERANCE) {
       // The locks take turns.
       double ahead = inMailbox + (window.waiting(lock) + 1.0) * locks;
-      double wait = ahead / RequestWindows.MAX_ACQUIRES * latency;
+      double wait = (ahead / RequestWindows.MAX_ACQUIRES + 1) * latency;
       if (wait > Math.max(TOLERANCE, patience.of(timeout) / 2)) {
+        backloggedUntil = now + MEMORY;
         return false;
       }
     }

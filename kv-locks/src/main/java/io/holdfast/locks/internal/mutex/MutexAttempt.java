@@ -77,11 +77,6 @@ final class MutexAttempt extends QueuedAttempt implements TicketWatch.Waiter {
   }
 
   @Override
-  public void withdraw() {
-    leaveQueue();
-  }
-
-  @Override
   protected boolean hasMoved(RangeResult lock) {
     return lock.first()
         .map(holder -> ticketRevision > 0 && LockRecord.grantRevision(holder) > ticketRevision)

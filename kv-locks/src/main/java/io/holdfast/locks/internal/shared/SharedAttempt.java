@@ -190,9 +190,13 @@ final class SharedAttempt extends QueuedAttempt implements LocalQueues.Waiter {
     return isParked();
   }
 
+  private boolean mayProceed() {
+    return !requests.over() && !inGroup && !isWithdrawing();
+  }
+
   private void refresh() {
     requests.cancelRetry();
-    if (requests.over() || inGroup) {
+    if (!mayProceed()) {
       return;
     }
     long assumed = ticketRevision;
@@ -205,7 +209,7 @@ final class SharedAttempt extends QueuedAttempt implements LocalQueues.Waiter {
   }
 
   private void decide(SharedQueueSnapshot line, long assumedRevision) {
-    if (requests.over() || inGroup) {
+    if (!mayProceed()) {
       return;
     }
     Entry held = line.own().lock();
@@ -275,7 +279,8 @@ final class SharedAttempt extends QueuedAttempt implements LocalQueues.Waiter {
 
   /** Handles a change of a key that blocks this attempt. */
   private void event(Entry entry) {
-    if (nextToEnter && entry.isMarker() && entry.key().startsWith(keys.held())) {
+    // A withdrawal has already decided whether to look for a hold, so none may be taken now.
+    if (nextToEnter && mayProceed() && entry.isMarker() && entry.key().startsWith(keys.held())) {
       acquireAsHead();
     } else {
       watcher.end();
@@ -314,7 +319,7 @@ final class SharedAttempt extends QueuedAttempt implements LocalQueues.Waiter {
   }
 
   private boolean mayJoin(AdmissionRule rule) {
-    return reader && admission.equals(rule) && !requests.over() && !inGroup;
+    return reader && admission.equals(rule) && mayProceed();
   }
 
   /** Returns this reader's part of a group's write, and waits for the outcome. */

@@ -55,6 +55,7 @@ public final class NatsServer implements AutoCloseable {
   private final ServerOptions options;
   private final EventLoopGroup loops;
   private final Channel listener;
+  private final ServerInfoProvider serverInfo;
   private final Clients clients;
   private final Gate gate;
   private final ReloadableTls tls;
@@ -66,6 +67,7 @@ public final class NatsServer implements AutoCloseable {
       ServerOptions options,
       EventLoopGroup loops,
       Channel listener,
+      ServerInfoProvider serverInfo,
       Clients clients,
       Gate gate,
       ReloadableTls tls,
@@ -74,6 +76,7 @@ public final class NatsServer implements AutoCloseable {
     this.options = options;
     this.loops = loops;
     this.listener = listener;
+    this.serverInfo = serverInfo;
     this.clients = clients;
     this.gate = gate;
     this.tls = tls;
@@ -177,7 +180,8 @@ public final class NatsServer implements AutoCloseable {
         new ServerListener.Counts(clients::count, router::subscriptions, jetStream::consumers));
     serverInfo.boundTo(address);
     warnOfInboxReaders(options.access());
-    return new NatsServer(options, loops, bound.channel(), clients, gate, tls, jetStream, events);
+    return new NatsServer(
+        options, loops, bound.channel(), serverInfo, clients, gate, tls, jetStream, events);
   }
 
   /**
@@ -239,10 +243,13 @@ public final class NatsServer implements AutoCloseable {
     clients.alternatives(addresses);
   }
 
-  /** Updates the replica states in stream info. */
+  /** Updates the replica states in stream info, and the cluster ID in the greeting. */
   @Internal
   public void clusterStatus(ClusterStatus status) {
     jetStream.clusterStatus(status);
+    if (!status.cluster().isEmpty()) {
+      serverInfo.joined(status.cluster());
+    }
   }
 
   /**

@@ -14,9 +14,15 @@ import java.util.Map;
  * The server details sent to clients in {@code INFO}.
  *
  * @param serverId an id that is unique to this server instance
+ * @param clusterId a digest of the cluster's ID, or empty if there is none yet
  */
 record ServerInfo(
-    String serverId, String host, int port, ServerOptions options, boolean clustered) {
+    String serverId,
+    String host,
+    int port,
+    ServerOptions options,
+    boolean clustered,
+    String clusterId) {
   /** The nats-server version whose protocol behaviour this server implements. */
   static final String VERSION = "2.12.0";
 
@@ -48,7 +54,12 @@ record ServerInfo(
     if (hello.lameDuck()) {
       fields.put("ldm", true);
     }
-    fields.put("holdfast", Map.of("version", EXTENSION_VERSION));
+    Map<String, Object> extension = new LinkedHashMap<>();
+    extension.put("version", EXTENSION_VERSION);
+    if (!clusterId.isEmpty()) {
+      extension.put("cluster_id", clusterId);
+    }
+    fields.put("holdfast", extension);
     try {
       return new ServerFrame.Info(Bytes.wrap(JSON.std.asBytes(fields)));
     } catch (IOException e) {

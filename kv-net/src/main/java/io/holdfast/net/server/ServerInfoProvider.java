@@ -4,6 +4,8 @@ import io.holdfast.net.connection.Greeting;
 import io.holdfast.net.connection.Hello;
 import io.holdfast.net.protocol.ServerFrame;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
 
 /** Supplies the {@link ServerInfo}, whose port is known only after binding. Thread-safe. */
 final class ServerInfoProvider implements Greeting {
@@ -14,12 +16,21 @@ final class ServerInfoProvider implements Greeting {
   ServerInfoProvider(String serverId, ServerOptions options, boolean clustered) {
     this.serverId = serverId;
     this.options = options;
-    this.info = new ServerInfo(serverId, options.host(), options.port(), options, clustered);
+    this.info = new ServerInfo(serverId, options.host(), options.port(), options, clustered, "");
   }
 
   /** Records the bound address. */
   void boundTo(InetSocketAddress address) {
-    info = new ServerInfo(serverId, options.host(), address.getPort(), options, info.clustered());
+    info =
+        new ServerInfo(serverId, options.host(), address.getPort(), options, info.clustered(), "");
+  }
+
+  /** Records the cluster's ID. Clients see only a digest, because they have not logged in yet. */
+  void joined(String cluster) {
+    ServerInfo before = info;
+    String digest = UUID.nameUUIDFromBytes(cluster.getBytes(StandardCharsets.UTF_8)).toString();
+    info =
+        new ServerInfo(serverId, before.host(), before.port(), options, before.clustered(), digest);
   }
 
   @Override

@@ -148,6 +148,7 @@ class RolloutTest {
         IntStream.range(0, 3)
             .mapToObj(i -> view("web-" + i, i < 2 ? "eu" : "us").value("port", 0))
             .toList();
+    world.time.advance(REPORTED);
 
     stage(writer.edit().put("port", "many"), zone("eu").maxRejections(1));
     assertTrue(values.get(0).rejection().isPresent());

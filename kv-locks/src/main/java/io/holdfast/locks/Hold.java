@@ -31,8 +31,9 @@ public interface Hold extends AutoCloseable {
 
   /**
    * Checks locally whether the lock is still held. This reads the clock, so it returns false after
-   * the lease deadline even if no timer has run. After a machine suspend, it returns false until a
-   * renewal is confirmed.
+   * the lease deadline even if no timer has run. A machine suspend or a step of the wall clock
+   * counts against the deadline; if it exceeds the time left, this returns false until a renewal is
+   * confirmed.
    *
    * @return whether the lock is held, as far as this process knows
    */

@@ -27,7 +27,8 @@ public interface Lease extends AutoCloseable {
   /**
    * Returns the time until the local deadline, without contacting the store.
    *
-   * @return the time; zero if the lease has ended, and after a machine suspend until it is renewed
+   * @return the time; zero if the lease has ended, and less any machine suspend since the last
+   *     renewal
    */
   Duration safeFor();
 

@@ -71,6 +71,12 @@ final class LockClient implements Locks {
           "Store '{}' supports only mutexes, without strict FIFO order; see docs/locks.md",
           store.capabilities().description());
     }
+    session.supervise(this::restart);
+  }
+
+  private void restart(LossReason reason) {
+    holds.abortAll(reason);
+    observations.forEach(HolderWatch::restart);
   }
 
   Session session() {

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Renewals and releases while the client's mailbox has far more tasks than it can run in a TTL. */
+@Tag("G35")
 class BacklogTest {
   private static final int TASKS = 40_000;
 

@@ -37,6 +37,30 @@ class WhileHeldAsyncTest {
   }
 
   @Test
+  void shouldReportNoLossAfterAStepOfTheWallClockThatExceedsTheLease() {
+    var result = mutex.whileHeldAsync(LONG, held -> work);
+    world.settle();
+
+    alice.scheduler.wallError(TTL.multipliedBy(100));
+    work.complete("done");
+
+    assertEquals("done", world.get(result));
+  }
+
+  @Test
+  void shouldReportALossAfterASuspendThatExceedsTheLease() {
+    var result = mutex.whileHeldAsync(LONG, held -> work);
+    world.settle();
+
+    alice.scheduler.suspend();
+    world.time.advance(TTL.multipliedBy(2));
+    alice.scheduler.resume();
+    work.complete("done");
+
+    assertInstanceOf(LockLostException.class, failure(result));
+  }
+
+  @Test
   void shouldFailWithTheTasksException() {
     var thrown = new AssertionError("broken");
 

@@ -7,6 +7,7 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Locks;
@@ -56,6 +57,7 @@ final class DefaultJobs implements Jobs {
   /** Holds the drain locks, which outlast the leadership. It has no lease until a drain. */
   private final Locks drainLocks;
 
+  private final Supervisor supervisor;
   private final Mailbox mailbox;
   private final JobDispatcher dispatcher;
   private final JobControl control;
@@ -77,7 +79,8 @@ final class DefaultJobs implements Jobs {
     this.election = elections.election(JobReport.ELECTION);
     this.drainLocks = Locks.on(store, options);
     this.control = new JobControl(store, options.bucket());
-    this.mailbox = new Mailbox(scheduler);
+    this.supervisor = new Supervisor("the job scheduler", scheduler);
+    this.mailbox = supervisor.mailbox();
     this.dispatcher = new JobDispatcher(this::openBucket, options, mailbox);
   }
 
@@ -105,6 +108,7 @@ final class DefaultJobs implements Jobs {
       dispatcher.add(job.name(), new JobRunner(job.spec(), options, mailbox, listener(job)));
     }
     candidacy = election.startCandidacy(Successors.RESPECTS_DRAIN_LOCKS, dispatcher);
+    supervisor.start(dispatcher.supervised(candidacy));
   }
 
   private JobListener listener(Job job) {
@@ -210,6 +214,7 @@ final class DefaultJobs implements Jobs {
             .thenAccept(
                 drained -> {
                   elections.close();
+                  supervisor.close();
                   whenClosed.run();
                 })
             .whenComplete(

@@ -22,6 +22,7 @@ public final class FairLimiter {
 
   private final long maxPerKey;
   private final long maxTotal;
+  private final Consumer<Error> onError;
   private final Map<Object, Lane> lanes = new HashMap<>();
 
   /** Lanes that have a waiting task and are below their own limit, in turn order. */
@@ -32,6 +33,12 @@ public final class FairLimiter {
 
   /** Creates a limiter. A task starts while the weight in progress is below both limits. */
   public FairLimiter(long maxPerKey, long maxTotal) {
+    this(maxPerKey, maxTotal, error -> {});
+  }
+
+  /** Creates a limiter that passes the errors of its tasks to {@code onError}. */
+  public FairLimiter(long maxPerKey, long maxTotal, Consumer<Error> onError) {
+    this.onError = onError;
     this.maxPerKey = maxPerKey;
     this.maxTotal = maxTotal;
   }
@@ -120,8 +127,15 @@ public final class FairLimiter {
   }
 
   private void drain() {
-    for (Permit permit = next(); permit != null; permit = next()) {
-      start(permit);
+    try {
+      for (Permit permit = next(); permit != null; permit = next()) {
+        start(permit);
+      }
+    } catch (Error e) {
+      synchronized (this) {
+        draining = false;
+      }
+      throw e;
     }
   }
 
@@ -138,12 +152,15 @@ public final class FairLimiter {
     return permit;
   }
 
-  private static void start(Permit permit) {
+  private void start(Permit permit) {
     try {
       permit.task.accept(permit);
     } catch (RuntimeException | Error e) {
-      log.error("A queued task failed to start; continuing with the next one", e);
+      if (e instanceof Error error) {
+        onError.accept(error);
+      }
       permit.release();
+      log.error("A queued task failed to start; continuing with the next one", e);
     }
   }
 

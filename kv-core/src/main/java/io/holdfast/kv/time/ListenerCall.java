@@ -1,6 +1,7 @@
 package io.holdfast.kv.time;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,18 +37,33 @@ public final class ListenerCall {
    */
   public void tell(Object event, Runnable call) {
     long startNanos = clock.nanos();
+    Throwable failure = null;
     try {
       call.run();
     } catch (Throwable e) { // Kotlin listeners can throw checked exceptions.
-      log.error(
-          "A listener of {} failed on {}; later events will still be delivered", source, event, e);
+      failure = e;
     }
     long took = clock.nanos() - startNanos;
-    if (took > SLOW.toNanos()) {
+    try {
+      report(event, failure, took);
+    } catch (Throwable unreportable) {
+      // Logging fails too while the heap is full, and later events must still be delivered.
+    }
+  }
+
+  private void report(Object event, @Nullable Throwable failure, long tookNanos) {
+    if (failure != null) {
+      log.error(
+          "A listener of {} failed on {}; later events will still be delivered",
+          source,
+          event,
+          failure);
+    }
+    if (tookNanos > SLOW.toNanos()) {
       log.warn(
           "A listener of {} took {} to handle {}, delaying later events",
           source,
-          DurationText.display(Duration.ofNanos(took)),
+          DurationText.display(Duration.ofNanos(tookNanos)),
           event);
     }
   }

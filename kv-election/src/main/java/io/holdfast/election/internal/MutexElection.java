@@ -18,6 +18,7 @@ import io.holdfast.locks.Observation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** An election backed by a mutex. */
@@ -65,29 +66,41 @@ final class MutexElection implements Election {
 
   @Override
   public CompletableFuture<Leadership> campaignAsync(Bytes value) {
-    return elect(value, MutexLeadership::new);
+    return elect(value, MutexLeadership::new, error -> {});
   }
 
-  /** Campaigns on behalf of a candidacy. */
-  CompletableFuture<MutexLeadership> elect(Bytes value) {
-    return elect(value, MutexLeadership::new);
+  /** Campaigns on behalf of a candidacy, which must cancel the campaign after {@code onError}. */
+  CompletableFuture<MutexLeadership> elect(Bytes value, Consumer<Error> onError) {
+    return elect(value, MutexLeadership::new, onError);
   }
 
-  private <T> CompletableFuture<T> elect(Bytes value, Function<MutexHandle, T> term) {
+  private <T> CompletableFuture<T> elect(
+      Bytes value, Function<MutexHandle, T> term, Consumer<Error> onError) {
     var campaign = events.campaigning();
     var granted = mutex.withValue(value).acquireAsync(UNTIL_ELECTED);
     var elected = new CompletableFuture<T>();
     var unused =
         granted.whenComplete(
             (held, error) -> {
-              campaign.ended(held, error);
-              if (error != null) {
-                elected.completeExceptionally(error);
-              } else if (!elected.complete(term.apply(held))) {
-                var unusedRelease = held.releaseAsync();
+              try {
+                campaign.ended(held, error);
+                if (error != null) {
+                  elected.completeExceptionally(error);
+                } else {
+                  elected.complete(term.apply(held));
+                }
+              } catch (Error e) {
+                onError.accept(e);
+                elected.completeExceptionally(e);
               }
             });
-    var unusedWithdrawal = elected.whenComplete((leadership, error) -> granted.cancel(false));
+    var unusedWithdrawal =
+        elected.whenComplete(
+            (leadership, error) -> {
+              if (error != null && !granted.cancel(false)) {
+                var unusedRelease = granted.thenAccept(MutexHandle::releaseAsync);
+              }
+            });
     return elected;
   }
 

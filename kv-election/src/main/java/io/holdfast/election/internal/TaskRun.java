@@ -37,7 +37,7 @@ final class TaskRun {
   TaskRun(LeaderTask task, RunPolicy policy, LocksOptions options, TermLoop loop, Leadership term) {
     this.task = task;
     this.policy = policy;
-    this.scheduler = options.scheduler();
+    this.scheduler = loop.supervisor().scheduler();
     this.threads = policy.threads().orElse(scheduler);
     this.grace =
         policy
@@ -53,7 +53,7 @@ final class TaskRun {
   void begin() {
     backoff.begin();
     try {
-      Offer.to(threads, this::run);
+      Offer.to(threads, loop.supervisor().guard(this::run));
     } catch (RejectedExecutionException full) {
       applyPolicy(full);
     }

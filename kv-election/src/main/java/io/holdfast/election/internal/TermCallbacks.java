@@ -22,6 +22,9 @@ final class TermCallbacks implements TermHandler {
   private final Mailbox mailbox;
   private volatile @Nullable Thread caller;
 
+  /** The term that the listener believes it has. Confined to the mailbox. */
+  private @Nullable Leadership leading;
+
   TermCallbacks(String election, TermListener listener, Scheduler scheduler) {
     this.listener = listener;
     this.calls = new ListenerCall("election '" + election + "'", scheduler.clock());
@@ -30,12 +33,14 @@ final class TermCallbacks implements TermHandler {
 
   @Override
   public void elected(TermLoop loop, Leadership term) {
-    mailbox.execute(() -> notifyListener("its election", () -> start(loop, term)));
+    Runnable start = loop.supervisor().guard(() -> start(loop, term));
+    mailbox.execute(() -> notifyListener("its election", start));
   }
 
   /** Resigns if the work cannot start, so that a healthy candidate can lead. */
   private void start(TermLoop loop, Leadership term) {
     try {
+      leading = term;
       listener.onElected(term);
     } catch (Throwable failure) {
       log.error(
@@ -50,9 +55,13 @@ final class TermCallbacks implements TermHandler {
 
   @Override
   public void revoked(Leadership term, Revocation reason, Runnable afterwards) {
+    Runnable call = () -> listener.onRevoked(term, reason);
     mailbox.execute(
         () -> {
-          notifyListener(reason, () -> listener.onRevoked(term, reason));
+          if (leading == term) {
+            leading = null;
+            notifyListener(reason, call);
+          }
           afterwards.run();
         });
   }

@@ -8,7 +8,10 @@ interface TermHandler {
   /** Starts the work of a term. */
   void elected(TermLoop loop, Leadership term);
 
-  /** Stops the work, and runs {@code afterwards} when it has stopped. */
+  /**
+   * Stops the work, and runs {@code afterwards} when it has stopped. After an error, this may be
+   * called again, or for a term whose work has not started.
+   */
   void revoked(Leadership term, Revocation reason, Runnable afterwards);
 
   /** Returns whether the calling thread does that work, and so must not wait for it. */

@@ -5,6 +5,7 @@ import io.holdfast.election.CandidacyState;
 import io.holdfast.election.Revocation;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe: all but the volatile fields are confined to its mailbox.
  */
-final class TermLoop {
+final class TermLoop implements Supervisor.Client {
   private static final Logger log = LoggerFactory.getLogger(TermLoop.class);
 
   /** The state that the application requested. */
@@ -39,6 +41,7 @@ final class TermLoop {
   private final Bytes value;
   private final TermHandler terms;
   private final Runnable whenClosed;
+  private final Supervisor supervisor;
   private final Scheduler scheduler;
   private final Mailbox mailbox;
 
@@ -47,6 +50,7 @@ final class TermLoop {
   private Target target = Target.CAMPAIGN;
   private CompletableFuture<MutexLeadership> campaign = new CompletableFuture<>();
   private Scheduler.Cancellation retry = () -> {};
+  private @Nullable Handover handover;
 
   private volatile CandidacyState state = new CandidacyState.Campaigning();
   private volatile @Nullable MutexLeadership term;
@@ -61,14 +65,21 @@ final class TermLoop {
     this.value = value;
     this.terms = terms;
     this.whenClosed = whenClosed;
-    this.scheduler = options.scheduler();
-    this.mailbox = new Mailbox(scheduler);
+    this.supervisor =
+        new Supervisor("the candidacy in election '" + election.name() + "'", options.scheduler());
+    this.scheduler = supervisor.scheduler();
+    this.mailbox = supervisor.mailbox();
     this.backoff = new CampaignBackoff(options);
   }
 
   /** Returns the state. A campaign is reported as hindered while the store is unreachable. */
   CandidacyState state() {
     CandidacyState now = state;
+    MutexLeadership leading = term;
+    if (leading != null && leading.state() instanceof HoldState.Lost lost) {
+      // The mailbox may not have learnt of it yet.
+      return new CandidacyState.Ending(new Revocation.Lost(lost.reason()));
+    }
     return now instanceof CandidacyState.Campaigning
         ? election
             .storeFailure()
@@ -84,24 +95,78 @@ final class TermLoop {
 
   void begin() {
     election.events().candidacyStarted(this);
+    supervisor.start(this);
     mailbox.run(this::campaign);
+  }
+
+  /** Returns the supervisor, to which the work of a term reports this library's errors. */
+  Supervisor supervisor() {
+    return supervisor;
+  }
+
+  /** Ends the current step. A term ends too, because its work may never have started. */
+  @Override
+  public void recover(Error cause) {
+    if (term != null) {
+      follow(term, term.state());
+    }
+    if (term != null) {
+      end(term, new Revocation.Resigned());
+    } else if (handover != null) {
+      handover.repeat();
+    } else if (state instanceof CandidacyState.Campaigning) {
+      campaign.cancel(false);
+      campaignEnded(campaign);
+    } else {
+      retry.cancel();
+      settle();
+    }
+  }
+
+  @Override
+  public void check() {
+    MutexLeadership leading = term;
+    if (leading != null && !leading.isLeader()) {
+      mailbox.run(() -> follow(leading, leading.state()));
+    } else if (handover != null) {
+      mailbox.run(handover::advance);
+    } else if (campaign.isDone()) {
+      var ended = campaign;
+      mailbox.run(() -> campaignEnded(ended));
+    }
   }
 
   private void campaign() {
     state = new CandidacyState.Campaigning();
     backoff.begin();
-    campaign = election.elect(value);
-    var unused =
-        campaign.whenComplete(
-            (leadership, error) ->
-                mailbox.run(
-                    () -> {
-                      if (error == null) {
-                        elected(leadership);
-                      } else {
-                        notElected(Waiting.causeOf(error));
-                      }
-                    }));
+    var begun = election.elect(value, supervisor::failed);
+    campaign = begun;
+    var unused = begun.whenComplete((leadership, error) -> mailbox.run(() -> campaignEnded(begun)));
+  }
+
+  private void campaignEnded(CompletableFuture<MutexLeadership> ended) {
+    if (ended != campaign) {
+      return;
+    }
+    var none = new CompletableFuture<MutexLeadership>();
+    MutexLeadership leadership;
+    try {
+      leadership = ended.join();
+    } catch (CancellationException | CompletionException e) {
+      campaign = none;
+      notElected(Waiting.causeOf(e));
+      return;
+    }
+    // Each branch records the leadership before anything else can fail.
+    if (target == Target.CAMPAIGN) {
+      term = leadership;
+      campaign = none;
+      elected(leadership);
+    } else {
+      handover = new Handover(leadership, null);
+      campaign = none;
+      handover.advance();
+    }
   }
 
   private void notElected(Throwable error) {
@@ -133,17 +198,12 @@ final class TermLoop {
   }
 
   private void elected(MutexLeadership leadership) {
-    if (target == Target.CAMPAIGN) {
-      backoff.begin();
-      leadership.keepUntilResigned();
-      term = leadership;
-      state = new CandidacyState.Leading(leadership.epoch());
-      log.info("This process leads '{}' in epoch {}", leadership.election(), leadership.epoch());
-      terms.elected(this, leadership);
-      leadership.onState(now -> mailbox.run(() -> follow(leadership, now)));
-    } else {
-      release(leadership, this::settle);
-    }
+    backoff.begin();
+    leadership.keepUntilResigned();
+    state = new CandidacyState.Leading(leadership.epoch());
+    log.info("This process leads '{}' in epoch {}", leadership.election(), leadership.epoch());
+    terms.elected(this, leadership);
+    leadership.onState(now -> mailbox.run(() -> follow(leadership, now)));
   }
 
   private void follow(MutexLeadership leadership, HoldState now) {
@@ -157,16 +217,61 @@ final class TermLoop {
   private void end(MutexLeadership leadership, Revocation reason) {
     if (term == leadership) {
       leadership.stepDown();
-      term = null;
       state = new CandidacyState.Ending(reason);
-      terms.revoked(
-          leadership, reason, () -> mailbox.run(() -> release(leadership, this::onTermEnded)));
+      handover = new Handover(leadership, reason);
+      term = null;
+      handover.advance();
     }
   }
 
-  /** Releases leadership. After a loss this completes immediately. */
-  private void release(MutexLeadership leadership, Runnable next) {
-    var unused = leadership.resignAsync().whenComplete((outcome, refused) -> mailbox.run(next));
+  /** Stops the work of a term and then releases the leadership. Each step can be repeated. */
+  private final class Handover {
+    private final MutexLeadership leadership;
+
+    /** Null if the term has never begun. */
+    private final @Nullable Revocation reason;
+
+    private boolean revoked;
+    private volatile boolean stopped;
+    private @Nullable CompletableFuture<?> released;
+
+    Handover(MutexLeadership leadership, @Nullable Revocation reason) {
+      this.leadership = leadership;
+      this.reason = reason;
+    }
+
+    void repeat() {
+      revoked = stopped;
+      advance();
+    }
+
+    void advance() {
+      if (handover != this) {
+        return;
+      }
+      if (reason != null && !revoked) {
+        terms.revoked(leadership, reason, this::onStopped);
+        revoked = true;
+      }
+      if (released == null && (reason == null || stopped)) {
+        // After a loss this completes immediately.
+        released = leadership.resignAsync();
+        var unused = released.whenComplete((outcome, refused) -> mailbox.run(this::advance));
+      }
+      if (released != null && released.isDone()) {
+        handover = null;
+        if (reason == null) {
+          settle();
+        } else {
+          onTermEnded();
+        }
+      }
+    }
+
+    private void onStopped() {
+      stopped = true;
+      mailbox.run(this::advance);
+    }
   }
 
   /** Backs off after a short term, so that other candidates can lead. */
@@ -189,6 +294,7 @@ final class TermLoop {
         state = new CandidacyState.Closed();
         election.events().candidacyClosed(this);
         whenClosed.run();
+        supervisor.close();
       }
     }
     notifySettled();

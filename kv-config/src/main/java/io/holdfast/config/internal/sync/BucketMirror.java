@@ -8,6 +8,7 @@ import io.holdfast.kv.Listing;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,8 @@ public final class BucketMirror {
   /** Identifies the current watch, so that late events from an earlier watch are ignored. */
   private int generation;
 
+  private int restarts;
+
   /** The highest revision seen. A listing older than this is retried. */
   private long highestRevision;
 
@@ -83,6 +87,9 @@ public final class BucketMirror {
   private boolean awaitingCatchUp;
 
   private Backoff backoff;
+
+  /** When the pending timer or request must have ended, on the monotonic clock. */
+  private long stalledNanos;
 
   /** Receives listings and failures, in the mailbox. */
   public interface Listener {
@@ -112,6 +119,7 @@ public final class BucketMirror {
     // The seed differs between processes but is reproducible in a simulation.
     this.random = new SplittableRandom(scheduler.clock().nanos());
     this.backoff = newBackoff();
+    expectProgressAfter(Duration.ZERO);
   }
 
   private Backoff newBackoff() {
@@ -132,8 +140,38 @@ public final class BucketMirror {
     timer.close();
   }
 
+  /** Returns whether an error has swallowed the pending timer or reply. */
+  public boolean isStalled() {
+    return scheduler.clock().nanos() - stalledNanos > 0;
+  }
+
+  /** Starts over, whatever state an error has left. */
+  public void restart() {
+    restarts++;
+    generation++;
+    bucket = null;
+    reading = false;
+    schedule(Duration.ZERO, this::connect);
+  }
+
+  private void expectProgressAfter(Duration time) {
+    long nanos = TimeUnit.NANOSECONDS.convert(time.plus(Supervisor.REPLY_TIMEOUT));
+    stalledNanos = scheduler.clock().nanos() + Math.min(nanos, Long.MAX_VALUE / 2);
+  }
+
   private void connect() {
-    opener.open().whenComplete((found, failure) -> post(() -> connected(found, failure)));
+    int run = restarts;
+    opener.open().whenComplete((found, failure) -> postIn(run, () -> connected(found, failure)));
+  }
+
+  /** Posts a reply, unless the mirror has restarted since the request. */
+  private void postIn(int run, Runnable reply) {
+    post(
+        () -> {
+          if (run == restarts) {
+            reply.run();
+          }
+        });
   }
 
   private void connected(@Nullable Bucket found, @Nullable Throwable failure) {
@@ -258,15 +296,18 @@ public final class BucketMirror {
       return;
     }
     reading = true;
+    expectProgressAfter(Duration.ZERO);
     entries.listingRequested();
     long minRevision = highestRevision;
     long began = scheduler.clock().nanos();
     int number = generation;
+    int run = restarts;
     CompletionStage<CachedListing> listing =
         CachedListing.read(from, filters, behind ? null : cached);
     listing.whenComplete(
         (found, failure) ->
-            post(
+            postIn(
+                run,
                 () -> {
                   reading = false;
                   if (number != generation) {
@@ -325,6 +366,7 @@ public final class BucketMirror {
   private void schedule(Duration time, Runnable next) {
     throttled = false;
     awaitingCatchUp = false;
+    expectProgressAfter(time);
     Runnable due =
         () -> {
           throttled = false;

@@ -12,7 +12,7 @@ public interface BucketOpener {
   /** Returns the bucket's name. */
   String name();
 
-  /** Opens the bucket. Called again after a failure, but never concurrently. */
+  /** Opens the bucket. Called again after a failure, or when an earlier call takes too long. */
   CompletionStage<Bucket> open();
 
   /** Returns the bucket's store, or empty if it is unknown or not connected. */

@@ -23,6 +23,7 @@ public final class ConnectingOpener implements BucketOpener {
   private final String bucket;
   private final Executor threads;
   private @Nullable KeyValueStore store;
+  private volatile @Nullable CompletableFuture<KeyValueStore> connecting;
   private boolean closed;
 
   /** Creates an opener; {@code threads} must tolerate a blocking connector. */
@@ -39,6 +40,13 @@ public final class ConnectingOpener implements BucketOpener {
 
   @Override
   public CompletionStage<Bucket> open() {
+    CompletableFuture<KeyValueStore> running = connecting;
+    return (running == null || running.isDone() ? startConnecting() : running)
+        .thenCompose(opened -> opened.bucketAsync(bucket))
+        .whenComplete((found, failure) -> forgetIfClosed(failure));
+  }
+
+  private CompletableFuture<KeyValueStore> startConnecting() {
     var connected = new CompletableFuture<KeyValueStore>();
     try {
       threads.execute(() -> connect(connected));
@@ -46,9 +54,8 @@ public final class ConnectingOpener implements BucketOpener {
       connected.completeExceptionally(
           new UnavailableException("cannot connect to the store: the scheduler is closed", closed));
     }
-    return connected
-        .thenCompose(opened -> opened.bucketAsync(bucket))
-        .whenComplete((found, failure) -> forgetIfClosed(failure));
+    connecting = connected;
+    return connected;
   }
 
   @Override

@@ -30,6 +30,9 @@ public final class ConflatingQueue<E> {
 
   private boolean busy;
 
+  /** Whether an error has kept a batch from being dispatched. */
+  private volatile boolean stalled;
+
   /** Creates a queue; {@code merge} combines an older event with a newer one and must be quick. */
   public ConflatingQueue(Mailbox mailbox, Clock clock, BinaryOperator<E> merge) {
     this.mailbox = mailbox;
@@ -49,8 +52,10 @@ public final class ConflatingQueue<E> {
       }
       mergeIntoLast(listener, event);
     }
-    if (newBatch) {
+    if (newBatch || stalled) {
+      stalled = true;
       mailbox.execute(this::deliver);
+      stalled = false;
     }
   }
 

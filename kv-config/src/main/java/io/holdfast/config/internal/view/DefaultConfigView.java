@@ -20,6 +20,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Listing;
 import io.holdfast.kv.Names;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -43,10 +44,12 @@ import org.slf4j.LoggerFactory;
  * and updates every bound value. Listeners are then notified in their own mailboxes. {@link
  * ConfigPersistence} saves the state for the next start.
  */
-public final class DefaultConfigView implements ConfigView, BucketMirror.Listener {
+public final class DefaultConfigView
+    implements ConfigView, BucketMirror.Listener, Supervisor.Client {
   private static final Logger log = LoggerFactory.getLogger(DefaultConfigView.class);
 
   private final BucketOpener opener;
+  private final Supervisor supervisor;
   private final Scheduler scheduler;
   private final KeyFilter followed;
   private final StagedOverlay staging;
@@ -63,6 +66,9 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
   private final Readiness readiness;
   private volatile Map<String, ConfigValue.Rejection> rejected = Map.of();
 
+  /** The last snapshot that all values and listeners have received, or null. */
+  private @Nullable ConfigSnapshot applied;
+
   private volatile ViewState current = new ViewState(Snapshots.EMPTY, State.LOADING, 0, "");
 
   /**
@@ -77,15 +83,20 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
 
   private DefaultConfigView(BucketOpener opener, ConfigOptions options, Runnable afterClose) {
     this.opener = opener;
-    this.scheduler = options.scheduler();
+    this.listenerThreads = new ListenerExecutor(this::execute);
+    this.supervisor =
+        new Supervisor(
+            "the view of bucket '" + opener.name() + "'",
+            options.scheduler(),
+            threads -> listenerThreads.forView());
+    this.scheduler = supervisor.scheduler();
     this.followed = KeyFilter.of(options.keys());
     this.staging = new StagedOverlay(options.instance().orElse(null), followed);
     this.events =
         options.meters().isEmpty() ? ConfigListener.NONE : ConfigMeters.of(options, opener.name());
     this.closeTimeout = options.closeTimeout();
     this.afterClose = afterClose;
-    this.listenerThreads = new ListenerExecutor(this::execute);
-    this.mailbox = new Mailbox(listenerThreads.forView());
+    this.mailbox = supervisor.mailbox();
     this.persistence =
         new ConfigPersistence(
             options
@@ -120,6 +131,7 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
     var view = new DefaultConfigView(opener, options, afterClose);
     view.restore();
     view.events.opened(view);
+    view.supervisor.start(view);
     view.mirror.start();
     if (view.reporter != null) {
       view.reporter.start();
@@ -136,6 +148,7 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
               var age = Duration.between(found.confirmed(), clock.wallTime());
               long ago = age.isNegative() ? 0 : age.toNanos();
               current = new ViewState(found.known(), State.RESTORED, clock.nanos() - ago, "");
+              applied = found.known();
               log.info(
                   "Restored the configuration of bucket '{}' from its local copy: {}",
                   opener.name(),
@@ -175,10 +188,10 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
     if (!before.problem.isEmpty()) {
       log.info("Resumed watching bucket '{}': {}", opener.name(), now);
     }
-    if (before.state == State.LOADING
-        || !Snapshots.items(before.snapshot).equals(Snapshots.items(now))) {
-      changed(before.snapshot, now);
+    if (applied == null || !Snapshots.items(applied).equals(Snapshots.items(now))) {
+      changed(applied == null ? Snapshots.EMPTY : applied, now);
     }
+    applied = now;
     persist();
     if (!readiness.isLoaded()) {
       // Save the local copy first, so that a ready service can restart without the store.
@@ -216,6 +229,21 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
           opener.name(),
           state,
           why);
+    }
+  }
+
+  @Override
+  public void recover(Error cause) {
+    failed("the view was restarted after " + cause);
+    mirror.restart();
+    values.forEach(value -> update(value).run());
+  }
+
+  @Override
+  public void check() {
+    if (mirror.isStalled()) {
+      failed("the store's reply was lost inside this process");
+      mirror.restart();
     }
   }
 
@@ -285,10 +313,13 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
   }
 
   /** Updates one value. A failure, such as in its {@code equals}, must not affect other values. */
-  private static Runnable update(BoundValue<?> value, ConfigSnapshot now) {
+  private Runnable update(BoundValue<?> value, ConfigSnapshot now) {
     try {
       return value.update(now);
     } catch (Throwable e) {
+      if (e instanceof OutOfMemoryError shortage) {
+        supervisor.failed(shortage);
+      }
       log.error(
           "Failed to update configuration '{}' to revision {}; other values are unaffected",
           value.key(),
@@ -328,7 +359,11 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
 
   @Override
   public State state() {
-    return mirror.isClosed() ? State.CLOSED : current.state;
+    if (mirror.isClosed()) {
+      return State.CLOSED;
+    }
+    State now = current.state;
+    return now == State.CURRENT && supervisor.failure() != null ? State.STALE : now;
   }
 
   @Override
@@ -353,6 +388,7 @@ public final class DefaultConfigView implements ConfigView, BucketMirror.Listene
   public void close() {
     boolean first = !mirror.isClosed();
     mirror.close();
+    supervisor.close();
     if (!first) {
       return;
     }

@@ -46,11 +46,11 @@ final class ListenerExecutor implements Executor {
     }
   }
 
-  /** Submits a mailbox, or runs it inline after shutdown so that accepted work is not lost. */
+  /** Submits a mailbox, or else runs it inline so that accepted work is not lost. */
   private void submit(Runnable mailbox) {
     try {
       threads.execute(mailbox);
-    } catch (RejectedExecutionException closed) {
+    } catch (RejectedExecutionException | Error noThread) {
       mailbox.run();
     }
   }

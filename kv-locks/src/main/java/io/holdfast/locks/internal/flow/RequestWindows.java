@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.flow;
 
 import io.holdfast.kv.internal.FairLimiter;
+import java.util.function.Consumer;
 
 /**
  * Limits the requests that one lock client has in flight, so that a burst of callers waits in the
@@ -22,12 +23,12 @@ public record RequestWindows(
   /** The size of the acquire window for all locks together. */
   public static final int MAX_ACQUIRES = 256;
 
-  /** Creates the windows of one client. */
-  public RequestWindows() {
+  /** Creates the windows of one client; {@code onError} receives the errors of their tasks. */
+  public RequestWindows(Consumer<Error> onError) {
     this(
-        new FairLimiter(16, MAX_ACQUIRES),
-        new FairLimiter(64, 256),
-        new FairLimiter(4, 128),
-        new FairLimiter(8, Long.MAX_VALUE));
+        new FairLimiter(16, MAX_ACQUIRES, onError),
+        new FairLimiter(64, 256, onError),
+        new FairLimiter(4, 128, onError),
+        new FairLimiter(8, Long.MAX_VALUE, onError));
   }
 }

@@ -58,7 +58,11 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
 
   private void enter(H held) {
     CompletionStage<T> stage = start(held);
-    var unusedRelease = stage.whenComplete((value, error) -> exit(held, value, error));
+    var unusedRelease =
+        stage.whenComplete(
+            (value, error) -> {
+              var unused = HeldLock.whenCertain(held).thenRun(() -> exit(held, value, error));
+            });
     // Cancelling a stage need not stop its work, so a caller that leaves must not cancel it.
     held.onLost(reason -> cancel(stage));
   }
@@ -95,7 +99,7 @@ public final class AsyncSection<H extends Hold, T extends @Nullable Object> {
                 });
   }
 
-  /** Counts a hold in doubt as lost, but not one that the task released. */
+  /** Does not count a hold that the task released as lost. */
   private static @Nullable Throwable failure(Hold held, @Nullable Throwable thrown) {
     if (held.held() || held.state() instanceof HoldState.Released) {
       return thrown;

@@ -62,6 +62,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   private final RenewalWaiters renewalWaiters;
   private LockListener.Span hold = LockListener.Span.NONE;
   private Scheduler.Cancellation end = () -> {};
+  private boolean lossPublished;
   private volatile @Nullable LossRecord loss;
   private volatile boolean keptOnClose;
 
@@ -272,7 +273,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
       return released.copy();
     }
     // Complete outside the mailbox because dependent stages may block.
-    var result = new CompletableFuture<ReleaseOutcome>();
+    var result = session.futures.track(new CompletableFuture<ReleaseOutcome>());
     var unused =
         released.whenComplete(
             (outcome, refusal) ->
@@ -294,6 +295,16 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   }
 
   private void release(Executor mailbox) {
+    try {
+      beginRelease(mailbox);
+    } catch (Error e) {
+      // The caller will not try again, so only the end of the lease can free the lock.
+      session.failed(e);
+      throw e;
+    }
+  }
+
+  private void beginRelease(Executor mailbox) {
     HoldState before = phase.release();
     if (before == null) {
       keptOnClose = false;
@@ -324,6 +335,17 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     if (hold instanceof HeldLock own) {
       own.keptOnClose = true;
     }
+  }
+
+  /**
+   * Returns a future that completes once the hold is known to be held or not. After a long step of
+   * the wall clock only a renewal can tell, and work that was protected must not be reported lost.
+   */
+  public static CompletableFuture<Void> whenCertain(Hold hold) {
+    boolean inDoubt = !hold.held() && hold.state() instanceof HoldState.AtRisk;
+    return inDoubt
+        ? hold.ensureHeldForAsync(Duration.ofNanos(1)).exceptionally(lost -> null)
+        : CompletableFuture.completedFuture(null);
   }
 
   boolean isKept() {
@@ -423,20 +445,31 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
 
   @Override
   public void lost(LossReason reason) {
-    stopTracking();
-    registry.unregisterLost(this);
     phase.lose(reason);
-    // Notify once, with the first reason; another thread may have recorded one already.
-    if (loss == null && phase.now() instanceof HoldState.Lost first) {
+    // Notify with the first reason; another thread may have recorded one already.
+    if (!lossPublished && phase.now() instanceof HoldState.Lost first) {
       notifyLoss(first);
     }
+    // Last, so that a restart after an error still finds the hold.
+    stopTracking();
+    registry.unregisterLost(this);
     renewalWaiters.recheck();
+  }
+
+  /** Ends the hold from whatever state an error has left it in. Its lease has ended. */
+  void abort(LossReason reason) {
+    if (phase.now() instanceof HoldState.Released state) {
+      callbacks.publish(state);
+      released.complete(ReleaseOutcome.RELEASED);
+    }
+    lost(reason);
   }
 
   private void notifyLoss(HoldState.Lost how) {
     var record = lease.lossOf(name(), token, how.reason());
     loss = record;
     callbacks.publish(how);
+    lossPublished = true;
     session.events.lost(how.reason());
     if (!(how.reason() instanceof LossReason.Closed)) {
       log.warn("{}", record);

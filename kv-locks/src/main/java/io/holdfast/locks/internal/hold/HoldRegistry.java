@@ -1,5 +1,6 @@
 package io.holdfast.locks.internal.hold;
 
+import io.holdfast.locks.LossReason;
 import io.holdfast.locks.internal.session.Session;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -14,7 +15,7 @@ public final class HoldRegistry {
   private final Set<HeldLock> holds = new LinkedHashSet<>();
   private final ThreadHolds threadHolds = new ThreadHolds();
   private final ReadWriteHolds readWriteHolds = new ReadWriteHolds();
-  private final OverloadControl overload;
+  private volatile OverloadControl overload;
   private @Nullable Runnable onEmpty;
 
   public HoldRegistry(Session session) {
@@ -64,6 +65,12 @@ public final class HoldRegistry {
       }
     }
     return CompletableFuture.allOf(ending.toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Ends all holds and forgets the backlog, after an error has ended the leases. */
+  public void abortAll(LossReason reason) {
+    all().forEach(held -> held.abort(reason));
+    overload = new OverloadControl(session);
   }
 
   void register(HeldLock held) {

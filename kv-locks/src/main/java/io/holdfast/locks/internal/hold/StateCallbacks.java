@@ -1,7 +1,5 @@
 package io.holdfast.locks.internal.hold;
 
-import static java.util.Objects.requireNonNull;
-
 import io.holdfast.kv.time.ListenerCall;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
@@ -58,23 +56,24 @@ public final class StateCallbacks {
       // Complete outside the mailbox, because a listener may be waiting for it.
       beside.execute(() -> lost.complete(ended.reason()));
     }
-    dispatch(enqueue(next));
+    enqueue(next);
+    dispatch();
   }
 
-  /** Queues the callbacks for a state change and returns their number. */
-  private int enqueue(HoldState next) {
+  /** Queues all callbacks for a state change or none, so that it can be repeated after an error. */
+  private void enqueue(HoldState next) {
     lock.lock();
     try {
       if (isFinal(state) || next.equals(state)) {
-        return 0;
+        return;
+      }
+      if (!listeners.isEmpty()) {
+        due.addAll(listeners.stream().map(listener -> callback(listener, next)).toList());
       }
       state = next;
-      listeners.forEach(listener -> due.add(() -> notifyListener(listener, next)));
-      int count = listeners.size();
       if (isFinal(next)) {
         listeners.clear();
       }
-      return count;
     } finally {
       lock.unlock();
     }
@@ -87,16 +86,22 @@ public final class StateCallbacks {
       if (!isFinal(now)) {
         listeners.add(listener);
       }
-      due.add(() -> notifyListener(listener, now));
+      due.add(callback(listener, now));
     } finally {
       lock.unlock();
     }
-    dispatch(1);
+    dispatch();
   }
 
-  private void dispatch(int calls) {
-    for (int i = 0; i < calls; i++) {
-      mailbox.execute(() -> requireNonNull(due.poll()).run());
+  private void dispatch() {
+    if (!due.isEmpty()) {
+      mailbox.execute(this::runDue);
+    }
+  }
+
+  private void runDue() {
+    for (Runnable next = due.poll(); next != null; next = due.poll()) {
+      next.run();
     }
   }
 
@@ -113,8 +118,10 @@ public final class StateCallbacks {
     return lost.minimalCompletionStage();
   }
 
-  private void notifyListener(Consumer<HoldState> listener, HoldState now) {
-    calls.tell(now, () -> listener.accept(now));
+  /** Returns a callback that needs no more memory to reach the listener. */
+  private Runnable callback(Consumer<HoldState> listener, HoldState now) {
+    Runnable call = () -> listener.accept(now);
+    return () -> calls.tell(now, call);
   }
 
   private static boolean isFinal(HoldState state) {

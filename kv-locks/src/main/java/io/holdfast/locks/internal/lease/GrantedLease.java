@@ -20,8 +20,10 @@ import io.holdfast.locks.internal.session.LockListener;
 import io.holdfast.locks.internal.session.Session;
 import io.holdfast.locks.internal.session.SessionLease;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -43,7 +45,11 @@ final class GrantedLease implements Lease, LeaseListener {
   private final LeaseRef ref;
   private final LeaseTerm term;
   private final LockListener.Span span;
-  private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
+
+  /** The listeners that have yet to be notified of a loss. */
+  private final Queue<Consumer<LossReason>> lossListeners = new ArrayDeque<>(1);
+
+  private @Nullable LossReason loss;
 
   /** The renewals that callers are waiting for, by sequence number. */
   private final TreeMap<Long, Renewal> renewals = new TreeMap<>();
@@ -90,7 +96,7 @@ final class GrantedLease implements Lease, LeaseListener {
 
   @Override
   public CompletableFuture<Void> renewAsync() {
-    var result = new CompletableFuture<Void>();
+    var result = session.futures.track(new CompletableFuture<Void>());
     session.postUrgent(() -> beginRenewal(result));
     return session.context.around(result);
   }
@@ -134,7 +140,19 @@ final class GrantedLease implements Lease, LeaseListener {
     span.end();
     finishRenewals(Long.MAX_VALUE, gone());
     if (reason != REVOKED) {
-      lost.complete(reason);
+      loss = reason;
+      notifyLoss();
+    }
+  }
+
+  private void notifyLoss() {
+    LossReason reason = loss;
+    var calls = new ListenerCall("lease '" + ref + "'", session.clock);
+    while (reason != null && !lossListeners.isEmpty()) {
+      Consumer<LossReason> listener = lossListeners.element();
+      session.runOutside(() -> calls.tell(reason, () -> listener.accept(reason)));
+      // Afterwards, so that a restart after an error notifies the rest.
+      lossListeners.remove();
     }
   }
 
@@ -156,7 +174,7 @@ final class GrantedLease implements Lease, LeaseListener {
     if (term.ended() != null) {
       return CompletableFuture.failedFuture(gone());
     }
-    var result = new CompletableFuture<Long>();
+    var result = session.futures.track(new CompletableFuture<Long>());
     session.post(
         () ->
             session.request(
@@ -177,11 +195,12 @@ final class GrantedLease implements Lease, LeaseListener {
 
   @Override
   public void onLost(Consumer<LossReason> listener) {
-    var calls = new ListenerCall("lease '" + ref + "'", session.clock);
     Consumer<LossReason> wrapped = session.context.around(listener);
-    var unused =
-        lost.thenAccept(
-            reason -> session.runOutside(() -> calls.tell(reason, () -> wrapped.accept(reason))));
+    session.post(
+        () -> {
+          lossListeners.add(wrapped);
+          notifyLoss();
+        });
   }
 
   @Override

@@ -58,7 +58,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     this.keys = keys;
     this.member =
         new Group.Member(session.newId(), session.options.owner(), Objects.requireNonNull(value));
-    this.result = new CompletableFuture<>();
+    this.result = session.futures.track(new CompletableFuture<>());
     this.backoff = session.backoff();
   }
 
@@ -112,6 +112,19 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
             client.fail(result, error);
           }
         });
+  }
+
+  /** A first join fails instead, like any other call. */
+  @Override
+  public void restart() {
+    if (!joinedBefore) {
+      return;
+    }
+    if (session.isPlain()) {
+      start();
+    } else {
+      replace(Objects.requireNonNull(current));
+    }
   }
 
   private String key() {
@@ -209,28 +222,36 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
   }
 
   private void replace(SessionLease lease) {
-    if (former.size() == MAX_FORMER_LEASES) {
+    if (!former.contains(lease)) {
+      former.add(lease);
+    }
+    if (former.size() > MAX_FORMER_LEASES) {
       var unused = former.remove().close();
     }
-    former.add(lease);
     start();
   }
 
   private void rejoinOnceDeleted(SessionLease old, LeasedKey record) {
     if (old.deleteFailure() == null) {
-      start();
+      rejoin(old);
       return;
     }
     session.request(
         bucket -> record.end(bucket, old.ref(), old.ref().revision()),
-        wasAlive -> start(),
+        wasAlive -> rejoin(old),
         error -> {
           if (error instanceof NotFoundException) {
-            start();
+            rejoin(old);
           } else {
             retry(old, () -> rejoinOnceDeleted(old, record), error);
           }
         });
+  }
+
+  private void rejoin(SessionLease old) {
+    if (old == current) {
+      start();
+    }
   }
 
   /** Retries a step, unless its lease has been replaced by then. */

@@ -4,6 +4,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.ListenerCall;
+import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.Group.Member;
@@ -11,18 +12,21 @@ import io.holdfast.locks.Observation;
 import io.holdfast.locks.internal.protocol.GroupKeys;
 import io.holdfast.locks.internal.session.LockWatch;
 import io.holdfast.locks.internal.session.Session;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reports the changes of a group to an observer, and reopens the watch when it fails. All state but
- * {@code closed} is confined to the session's mailbox.
+ * {@code closed} and {@code batch} is confined to the session's mailbox.
  */
 final class GroupWatch implements Observation, LeaseClient.Activity {
   private static final Logger log = LoggerFactory.getLogger(GroupWatch.class);
@@ -43,6 +47,11 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
   /** Undelivered changes. Opposite ones cancel out, so a slow observer needs bounded memory. */
   private final Set<Change> pending = new LinkedHashSet<>();
 
+  /** The changes that the observer is receiving. Its mailbox removes them. */
+  private final Queue<Change> batch = new ConcurrentLinkedQueue<>();
+
+  private final Mailbox callbacks;
+
   /** The initial entries of a watch, until they are complete. */
   private @Nullable Map<String, Entry> initial;
 
@@ -59,6 +68,7 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
 
   private @Nullable LockWatch watch;
   private Backoff backoff;
+  private int starts;
   private boolean delivering;
   private boolean failing;
   private volatile boolean closed;
@@ -69,6 +79,7 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
     this.keys = keys;
     this.observer = observer;
     this.calls = new ListenerCall("group '" + keys.name() + "'", session.clock);
+    this.callbacks = new Mailbox(session.scheduler, session::failed);
     this.backoff = session.backoff();
   }
 
@@ -106,8 +117,7 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
           keys.members(found.items()).forEach(member -> listed.put(member.id(), member));
           // On plain NATS, keys expire during an outage too.
           replaceWith(listed, failing);
-          session.afterUnlessClosed(
-              session.options.leaseTtl().dividedBy(POLLS_PER_TTL), this::start);
+          startAfter(session.options.leaseTtl().dividedBy(POLLS_PER_TTL));
         },
         this::retry);
   }
@@ -153,7 +163,29 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
       failing = true;
       log.warn("Cannot observe group '{}', retrying: {}", keys.name(), failure.getMessage());
     }
-    session.afterUnlessClosed(backoff.next(), this::start);
+    startAfter(backoff.next());
+  }
+
+  /** Schedules the next start in place of any earlier one. */
+  private void startAfter(Duration delay) {
+    int number = ++starts;
+    session.afterUnlessClosed(
+        delay,
+        () -> {
+          if (number == starts) {
+            start();
+          }
+        });
+  }
+
+  @Override
+  public void restart() {
+    closeWatch();
+    startAfter(Duration.ZERO);
+    if (!missing.isEmpty()) {
+      awaitMissing();
+    }
+    dispatch();
   }
 
   /**
@@ -167,14 +199,17 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
     var absent = members.keySet().stream().filter(id -> !current.containsKey(id)).toList();
     if (lossy && !absent.isEmpty()) {
       missing.addAll(absent);
-      missingTimer.cancel();
-      missingTimer =
-          session.after(
-              session.options.leaseTtl().multipliedBy(TTLS_TO_RETURN), this::reportMissing);
+      awaitMissing();
     }
     absent.stream().filter(id -> !missing.contains(id)).forEach(id -> update(id, null));
     current.forEach(this::update);
     deliver();
+  }
+
+  private void awaitMissing() {
+    missingTimer.cancel();
+    missingTimer =
+        session.after(session.options.leaseTtl().multipliedBy(TTLS_TO_RETURN), this::reportMissing);
   }
 
   private void reportMissing() {
@@ -203,12 +238,19 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
     if (delivering || pending.isEmpty()) {
       return;
     }
-    delivering = true;
-    var batch = List.copyOf(pending);
+    batch.addAll(pending);
     pending.clear();
-    session.runOutside(
+    dispatch();
+  }
+
+  private void dispatch() {
+    delivering = true;
+    callbacks.execute(
         () -> {
-          batch.forEach(this::notifyObserver);
+          for (Change next = batch.peek(); next != null; next = batch.peek()) {
+            notifyObserver(next);
+            batch.remove();
+          }
           session.run(
               () -> {
                 delivering = false;

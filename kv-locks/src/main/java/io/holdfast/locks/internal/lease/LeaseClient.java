@@ -36,6 +36,9 @@ public final class LeaseClient implements Leases {
   interface Activity {
     void start();
 
+    /** Starts again after an error has ended the client's leases. */
+    void restart();
+
     void stop();
   }
 
@@ -53,6 +56,7 @@ public final class LeaseClient implements Leases {
   public LeaseClient(KeyValueStore store, LocksOptions options, Runnable afterClose) {
     this.session = new Session(store, options.bucketUnlessSet(BUCKET));
     this.afterClose = afterClose;
+    session.supervise(reason -> List.copyOf(activities).forEach(Activity::restart));
   }
 
   @Override

@@ -1,12 +1,17 @@
 package io.holdfast.locks.internal.mutex;
 
+import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.InterruptibleTask;
 import io.holdfast.locks.GuardedTask;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockLostException.Outcome;
 import io.holdfast.locks.MutexHandle;
+import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.session.Session;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,11 +20,13 @@ public final class GuardedSection {
   private static final Logger log = LoggerFactory.getLogger(GuardedSection.class);
 
   private final MutexHandle held;
+  private final Duration doubtTimeout;
   private final InterruptibleTask execution;
 
   public GuardedSection(Session session, MutexHandle held) {
     this.execution = new InterruptibleTask(session.scheduler, session.margin, this::logOverrun);
     this.held = held;
+    this.doubtTimeout = session.options.closeTimeout();
   }
 
   public <T, X extends Exception> T run(GuardedTask<T, X> task) throws X, InterruptedException {
@@ -44,8 +51,16 @@ public final class GuardedSection {
     return result;
   }
 
-  /** Counts a hold in doubt as lost, but not one that the task released. */
+  /** Counts a hold that stays in doubt as lost, but not one that the task released. */
   private boolean isLost() {
+    if (held.held()) {
+      return false;
+    }
+    try {
+      Closing.await(() -> HeldLock.whenCertain(held), doubtTimeout);
+    } catch (TimeoutException | ExecutionException unconfirmed) {
+      log.debug("No renewal of lock '{}' was confirmed in time", held.name(), unconfirmed);
+    }
     return !held.held() && !(held.state() instanceof HoldState.Released);
   }
 

@@ -52,8 +52,16 @@ public final class HolderWatch implements Observation {
     this.backoff = session.backoff();
   }
 
+  /** Reports the current holder again, because an error may have swallowed a change. */
+  public void restart() {
+    last = null;
+    reportedFree = false;
+    open();
+  }
+
   public void open() {
     if (!closed) {
+      endWatch();
       seen = false;
       watch =
           LockWatch.open(

@@ -36,6 +36,7 @@ final class LeaseRenewal {
   private long revision;
   private long renewals;
   private long lastConfirmed;
+  private long dueNanos;
   private boolean over;
   private boolean automatic = true;
 
@@ -70,6 +71,7 @@ final class LeaseRenewal {
     this.record = record;
     this.term = term;
     this.confirmed = created;
+    this.dueNanos = created.nanos();
     this.creationRevision = revision;
     this.revision = revision;
     this.onConfirmed = onConfirmed;
@@ -156,7 +158,15 @@ final class LeaseRenewal {
 
   private void schedule(Duration pause) {
     timer.cancel();
-    timer = session.afterUrgent(pause, this::renewIfAutomatic);
+    dueNanos = session.clock.nanos() + pause.toNanos();
+    timer = session.afterRepeatable(pause, this::renewIfAutomatic);
+  }
+
+  /** Renews if the timer should have, but no renewal has been sent. */
+  void renewIfOverdue() {
+    if (session.clock.nanos() - dueNanos > record.ttl().toNanos() / 20) {
+      renewIfAutomatic();
+    }
   }
 
   private void renewIfAutomatic() {

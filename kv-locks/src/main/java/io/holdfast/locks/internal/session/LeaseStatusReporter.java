@@ -78,8 +78,8 @@ public final class LeaseStatusReporter implements LeaseListener {
 
   private void moved(HoldState next) {
     if (!next.equals(lastState)) {
-      lastState = next;
       listeners.forEach(listener -> notifyListener(listener, next));
+      lastState = next;
     }
   }
 

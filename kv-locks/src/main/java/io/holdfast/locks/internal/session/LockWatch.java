@@ -88,12 +88,17 @@ public final class LockWatch implements WatchListener {
 
   @Override
   public void onEntry(Entry entry) {
-    session.run(
-        () -> {
-          if (!closed) {
-            onEntry.accept(entry);
-          }
-        });
+    try {
+      session.run(
+          () -> {
+            if (!closed) {
+              onEntry.accept(entry);
+            }
+          });
+    } catch (Error e) {
+      // The store would only log it, and not deliver the entry again.
+      session.failed(e);
+    }
   }
 
   @Override
@@ -117,6 +122,10 @@ public final class LockWatch implements WatchListener {
 
   @Override
   public void onClosed(HoldfastException why) {
-    session.run(() -> failed(why));
+    try {
+      session.run(() -> failed(why));
+    } catch (Error e) {
+      session.failed(e);
+    }
   }
 }

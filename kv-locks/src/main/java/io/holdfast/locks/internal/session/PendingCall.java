@@ -88,8 +88,9 @@ public abstract class PendingCall<T> {
                   + ": this client's calls arrive faster than they can be answered in time;"
                   + " retry later or limit concurrency"));
     }
+    // First, so that a restart cancels the call even if its submission fails half way.
+    var unused = session.futures.track(result).whenComplete((value, error) -> onResult());
     mailbox.execute(this::register);
-    var unused = result.whenComplete((value, error) -> onResult());
     return result;
   }
 

@@ -10,6 +10,7 @@ import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.DurationText;
@@ -17,6 +18,7 @@ import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.locks.LossReason;
 import io.holdfast.locks.internal.flow.LocalQueues;
 import io.holdfast.locks.internal.flow.RecentContention;
 import io.holdfast.locks.internal.flow.RequestWindows;
@@ -45,8 +47,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The mailbox, bucket and lease shared by all operations of one lock client. The mailbox is a
  * serial executor whose tasks must not block. Requests, leases and queue state are confined to it.
+ *
+ * <p>After an error in any task, a ticket or lock may be left in the store with nobody to remove
+ * it. The session then ends its leases, fails its calls and starts afresh.
  */
-public final class Session {
+public final class Session implements Supervisor.Client {
   /** An effectively infinite duration that still fits in a {@code long} of nanoseconds. */
   public static final Duration NEVER = Duration.ofDays(36_500);
 
@@ -62,14 +67,19 @@ public final class Session {
   public final LeaseStatusReporter reports;
   public final PendingFutures futures = new PendingFutures();
   public final RecentContention contention = new RecentContention();
-  public final LocalQueues latchWaiters = new LocalQueues();
-  public final RequestWindows windows = new RequestWindows();
-  public final TicketRemovals removals = new TicketRemovals(this);
+
+  // Replaced after an error, which may have leaked their permits and turns.
+  public volatile LocalQueues latchWaiters = new LocalQueues();
+  public volatile RequestWindows windows = new RequestWindows(this::failed);
+  public volatile TicketRemovals removals = new TicketRemovals(this);
 
   final Map<String, PlainQueue> plainQueues = new LinkedHashMap<>();
   private final KeyValueStore store;
 
+  private final Supervisor supervisor;
   private final Mailbox mailbox;
+  private final OpenRequests requests;
+  private volatile Consumer<LossReason> onRecovery = reason -> {};
   private @Nullable CompletionStage<Bucket> bucket;
   private @Nullable SessionLease lease;
 
@@ -87,7 +97,9 @@ public final class Session {
     this.store = store;
 
     this.options = options;
-    this.scheduler = options.scheduler();
+    this.supervisor =
+        new Supervisor("the client of bucket '" + options.bucket() + "'", options.scheduler());
+    this.scheduler = supervisor.scheduler();
     this.clock = scheduler.clock();
     // A lambda would load Micrometer, which is optional.
     this.events =
@@ -96,9 +108,55 @@ public final class Session {
             : new FailSafeListener(new LockMeters(options.meters().get()));
     this.context = new CallerContext(options.contextWrapper());
     this.margin = margin(options.leaseTtl());
-    this.mailbox = new Mailbox(scheduler);
+    this.mailbox = supervisor.mailbox();
+    this.requests = new OpenRequests(clock);
     this.reports = new LeaseStatusReporter(scheduler);
     this.reachability = new StoreReachability(clock);
+  }
+
+  /**
+   * Starts the supervision, which lasts until {@link #close}.
+   *
+   * @param restart restarts the owner's work after an error, and receives why the leases have ended
+   */
+  public void supervise(Consumer<LossReason> restart) {
+    onRecovery = restart;
+    supervisor.start(this);
+  }
+
+  /** Reports an error that has interrupted this client's work outside the mailbox. Thread-safe. */
+  public void failed(Error error) {
+    supervisor.failed(error);
+  }
+
+  @Override
+  public void recover(Error cause) {
+    var reason = new LossReason.Forced("its own client after " + cause);
+    var ending = List.copyOf(leases);
+    var unanswered = requests.all();
+    ending.forEach(each -> each.distrust(reason));
+    lease = null;
+    bucket = null;
+    latchWaiters = new LocalQueues();
+    windows = new RequestWindows(this::failed);
+    removals = new TicketRemovals(this);
+    onRecovery.accept(reason);
+    var error =
+        new IndeterminateException("the client was restarted after " + cause + "; try again");
+    ending.forEach(each -> each.abort(error));
+    List.copyOf(plainQueues.values()).forEach(PlainQueue::close);
+    unanswered.forEach(OpenRequests.Request::abandon);
+    futures.failAll(error, this::runOutside);
+  }
+
+  @Override
+  public void check() {
+    leases.forEach(SessionLease::check);
+    var overdue = requests.overdue();
+    if (!overdue.isEmpty()) {
+      bucket = null;
+      post(() -> overdue.forEach(OpenRequests.Request::abandon));
+    }
   }
 
   /**
@@ -171,6 +229,22 @@ public final class Session {
   /** Like {@link #after}, ahead of any backlog. */
   public Scheduler.Cancellation afterUrgent(Duration delay, Runnable task) {
     return scheduler.schedule(clamp(delay), () -> mailbox.runUrgent(task));
+  }
+
+  /**
+   * Like {@link #afterUrgent}, for a task that {@link #check} repeats if it fails. A brief shortage
+   * of memory then costs no lease.
+   */
+  Scheduler.Cancellation afterRepeatable(Duration delay, Runnable task) {
+    Runnable attempt =
+        () -> {
+          try {
+            task.run();
+          } catch (Error e) {
+            // The next check finds the task overdue.
+          }
+        };
+    return options.scheduler().schedule(clamp(delay), () -> mailbox.runUrgent(attempt));
   }
 
   /** Schedules a task that is cancelled on close. Must be called in the mailbox. */
@@ -260,6 +334,7 @@ public final class Session {
   /** Closes all leases, and completes when they are deleted or left to expire. */
   public CompletableFuture<Void> close() {
     closed = true;
+    supervisor.close();
     untilClosed.forEach(Scheduler.Cancellation::cancel);
     untilClosed.clear();
     List.copyOf(plainQueues.values()).forEach(PlainQueue::close);
@@ -297,6 +372,7 @@ public final class Session {
       Consumer<T> onValue,
       Consumer<Throwable> onError) {
     reachability.onRequest();
+    var sent = requests.add(error -> onError.accept(recordFailure(error)));
     CompletionStage<T> answer;
     try {
       var open = openBucket().toCompletableFuture();
@@ -309,16 +385,23 @@ public final class Session {
     }
     var unused =
         answer.whenComplete(
-            (value, error) ->
-                lane.execute(
-                    () -> {
-                      if (error == null) {
-                        reachability.onReply();
-                        onValue.accept(value);
-                      } else {
-                        onError.accept(recordFailure(error));
-                      }
-                    }));
+            (value, error) -> {
+              try {
+                lane.execute(() -> replied(sent, value, error, onValue));
+              } catch (Error e) {
+                failed(e);
+              }
+            });
+  }
+
+  private <T> void replied(
+      OpenRequests.Request sent, T value, @Nullable Throwable error, Consumer<T> onValue) {
+    if (error != null) {
+      sent.fail(error);
+    } else if (sent.end()) {
+      reachability.onReply();
+      onValue.accept(value);
+    }
   }
 
   /** Sends a request, and releases {@code permit} when it has ended. */
@@ -347,7 +430,7 @@ public final class Session {
 
   private <A, T> CompletableFuture<T> send(
       Function<Bucket, CompletionStage<A>> request, Function<A, T> view) {
-    var result = new CompletableFuture<T>();
+    var result = futures.track(new CompletableFuture<T>());
     post(
         () ->
             request(
@@ -367,6 +450,10 @@ public final class Session {
 
   private Throwable recordFailure(Throwable error) {
     Throwable cause = Waiting.causeOf(error);
+    if (cause instanceof VirtualMachineError fatal) {
+      // A stage on the way has failed, so the request may have been applied.
+      cause = new IndeterminateException("a request was interrupted by " + fatal, fatal);
+    }
     if (isRetryable(cause) || cause instanceof StoreClosedException) {
       reachability.onFailure(cause);
     } else {
@@ -398,7 +485,11 @@ public final class Session {
 
   /** See {@link Locks#storeFailure}. Thread-safe. */
   public Optional<Throwable> reachability() {
-    return reachability.reason();
+    Error failure = supervisor.failure();
+    return failure == null
+        ? reachability.reason()
+        : Optional.of(
+            new UnavailableException("the client is restarting after " + failure, failure));
   }
 
   private boolean bucketFailed() {

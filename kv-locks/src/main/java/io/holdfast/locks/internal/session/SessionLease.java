@@ -31,6 +31,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * A lease that is created once, renewed until it is lost or closed, and then deleted (guarantees
@@ -59,6 +60,10 @@ public final class SessionLease {
   private boolean bucketReopened;
   private boolean abandoned;
   private boolean keptAfterLoss;
+
+  /** Whether the lease was ended because of an error in this client. */
+  private boolean distrusted;
+
   private @Nullable Throwable deleteFailure;
   private Scheduler.Cancellation deadlineTimer = () -> {};
   private @Nullable TicketWatch tickets;
@@ -232,9 +237,9 @@ public final class SessionLease {
             created,
             () -> session.postUrgent(this::ended),
             () -> renewal().inDoubt());
+    renewal = new LeaseRenewal(session, record, begun, created, revision, this::confirmed);
     ref = instance;
     term = begun;
-    renewal = new LeaseRenewal(session, record, begun, created, revision, this::confirmed);
     if (over) {
       begun.end(new LossReason.Closed());
       deleteFromStore(session.backoff(), 1, false);
@@ -288,6 +293,10 @@ public final class SessionLease {
     List.copyOf(listeners).forEach(LeaseListener::confirmed);
   }
 
+  private long riskyNanos() {
+    return safeTime().toNanos() / 3;
+  }
+
   private void watchDeadline() {
     deadlineTimer.cancel();
     if (term().ended() != null) {
@@ -298,7 +307,7 @@ public final class SessionLease {
       deadlineTimer = session.afterUrgent(Duration.ofNanos(Math.max(1, left)), this::watchDeadline);
       return;
     }
-    long riskyNanos = safeTime().toNanos() / 3;
+    long riskyNanos = riskyNanos();
     if (left <= riskyNanos && !atRisk) {
       atRisk = true;
       log.warn(
@@ -316,11 +325,55 @@ public final class SessionLease {
     deadlineTimer = session.afterUrgent(Duration.ofNanos(Math.max(1, pause)), this::watchDeadline);
   }
 
-  private void ended() {
-    if (over) {
+  /** Does what a timer should have done, if an error has swallowed it. */
+  void check() {
+    if (term == null || over) {
       return;
     }
-    over = true;
+    if (term.ended() != null) {
+      session.postUrgent(this::ended);
+      return;
+    }
+    // Renews at once if the wall clock has stepped.
+    var unused = term.remaining();
+    renewal().renewIfOverdue();
+    if (!atRisk && renewal().isAutomatic() && term.nanosLeft() <= riskyNanos()) {
+      watchDeadline();
+    }
+  }
+
+  /** Ends the term after an error in this client. {@link #abort} must follow. */
+  void distrust(LossReason reason) {
+    distrusted = true;
+    if (term != null) {
+      term.end(reason);
+    }
+  }
+
+  /** Ends the lease from whatever state an error has left it in. */
+  void abort(Throwable error) {
+    if (term == null) {
+      fail(error);
+    } else {
+      boolean first = !over;
+      over = true;
+      cleanUp(first);
+    }
+  }
+
+  private void ended() {
+    if (!over) {
+      over = true;
+      cleanUp(true);
+    }
+  }
+
+  /** Notifies the holders and then deletes the lease. It is repeated after an error. */
+  private void cleanUp(boolean first) {
+    var reason = term().ended();
+    if (reason == null) {
+      throw new IllegalStateException("lease '" + record.key() + "' ended without a reason");
+    }
     renewal().end();
     deadlineTimer.cancel();
     session.forget(this);
@@ -330,29 +383,33 @@ public final class SessionLease {
     if (evictionMonitor != null) {
       evictionMonitor.end();
     }
-    var reason = term().ended();
-    if (reason == null) {
-      throw new IllegalStateException("lease '" + record.key() + "' ended without a reason");
+    if (leaving != null) {
+      leaving.cancel();
     }
-    // Each lost hold logs its own warning.
-    log.atLevel(
-            reason instanceof LossReason.Closed
-                ? org.slf4j.event.Level.DEBUG
-                : org.slf4j.event.Level.INFO)
-        .log("Lease {} ended: {}", record.key(), reason.describe());
-    session.events.leaseLost(reason, excess(ttl(), renewal().sinceConfirmed()));
-    if (reason instanceof LossReason.UnreachablePastDeadline) {
-      // Give holders as much time to stop as expiry in the store would.
-      leaving = keptAfterLoss ? () -> {} : session.afterUrgent(margin, this::leave);
-    } else if (abandoned) {
-      leaving = () -> {};
+    boolean delayed =
+        reason instanceof LossReason.UnreachablePastDeadline
+            || (distrusted && !(reason instanceof LossReason.Closed));
+    // A listener may close the lease, which ends the delay.
+    leaving = delayed || abandoned ? () -> {} : null;
+    if (!delayed && abandoned) {
       gone.complete(true);
-    } else {
+    } else if (!delayed) {
       deleteFromStore(session.backoff(), 1, false);
     }
-    var notified = List.copyOf(listeners);
-    listeners.clear();
-    notified.forEach(listener -> listener.lost(reason));
+    for (LeaseListener listener : List.copyOf(listeners)) {
+      listener.lost(reason);
+      listeners.remove(listener);
+    }
+    if (delayed && leaving != null && !keptAfterLoss) {
+      // Give holders as much time to stop as expiry in the store would.
+      leaving = session.afterUrgent(margin, this::leave);
+    }
+    if (first) {
+      session.events.leaseLost(reason, excess(ttl(), renewal().sinceConfirmed()));
+      // Each lost hold logs its own warning.
+      log.atLevel(reason instanceof LossReason.Closed ? Level.DEBUG : Level.INFO)
+          .log("Lease {} ended: {}", record.key(), reason.describe());
+    }
   }
 
   /** Describes the loss of a hold at the current time. */

@@ -82,9 +82,15 @@ class LeaseTermTest {
   }
 
   @Test
-  void shouldBeInDoubtAfterTheWallClockJumpsAhead() {
-    time.setWallTime(time.clock().wallTime().plusMillis(6));
-    assertFalse(term.held(), "half of the margin is left for clocks of different rates");
+  void shouldSubtractAJumpOfTheWallClockUntilARenewalIsConfirmed() {
+    Duration left = term.remaining();
+    time.setWallTime(time.clock().wallTime().plusMillis(5));
+    assertEquals(
+        left, term.remaining(), "half of the margin is left for clocks of different rates");
+    time.setWallTime(time.clock().wallTime().plusMillis(1));
+    assertEquals(left.minusMillis(6), term.remaining());
+    time.setWallTime(time.clock().wallTime().plus(left));
+    assertFalse(term.held());
 
     pass(5);
     assertTrue(term.confirm(Timestamp.now(time.clock())));

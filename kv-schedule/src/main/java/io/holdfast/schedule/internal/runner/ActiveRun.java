@@ -45,12 +45,26 @@ final class ActiveRun {
     this.scheduler = scheduler;
     this.startNanos = scheduler.clock().nanos();
     this.countedUntil = run.started();
-    this.work = job.starter().start(scheduler, run, authority);
     Duration limit = job.timeLimit();
     this.limitTimer =
         limit == null
             ? () -> {}
             : scheduler.schedule(limit, () -> mailbox.run(() -> timeUp(limit)));
+    try {
+      // Last, so that no error can leave work running that the runner does not know.
+      this.work = job.starter().start(scheduler, run, authority);
+    } catch (RuntimeException | Error e) {
+      limitTimer.cancel();
+      throw e;
+    }
+  }
+
+  /** Enforces the time limit, in case an error has swallowed its timer. */
+  void checkLimit() {
+    Duration limit = job.timeLimit();
+    if (limit != null && elapsed().compareTo(limit) > 0) {
+      timeUp(limit);
+    }
   }
 
   Run run() {
@@ -81,7 +95,7 @@ final class ActiveRun {
   }
 
   private void timeUp(Duration limit) {
-    if (!interrupted) {
+    if (!interrupted && timeout == null) {
       timeout =
           new TimeoutException("the run exceeded its time limit of " + DurationText.of(limit));
       work.interrupt();
@@ -96,7 +110,7 @@ final class ActiveRun {
       return thrown;
     }
     // The stack trace of the cause shows where the work was stuck.
-    return thrown == null ? timeout : timeout.initCause(thrown);
+    return thrown == null || timeout.getCause() != null ? timeout : timeout.initCause(thrown);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.holdfast.schedule.internal.runner;
 
+import io.holdfast.election.Candidacy;
 import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
 import io.holdfast.election.TermListener;
@@ -9,6 +10,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Locks;
@@ -36,6 +38,11 @@ public final class JobDispatcher implements TermListener {
   private @Nullable Leadership leading;
   private @Nullable Watch controlWatch;
 
+  /** Whether the runners have yet to receive the term, and by when they should have. */
+  private boolean opening;
+
+  private long openedByNanos;
+
   /**
    * Creates a dispatcher with no jobs.
    *
@@ -56,11 +63,17 @@ public final class JobDispatcher implements TermListener {
 
   @Override
   public void onElected(Leadership term) {
-    mailbox.run(
-        () -> {
-          leading = term;
-          begin(term);
-        });
+    mailbox.run(() -> lead(term));
+  }
+
+  private void lead(Leadership term) {
+    if (leading != term) {
+      stop();
+      openedByNanos = scheduler.clock().nanos();
+      opening = true;
+      leading = term;
+      begin(term);
+    }
   }
 
   /**
@@ -70,35 +83,70 @@ public final class JobDispatcher implements TermListener {
   public void onRevoked(Leadership term, Revocation reason) {
     mailbox.run(
         () -> {
-          leading = null;
-          if (controlWatch != null) {
-            controlWatch.close();
+          if (leading == term) {
+            stop();
           }
-          runners.values().forEach(JobRunner::revoke);
         });
+  }
+
+  private void stop() {
+    if (leading != null) {
+      runners.values().forEach(JobRunner::revoke);
+      if (controlWatch != null) {
+        controlWatch.close();
+      }
+      leading = null;
+    }
+  }
+
+  /** Returns what keeps the jobs in step with {@code candidacy} when an error swallows an event. */
+  public Supervisor.Client supervised(Candidacy candidacy) {
+    return new Supervisor.Client() {
+      @Override
+      public void recover(Error cause) {
+        runners.values().forEach(JobRunner::recover);
+        if (leading != null) {
+          begin(leading);
+        }
+      }
+
+      @Override
+      public void check() {
+        Leadership term = candidacy.term().orElse(null);
+        if (term == null) {
+          stop();
+        } else if (term != leading) {
+          lead(term);
+        } else if (opening && scheduler.clock().nanos() - openedByNanos > 0) {
+          begin(term);
+        }
+        runners.values().forEach(JobRunner::check);
+      }
+    };
   }
 
   private void begin(Leadership term) {
     if (leading != term) {
       return;
     }
+    opening = true;
     var unused =
-        open.get()
-            .whenComplete(
-                (bucket, error) ->
-                    mailbox.run(
-                        () -> {
-                          if (leading != term) {
-                            return;
-                          }
-                          if (error != null) {
-                            retry(Waiting.causeOf(error), () -> begin(term));
-                          } else {
-                            listen(term, bucket);
-                            var begun = JobRunner.Term.of(term, bucket);
-                            runners.values().forEach(runner -> runner.lead(begun));
-                          }
-                        }));
+        open.get().whenComplete((bucket, error) -> mailbox.run(() -> opened(term, bucket, error)));
+    openedByNanos = scheduler.clock().nanos() + Supervisor.REPLY_TIMEOUT.toNanos();
+  }
+
+  private void opened(Leadership term, Bucket bucket, @Nullable Throwable error) {
+    if (leading != term || !opening) {
+      return;
+    }
+    if (error != null) {
+      retry(Waiting.causeOf(error), () -> begin(term));
+    } else {
+      listen(term, bucket);
+      var begun = JobRunner.Term.of(term, bucket);
+      runners.values().forEach(runner -> runner.lead(begun));
+      opening = false;
+    }
   }
 
   private void retry(Throwable why, Runnable attempt) {
@@ -108,6 +156,9 @@ public final class JobDispatcher implements TermListener {
   private void listen(Leadership term, Bucket bucket) {
     if (leading != term) {
       return;
+    }
+    if (controlWatch != null) {
+      controlWatch.close();
     }
     controlWatch =
         bucket.watch(

@@ -5,6 +5,7 @@ import io.holdfast.kv.Bucket;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.GuardedBucket;
@@ -85,6 +86,13 @@ public final class JobRunner {
 
   private @Nullable Term term;
   private boolean requestInFlight;
+
+  /** Identifies the request in flight, so that the reply to an abandoned one is ignored. */
+  private long requests;
+
+  /** When the pending timer or request must have ended, on the monotonic clock. */
+  private long stalledNanos;
+
   private boolean dirty;
   private boolean draining;
   private Scheduler.Cancellation timer = () -> {};
@@ -126,6 +134,25 @@ public final class JobRunner {
     term = null;
     timer.cancel();
     interrupt();
+  }
+
+  /** Continues from the stored state, whatever an error has interrupted. */
+  void recover() {
+    requests++;
+    requestInFlight = false;
+    poll();
+  }
+
+  /** Does what a timer or callback should have done, if an error has swallowed it. */
+  void check() {
+    ActiveRun active = running;
+    if (active != null && active.ended().toCompletableFuture().isDone()) {
+      awaitEnd(active);
+    } else if (term != null && scheduler.clock().nanos() - stalledNanos > 0) {
+      recover();
+    } else if (active != null) {
+      active.checkLimit();
+    }
   }
 
   /** Polls again because the job's control keys changed. */
@@ -293,12 +320,17 @@ public final class JobRunner {
   }
 
   private <T> void await(Term requestTerm, CompletionStage<T> request, Consumer<T> onValue) {
+    stalledNanos = scheduler.clock().nanos() + Supervisor.REPLY_TIMEOUT.toNanos();
     requestInFlight = true;
+    long number = ++requests;
     var unused =
         request.whenComplete(
             (value, error) ->
                 mailbox.run(
                     () -> {
+                      if (number != requests) {
+                        return;
+                      }
                       requestInFlight = false;
                       if (!requestTerm.equals(term)) {
                         poll();
@@ -316,6 +348,7 @@ public final class JobRunner {
 
   private void schedulePoll(Duration delay) {
     timer.cancel();
+    stalledNanos = scheduler.clock().nanos() + delay.plus(Supervisor.PERIOD).toNanos();
     timer = scheduler.schedule(delay, () -> mailbox.run(this::poll));
   }
 
@@ -326,15 +359,22 @@ public final class JobRunner {
     var work = new ActiveRun(job, run, authority, scheduler, mailbox);
     running = work;
     pollAtNextTick(scheduler.clock().wallTime());
+    awaitEnd(work);
+  }
+
+  private void awaitEnd(ActiveRun work) {
     var unused =
         work.ended()
             .whenComplete(
                 (done, error) ->
                     mailbox.run(
                         () -> {
-                          running = null;
-                          ended(work, error);
-                          poll();
+                          if (running == work) {
+                            // In this order, or an error could make the run start again.
+                            ended(work, error);
+                            running = null;
+                            poll();
+                          }
                         }));
   }
 

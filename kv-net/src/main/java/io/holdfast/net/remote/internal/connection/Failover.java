@@ -2,6 +2,7 @@ package io.holdfast.net.remote.internal.connection;
 
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Mailbox;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe: all state changes in the mailbox, and all time comes from the scheduler.
  */
-final class Failover<C extends ServerConnection> implements ServerSearch.Client<C> {
+final class Failover<C extends ServerConnection>
+    implements ServerSearch.Client<C>, Supervisor.Client {
   private static final Logger log = LoggerFactory.getLogger(Failover.class);
 
   /** Spreads out reconnects, because all clients learn of a new leader at the same time. */
@@ -44,6 +46,7 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
 
   private final RemoteOptions options;
   private final ConnectRound.Context<C> context;
+  private final Supervisor supervisor;
   private final Mailbox mailbox;
   private final KnownServers servers;
   private final ServerSearch<C> search;
@@ -63,6 +66,10 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
   private @Nullable Throwable firstFailure;
   private final Backoff deniedBackoff;
   private long nextProbeNanos;
+
+  /** When the connection was lost, or the latest attempt began. */
+  private long attemptNanos;
+
   private boolean leaderCheckDue;
   private boolean closed;
 
@@ -75,11 +82,13 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
       Runnable onSwitch) {
     this.options = settings.options();
     this.onSwitch = onSwitch;
-    this.mailbox = new Mailbox(scheduler);
+    this.supervisor = new Supervisor("the connection to " + settings.redactedUrls(), scheduler);
+    this.mailbox = supervisor.mailbox();
     this.servers = new KnownServers(settings.servers());
     Duration attempt = options.connectTimeout().plus(options.requestTimeout());
     this.context =
-        new ConnectRound.Context<>(factory, servers, scheduler, mailbox, random, attempt);
+        new ConnectRound.Context<>(
+            factory, servers, supervisor.scheduler(), mailbox, random, attempt);
     this.search = new ServerSearch<>(context, options, this);
     this.deniedBackoff = new Backoff(MIN_DENIED_PAUSE, MAX_DENIED_PAUSE, random);
     this.nextProbeNanos = now();
@@ -87,8 +96,41 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
 
   /** Tries each configured server once. The future fails if none accepts the connection. */
   CompletableFuture<Void> start() {
+    supervisor.start(this);
     mailbox.execute(() -> search.start(Reason.FIRST));
     return first;
+  }
+
+  /** Replaces the connection, whose threads may have ended with the same error. */
+  @Override
+  public void recover(Error cause) {
+    reconnect("the client was restarted after " + cause);
+    if (current == null) {
+      first.completeExceptionally(cause);
+    } else {
+      first.complete(null);
+    }
+  }
+
+  @Override
+  public void check() {
+    C connection = current;
+    if (connection == null) {
+      return;
+    }
+    Duration longestPause = context.timeout().plus(options.longestBackoff()).multipliedBy(3);
+    if (connected ? connection.isBroken() : now() - attemptNanos > longestPause.toNanos()) {
+      mailbox.execute(() -> reconnect("the connection has stopped working"));
+    }
+  }
+
+  private void reconnect(String cause) {
+    search.stop();
+    leaderCheckDue = false;
+    C connection = current;
+    if (connection != null) {
+      lost(connection, cause);
+    }
   }
 
   /** Returns the connection in use, which may have closed, or null before the first. */
@@ -136,6 +178,7 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
   /** Aborts all connections except a responsive current one, which the caller closes. */
   CompletableFuture<Void> close() {
     var done = new CompletableFuture<Void>();
+    supervisor.close();
     mailbox.run(
         () -> {
           closed = true;
@@ -271,8 +314,11 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
   }
 
   private void lost(C connection, String cause) {
-    log.info("Disconnected from {}: {}", connection.endpoint().url(), cause);
+    if (connected) {
+      log.info("Disconnected from {}: {}", connection.endpoint().url(), cause);
+    }
     connected = false;
+    attemptNanos = now();
     probe = null;
     connection.abort();
     leave(connection, Reason.CLOSED);
@@ -287,6 +333,7 @@ final class Failover<C extends ServerConnection> implements ServerSearch.Client<
 
   @Override
   public ServerConnection.Events events(C connection) {
+    attemptNanos = now();
     return new ServerConnection.Events() {
       @Override
       public void closed() {

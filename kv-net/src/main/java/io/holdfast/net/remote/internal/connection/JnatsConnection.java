@@ -151,6 +151,13 @@ final class JnatsConnection implements ServerConnection {
     return List.copyOf(serverInfo().getConnectURLs());
   }
 
+  /** An error ends a thread of jnats without notice. */
+  @Override
+  public boolean isBroken() {
+    Open now = established();
+    return !now.dispatcher().isActive() || now.nats().getStatus() != Connection.Status.CONNECTED;
+  }
+
   @Override
   public ServerIdentity identity() {
     return identity;

@@ -34,6 +34,9 @@ interface ServerConnection {
   /** Returns the nodes that the server advertises, as {@code HOST:PORT}. */
   List<String> advertised();
 
+  /** Returns whether an open connection can no longer deliver messages. */
+  boolean isBroken();
+
   /** Returns what the server's greeting said. */
   ServerIdentity identity();
 

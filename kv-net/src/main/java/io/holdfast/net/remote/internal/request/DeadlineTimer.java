@@ -41,6 +41,12 @@ final class DeadlineTimer {
     }
   }
 
+  /** Runs the callback early, in case an error has swallowed the timer or ended the last run. */
+  void fireNow() {
+    deadline.set(null);
+    callback.run();
+  }
+
   /** Ignores a deadline that has been replaced by an earlier one. */
   private void fire(Deadline due) {
     if (deadline.compareAndSet(due, null)) {

@@ -11,6 +11,7 @@ import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.protocol.DomainSubject;
 import io.holdfast.net.remote.RemoteOptions;
@@ -76,6 +77,10 @@ public final class Requester implements CallSender, Transport.Listener {
 
   private final DeadlineTimer deadlineTimer;
   private final FailoverLimit failoverLimit;
+
+  /** Keeps calls timing out even if a full heap breaks the chain of timers. */
+  private final Scheduler.Cancellation sweep;
+
   private volatile boolean closed;
 
   public Requester(
@@ -92,6 +97,7 @@ public final class Requester implements CallSender, Transport.Listener {
     this.breaker = breaker(options, scheduler);
     this.deadlineTimer = new DeadlineTimer(scheduler, this::wakeOverdue);
     this.failoverLimit = new FailoverLimit(scheduler.clock(), options);
+    this.sweep = scheduler.repeat(Supervisor.PERIOD, deadlineTimer::fireNow);
   }
 
   private static CircuitBreaker breaker(RemoteOptions options, Scheduler scheduler) {
@@ -346,6 +352,7 @@ public final class Requester implements CallSender, Transport.Listener {
   /** Fails all pending and future calls. Idempotent. */
   public void close() {
     closed = true;
+    sweep.cancel();
     pendingCalls.forEach(pending -> pending.abort("the store was closed"));
   }
 

@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * (guarantees G20 to G23). A missed delivery, a reconnect or 2.5 heartbeat intervals of silence
  * replace the consumer. Lost history or a recreated bucket triggers a resync.
  *
- * <p>State and listener calls are confined to the mailbox. Only the future, the revision and {@code
- * closed}, which is checked before each listener call, are shared.
+ * <p>State and listener calls are confined to the mailbox. Only the future, the revision, {@code
+ * activeNanos} and {@code closed}, which is checked before each listener call, are shared.
  */
 final class RemoteWatch implements Watch {
   private static final Logger log = LoggerFactory.getLogger(RemoteWatch.class);
@@ -55,6 +55,9 @@ final class RemoteWatch implements Watch {
   private final Mailbox mailbox;
   private final CompletableFuture<Void> positioned = new CompletableFuture<>();
   private volatile boolean closed;
+
+  /** When the latest message, reply or retry was submitted to the mailbox. */
+  private volatile long activeNanos;
 
   private @Nullable ConsumerSubscription feed;
   private BucketState bucketState = new BucketState(0, 0, 0, false);
@@ -83,7 +86,8 @@ final class RemoteWatch implements Watch {
     this.filters = KeyFilters.of(options.filters());
     this.position = new WatchPosition(options.start());
     this.backoff = manager.backoff();
-    this.mailbox = new Mailbox(listenerExecutor);
+    this.mailbox = new Mailbox(listenerExecutor, manager::failed);
+    this.activeNanos = manager.scheduler().clock().nanos();
     var longest = Duration.ofNanos(manager.heartbeat().toNanos() * 5 / 2);
     this.idleTimer =
         new IdleTimer(manager.scheduler(), mailbox, longest, () -> onIdleTimeout(longest));
@@ -96,6 +100,14 @@ final class RemoteWatch implements Watch {
   /** Restarts the watch, because deliveries may have been lost with the old connection. */
   void reconnected() {
     mailbox.execute(this::restart);
+  }
+
+  /** Restarts the watch if an error has swallowed the reply or timer that it waits for. */
+  void restartIfIdleSince(long nanos) {
+    if (activeNanos - nanos < 0) {
+      activeNanos = manager.scheduler().clock().nanos();
+      mailbox.execute(this::restart);
+    }
   }
 
   /** Returns a future that completes when the start revision is known or its lookup has failed. */
@@ -355,6 +367,7 @@ final class RemoteWatch implements Watch {
 
   /** Runs {@code task} in the mailbox unless the watch has since restarted or closed. */
   private void ifCurrent(int expectedGeneration, Runnable task) {
+    activeNanos = manager.scheduler().clock().nanos();
     mailbox.execute(
         () -> {
           if (expectedGeneration == generation && !closed) {

@@ -7,6 +7,7 @@ import io.holdfast.kv.Watch;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.internal.connection.ConnectionSettings;
@@ -24,16 +25,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Owns the watches of one store and their shared dependencies. Thread-safe. No watch outlives the
  * store: closing sets {@code closed} first, and each new watch checks it after registering.
  */
-public final class WatchManager implements Transport.Listener {
+public final class WatchManager implements Transport.Listener, Supervisor.Client {
   private final Transport transport;
   private final Requester requester;
   private final StreamClient streams;
+  private final Supervisor supervisor;
+  private final AtomicBoolean supervised = new AtomicBoolean();
   private final Scheduler scheduler;
   private final RemoteOptions options;
   private final ServerFeatures server;
@@ -52,7 +56,8 @@ public final class WatchManager implements Transport.Listener {
     this.transport = transport;
     this.requester = requester;
     this.streams = streams;
-    this.scheduler = scheduler;
+    this.supervisor = new Supervisor("the watches of " + transport.url(), scheduler);
+    this.scheduler = supervisor.scheduler();
     this.options = options;
     this.server = server;
   }
@@ -68,6 +73,9 @@ public final class WatchManager implements Transport.Listener {
     var watch = new RemoteWatch(this, bucket, watchOptions, listener, listenerExecutor);
     if (watchOptions.start() instanceof Start.Updates) {
       positioned.updateAndGet(before -> CompletableFuture.allOf(before, watch.positioned()));
+    }
+    if (!supervised.getAndSet(true)) {
+      supervisor.start(this);
     }
     running.add(watch);
     watch.start();
@@ -103,12 +111,32 @@ public final class WatchManager implements Transport.Listener {
     running.forEach(RemoteWatch::reconnected);
   }
 
+  /** A watch resumes after its last delivered revision, whatever was interrupted. */
+  @Override
+  public void recover(Error cause) {
+    reconnected();
+  }
+
+  @Override
+  public void check() {
+    // A working watch receives a heartbeat, a reply or a timeout, or starts again after a pause.
+    Duration longest =
+        heartbeat().plus(options.requestTimeout()).plus(options.longestBackoff()).multipliedBy(3);
+    long before = scheduler.clock().nanos() - longest.toNanos();
+    running.forEach(watch -> watch.restartIfIdleSince(before));
+  }
+
+  void failed(Error error) {
+    supervisor.failed(error);
+  }
+
   @Override
   public void serverError(String text) {}
 
   /** Terminates all watches. Idempotent. */
   public void close() {
     closed = true;
+    supervisor.close();
     running.forEach(watch -> watch.end(storeClosed()));
   }
 

@@ -218,6 +218,21 @@ class FailoverSimulationTest {
   }
 
   @Test
+  void shouldReplaceAConnectionWhoseThreadHasEnded() {
+    simulate(
+        "n1",
+        world -> {
+          Link broken = world.current();
+          broken.broken = true;
+
+          world.scheduler.advance(RESUMPTION);
+
+          assertTrue(broken.isClosed());
+          world.assertWithin(RESUMPTION, world.write());
+        });
+  }
+
+  @Test
   void shouldForgetAMemberThatAHealthyServerHasWithdrawn() {
     simulate(
         "n1",

@@ -92,6 +92,9 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     /** Whether the server keeps sending, whatever becomes of requests. */
     boolean streaming;
 
+    /** Whether the client's side has failed without notice. */
+    boolean broken;
+
     private final Endpoint endpoint;
     private Runnable onClosed = () -> {};
     private boolean forgotten;
@@ -164,6 +167,11 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     @Override
     public List<String> advertised() {
       return advertised;
+    }
+
+    @Override
+    public boolean isBroken() {
+      return closed || broken;
     }
 
     @Override

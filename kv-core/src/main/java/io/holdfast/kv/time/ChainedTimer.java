@@ -1,6 +1,5 @@
 package io.holdfast.kv.time;
 
-import io.holdfast.kv.InvalidArgumentException;
 import java.time.Duration;
 
 /** The default implementation of {@link Scheduler#repeat}. Thread-safe. */
@@ -25,7 +24,7 @@ final class ChainedTimer implements Scheduler.Cancellation {
 
   static Duration checkPeriod(Duration period) {
     if (period.isNegative() || period.isZero()) {
-      throw new InvalidArgumentException(
+      throw new IllegalArgumentException(
           "the period of a task must be positive, got " + DurationText.of(period));
     }
     return period;

@@ -23,7 +23,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
   private ThreadScheduler(String name, Executor callbacks, AutoCloseable ownedCallbacks) {
     this.callbacks = callbacks;
     this.ownedCallbacks = ownedCallbacks;
-    this.timer = new TimerThread(name + "-timer", callbacks);
+    this.timer = new TimerThread(DaemonThreads.named(name + "-timer"), callbacks);
     // Start eagerly, because thread creation may fail later.
     timer.start();
   }

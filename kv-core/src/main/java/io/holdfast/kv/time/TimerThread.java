@@ -1,10 +1,10 @@
 package io.holdfast.kv.time;
 
-import io.holdfast.kv.internal.DaemonThreads;
 import java.time.Duration;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -37,9 +37,9 @@ final class TimerThread {
   /** A periodic timer that is not back in {@link #timers} yet. Confined to the thread. */
   private @Nullable Timer fired;
 
-  TimerThread(String name, Executor callbacks) {
+  TimerThread(ThreadFactory factory, Executor callbacks) {
     this.callbacks = callbacks;
-    this.thread = DaemonThreads.create(name, this::loop);
+    this.thread = factory.newThread(this::loop);
   }
 
   void start() {

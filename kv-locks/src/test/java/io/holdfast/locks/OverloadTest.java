@@ -137,7 +137,11 @@ class OverloadTest {
                   .thenAccept(
                       held -> {
                         succeeded++;
-                        world.time.schedule(WORK, held::releaseAsync);
+                        world.time.schedule(
+                            WORK,
+                            () -> {
+                              var unusedRelease = held.releaseAsync();
+                            });
                       });
         });
 

@@ -4,18 +4,13 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.RaftServiceFactory;
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
-import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
-import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.DaemonThreads;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.engine.internal.PeerIds;
-import io.holdfast.raft.engine.internal.jraft.JRaftErrors;
 import io.holdfast.raft.engine.internal.jraft.JRaftExecutor;
 import io.holdfast.raft.engine.internal.jraft.JRaftLogStorage;
 import io.holdfast.raft.engine.internal.jraft.JRaftMetaStorage;
@@ -52,7 +47,6 @@ import org.slf4j.LoggerFactory;
 public final class EngineGroup implements ConsensusGroup {
   private static final Logger logger = LoggerFactory.getLogger(EngineGroup.class);
   private static final String NODE_CLASS = "com.alipay.sofa.jraft.core.NodeImpl";
-  private static final byte[] NO_CONTEXT = new byte[0];
 
   /** Bounds {@link #close}, since a hung disk can block a JRaft thread forever. */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
@@ -196,30 +190,7 @@ public final class EngineGroup implements ConsensusGroup {
 
   @Override
   public void confirmReads(ReadConfirmation confirmation) {
-    reads.begin(before -> confirmReads(confirmation, before));
-  }
-
-  private void confirmReads(ReadConfirmation confirmation, long before) {
-    try {
-      node.readIndex(
-          ReadOnlyOption.ReadOnlySafe,
-          NO_CONTEXT,
-          new ReadIndexClosure() {
-            @Override
-            public void run(Status result, long index, byte[] context) {
-              Status status = reads.after(before, result);
-              if (status.isOk()) {
-                confirmation.confirmed();
-              } else {
-                confirmation.failed(() -> JRaftErrors.ofRead(status));
-              }
-            }
-          });
-    } catch (IllegalStateException e) {
-      // JRaft also calls the closure; only the first result counts.
-      confirmation.failed(
-          () -> new UnavailableException("the store is closing; open it again to read", e));
-    }
+    reads.confirm(confirmation);
   }
 
   @Override

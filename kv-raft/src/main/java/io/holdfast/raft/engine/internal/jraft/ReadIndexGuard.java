@@ -2,13 +2,16 @@ package io.holdfast.raft.engine.internal.jraft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import io.holdfast.kv.HoldfastException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.raft.engine.ReadConfirmation;
 import io.holdfast.raft.storage.VoteFile;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.LongConsumer;
 
 /**
  * Refuses ReadIndex on a leader that is being removed. JRaft counts the leader towards a majority
@@ -20,6 +23,7 @@ import java.util.function.LongConsumer;
  */
 public record ReadIndexGuard(Node node, VoteFile vote) {
   private static final long REFUSED = -1;
+  private static final byte[] NO_CONTEXT = new byte[0];
 
   /**
    * Call before a round. Returns the argument for {@link #after}. Can take the node's lock, so the
@@ -31,20 +35,52 @@ public record ReadIndexGuard(Node node, VoteFile vote) {
   }
 
   /**
-   * Passes the result of {@link #before} to {@code round}, on another thread if that needs the
-   * node's lock. A round often starts in the callback of the previous one, which holds a monitor
-   * that JRaft takes under that lock.
+   * Runs a round. A leader reports the result under a monitor that JRaft takes under the node's
+   * lock. So neither the readers nor the start of a round, which can follow from that callback and
+   * needs the lock, run on the calling thread. A follower has no such monitor.
    */
-  public void begin(LongConsumer round) {
+  public void confirm(ReadConfirmation confirmation) {
     long term = term();
     if (node.getNodeState() == State.STATE_FOLLOWER) {
-      round.accept(term);
-      return;
+      readIndex(confirmation, term, true);
+    } else if (!inPool(() -> readIndex(confirmation, before(), false))) {
+      readIndex(confirmation, REFUSED, false);
     }
+  }
+
+  private void readIndex(ReadConfirmation confirmation, long before, boolean asFollower) {
     try {
-      var unused = ThreadPoolsFactory.runInThread(node.getGroupId(), () -> round.accept(before()));
+      node.readIndex(
+          ReadOnlyOption.ReadOnlySafe,
+          NO_CONTEXT,
+          new ReadIndexClosure() {
+            @Override
+            public void run(Status result, long index, byte[] context) {
+              Status status = after(before, result);
+              Runnable readers =
+                  status.isOk()
+                      ? confirmation::confirmed
+                      : () -> confirmation.failed(() -> JRaftErrors.ofRead(status));
+              // Success implies the same term, so a follower has not become leader meanwhile.
+              if ((asFollower && status.isOk()) || !inPool(readers)) {
+                readers.run();
+              }
+            }
+          });
+    } catch (IllegalStateException e) {
+      // JRaft also calls the closure; only the first result counts.
+      confirmation.failed(
+          () -> new UnavailableException("the store is closing; open it again to read", e));
+    }
+  }
+
+  /** Returns false if no thread is available for {@code task}. */
+  private boolean inPool(Runnable task) {
+    try {
+      var unused = ThreadPoolsFactory.runInThread(node.getGroupId(), task);
+      return true;
     } catch (RejectedExecutionException noThread) {
-      round.accept(REFUSED);
+      return false;
     }
   }
 

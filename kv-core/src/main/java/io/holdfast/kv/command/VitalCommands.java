@@ -10,6 +10,8 @@ import java.util.List;
  * the store is overloaded (guarantee G35).
  */
 public final class VitalCommands {
+  private static final int MAX_OVERTAKING_VALUE_BYTES = 4 << 10;
+
   private VitalCommands() {}
 
   /** Returns whether {@code command} has priority. */
@@ -36,6 +38,27 @@ public final class VitalCommands {
       }
     }
     return true;
+  }
+
+  /** Returns whether {@code command} is a write that may overtake others. */
+  public static boolean mayOvertake(Command command) {
+    return command instanceof Command.Write write
+        && mayOvertake(write.operations(), write.conditions());
+  }
+
+  /**
+   * Returns whether a write has priority and may also overtake queued writes, as renewals and
+   * releases do. It must be conditional, since an unconditional delete has to stay behind an
+   * earlier put, and must not carry a large value.
+   */
+  public static boolean mayOvertake(List<Operation> operations, List<Condition> conditions) {
+    long valueBytes = 0;
+    for (Operation operation : operations) {
+      valueBytes += operation instanceof Operation.Put put ? put.value().length() : 0;
+    }
+    return !conditions.isEmpty()
+        && valueBytes <= MAX_OVERTAKING_VALUE_BYTES
+        && include(operations, conditions);
   }
 
   private static boolean frees(Operation operation) {

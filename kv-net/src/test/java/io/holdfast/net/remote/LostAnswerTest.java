@@ -89,13 +89,13 @@ class LostAnswerTest {
     assertEquals(1, served.local().bucket("B").status().lastRevision());
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"LOSE", "CUT"})
-  void shouldPutALargeValueOnce(Answers treatment) throws InterruptedException {
+  /** A large value is sent again only on a new connection. */
+  @Test
+  void shouldPutALargeValueOnce() throws InterruptedException {
     Bytes large = Bytes.wrap(new byte[200_000]);
 
     long revision =
-        withLostAnswer(treatment, () -> bucket.createAsync("k", large, WriteOptions.DEFAULT));
+        withLostAnswer(Answers.CUT, () -> bucket.createAsync("k", large, WriteOptions.DEFAULT));
 
     assertEquals(1, revision);
     assertEquals(1, served.local().bucket("B").status().lastRevision());

@@ -21,8 +21,8 @@ public interface Proposal {
   void failed(Supplier<? extends HoldfastException> cause);
 
   /**
-   * Reports that the entry was not appended because this node is not leader or is transferring
-   * leadership. It is safe to retry on the next leader.
+   * Reports that the entry was not appended because this node is not leader, is transferring
+   * leadership or has a full disk queue. It is safe to retry, here or on the next leader.
    */
   default void notLed(Supplier<? extends HoldfastException> cause) {
     failed(cause);

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Commands wait for a leader until their {@link WaitLimit}. Batches that were definitely not
  * written return to the front of the queue. Each command completes exactly once, and commands from
- * one thread keep their order.
+ * one thread keep their order, except that renewals and releases pass a backlog. {@link QueueDelay}
+ * keeps that backlog short.
  *
  * <p>Thread-safe. Batches are dispatched outside {@link #lock}, by one thread at a time, and
  * futures complete outside it too.
@@ -45,6 +46,7 @@ final class Batcher {
   private final Dispatcher dispatcher;
   private final WriteGate gate;
   private final AdmissionControl admission;
+  private final QueueDelay queueDelay;
 
   private final OpenBatch open = new OpenBatch();
   private final SealedBatches sealed;
@@ -70,7 +72,8 @@ final class Batcher {
     this.delay = timer == null ? null : new CommitDelay(timer, () -> change(() -> {}));
     this.gate = new WriteGate(hasSpace);
     this.admission = new AdmissionControl(limits);
-    this.sealed = new SealedBatches(limits.batchesUnderWay());
+    this.sealed = new SealedBatches(limits.batchesUnderWay(), waitLimit.clock());
+    this.queueDelay = new QueueDelay(limits);
   }
 
   /** Queues a command, or returns a failed future if it is rejected. */
@@ -125,6 +128,10 @@ final class Batcher {
 
   private @Nullable HoldfastException refusal(Submission submission) {
     HoldfastException rejection = gate.refusal(submission.priority());
+    if (rejection == null && !submission.priority() && open.fills(limits)) {
+      long ahead = queueDelay.batchesAhead(submission, open.size(), open.bytes());
+      rejection = queueDelay.refusal(ahead, sealed.oldestNanos());
+    }
     return rejection != null ? rejection : admission.enter(submission);
   }
 
@@ -190,7 +197,10 @@ final class Batcher {
     change(
         () -> {
           finished(batch);
-          sealed.settle(batch);
+          long took = sealed.settle(batch);
+          if (took >= 0) {
+            queueDelay.committed(took);
+          }
         });
   }
 
@@ -268,14 +278,22 @@ final class Batcher {
     seal(next);
   }
 
-  /** Fails overdue commands. Call on every tick. */
+  /** Fails overdue commands, and those that a backlog would delay too long. Call on every tick. */
   void expireOverdue() {
     Batch overdue;
+    Batch late = null;
     lock.lock();
     try {
       overdue = takeOverdue();
+      if (gate.term() != 0 && open.fills(limits)) {
+        late = open.takeLate(queueDelay, waitLimit);
+        leave(late);
+      }
     } finally {
       lock.unlock();
+    }
+    if (late != null) {
+      late.fail(QueueDelay::overloaded);
     }
     refuse(overdue);
   }
@@ -290,7 +308,7 @@ final class Batcher {
     overdue.fail(
         () ->
             new UnavailableException(
-                "nothing was written: timed out waiting for a leader; try again"));
+                "nothing was written: timed out waiting for a leader or its disk; try again"));
   }
 
   /** Returns true for the first caller only, which must complete the batch. */

@@ -2,47 +2,86 @@ package io.holdfast.raft.write;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The FIFO queue of commands waiting to be batched. Guarded by the {@link Batcher}. */
+/**
+ * The queue of commands waiting to be batched. It is FIFO, except that {@linkplain
+ * Submission#urgent urgent} commands pass those that do not fit into the next batch. Guarded by the
+ * {@link Batcher}.
+ */
 final class OpenBatch {
   private final Deque<Submission> waiting = new ArrayDeque<>();
   private long waitingBytes;
+  private int urgent;
+  private long urgentBytes;
 
   /** A command to place at the end of the next batch. */
   private @Nullable Submission last;
 
   void add(Submission submission) {
     waiting.add(submission);
-    waitingBytes += submission.bytes();
+    count(submission, 1);
   }
 
   /** Returns submissions to the front of the queue, preserving their order. */
   void addFirst(List<Submission> submissions) {
     for (int i = submissions.size() - 1; i >= 0; i--) {
       waiting.addFirst(submissions.get(i));
-      waitingBytes += submissions.get(i).bytes();
+      count(submissions.get(i), 1);
+    }
+  }
+
+  private void count(Submission submission, int sign) {
+    waitingBytes += sign * submission.bytes();
+    if (submission.urgent()) {
+      urgent += sign;
+      urgentBytes += sign * submission.bytes();
     }
   }
 
   /** Removes and returns overdue submissions, oldest first. */
   Batch takeOverdue(WaitLimit waitLimit) {
     var taken = new ArrayList<Submission>();
-    long bytes = 0;
     for (Submission first = waiting.peek();
         first != null && waitLimit.isExpired(first.deadline());
         first = waiting.peek()) {
       taken.add(waiting.remove());
-      bytes += first.bytes();
     }
-    waitingBytes -= bytes;
-    return new Batch(0, taken, bytes);
+    return removed(0, taken);
+  }
+
+  /** Removes and returns the newest ordinary submissions, for as long as they would be late. */
+  Batch takeLate(QueueDelay delay, WaitLimit waitLimit) {
+    var taken = new ArrayList<Submission>();
+    var kept = new ArrayDeque<Submission>();
+    long bytesAhead = waitingBytes;
+    while (!waiting.isEmpty()) {
+      Submission newest = waiting.removeLast();
+      bytesAhead -= newest.bytes();
+      long ahead = delay.batchesAhead(newest, waiting.size(), bytesAhead);
+      if (newest.priority()) {
+        kept.addFirst(newest);
+      } else if (delay.isLate(ahead, waitLimit.waitedNanos(newest.deadline()))) {
+        taken.add(newest);
+      } else {
+        kept.addFirst(newest);
+        break;
+      }
+    }
+    waiting.addAll(kept);
+    Collections.reverse(taken);
+    return removed(0, taken);
   }
 
   int size() {
     return waiting.size();
+  }
+
+  long bytes() {
+    return waitingBytes;
   }
 
   /** Returns whether the queued commands fill a batch. */
@@ -62,21 +101,59 @@ final class OpenBatch {
     return waiting.isEmpty() && last == null;
   }
 
-  /** Removes a batch within the count and size limits, plus the trailing command if any. */
+  /**
+   * Removes a batch within the count and size limits, plus the trailing command if any. Urgent
+   * commands get their room first, but the batch is in order of arrival.
+   */
   Batch take(long term, int atMost, long enoughBytes) {
     var taken = new ArrayList<Submission>(Math.min(waiting.size(), atMost) + 1);
-    long bytes = 0;
-    while (!waiting.isEmpty() && taken.size() < atMost && bytes < enoughBytes) {
+    var passed = new ArrayDeque<Submission>(0);
+    var forUrgent = new Room(Math.min(urgent, atMost), enoughBytes);
+    var forOthers = new Room(atMost - urgent, enoughBytes - urgentBytes);
+    while (!waiting.isEmpty() && (forUrgent.isLeft() || forOthers.isLeft())) {
       Submission submission = waiting.remove();
-      taken.add(submission);
-      bytes += submission.bytes();
+      Room room = submission.urgent() ? forUrgent : forOthers;
+      if (room.isLeft()) {
+        room.use(submission);
+        taken.add(submission);
+      } else {
+        passed.push(submission);
+      }
     }
-    waitingBytes -= bytes;
+    passed.forEach(waiting::addFirst);
     if (last != null) {
+      count(last, 1);
       taken.add(last);
-      bytes += last.bytes();
       last = null;
     }
-    return new Batch(term, taken, bytes);
+    return removed(term, taken);
+  }
+
+  private Batch removed(long term, List<Submission> taken) {
+    long before = waitingBytes;
+    for (Submission submission : taken) {
+      count(submission, -1);
+    }
+    return new Batch(term, taken, before - waitingBytes);
+  }
+
+  /** The remaining share of a batch. The last command may exceed its size. */
+  private static final class Room {
+    private int commands;
+    private long bytes;
+
+    Room(int commands, long bytes) {
+      this.commands = commands;
+      this.bytes = bytes;
+    }
+
+    boolean isLeft() {
+      return commands > 0 && bytes > 0;
+    }
+
+    void use(Submission submission) {
+      commands--;
+      bytes -= submission.bytes();
+    }
   }
 }

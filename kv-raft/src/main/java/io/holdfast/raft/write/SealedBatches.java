@@ -1,8 +1,10 @@
 package io.holdfast.raft.write;
 
-import java.util.HashSet;
+import io.holdfast.kv.time.Clock;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -11,10 +13,15 @@ import java.util.Set;
  */
 final class SealedBatches {
   private final int maxInFlight;
-  private final Set<Batch> inFlight = new HashSet<>();
+  private final Clock clock;
+
+  /** The uncommitted batches, with the time of their dispatch. */
+  private final Map<Batch, Long> inFlight = new HashMap<>();
+
   private final Set<Batch> unanswered = new LinkedHashSet<>();
 
-  SealedBatches(int maxInFlight) {
+  SealedBatches(int maxInFlight, Clock clock) {
+    this.clock = clock;
     this.maxInFlight = maxInFlight;
   }
 
@@ -24,13 +31,23 @@ final class SealedBatches {
   }
 
   void add(Batch batch) {
-    inFlight.add(batch);
+    inFlight.put(batch, clock.nanos());
     unanswered.add(batch);
   }
 
-  /** Releases the batch's in-flight slot. Idempotent. */
-  void settle(Batch batch) {
-    inFlight.remove(batch);
+  /** Releases the batch's in-flight slot. Returns how long it was held, or -1 if it was free. */
+  long settle(Batch batch) {
+    Long since = inFlight.remove(batch);
+    return since == null ? -1 : clock.nanos() - since;
+  }
+
+  /** Returns the age of the oldest uncommitted batch, or 0. */
+  long oldestNanos() {
+    long oldest = 0;
+    for (long since : inFlight.values()) {
+      oldest = Math.max(oldest, clock.nanos() - since);
+    }
+    return oldest;
   }
 
   /** Returns true for the first caller only, which must complete the batch. */
@@ -51,8 +68,9 @@ final class SealedBatches {
       return false;
     }
     unanswered.add(part);
-    if (inFlight.remove(whole)) {
-      inFlight.add(part);
+    Long since = inFlight.remove(whole);
+    if (since != null) {
+      inFlight.put(part, since);
     }
     return true;
   }

@@ -10,6 +10,11 @@ record WaitLimit(Clock clock, Duration timeout) {
     return clock.nanos() + timeout.toNanos();
   }
 
+  /** Returns how long ago the wait with this deadline started. */
+  long waitedNanos(long deadline) {
+    return deadline() - deadline;
+  }
+
   /** Returns whether the deadline has passed. */
   boolean isExpired(long deadline) {
     return clock.nanos() - deadline >= 0;

@@ -11,6 +11,7 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.command.VitalCommands;
 import io.holdfast.net.extension.ExtensionSubject;
 import io.holdfast.net.extension.ExtensionSubject.Verb;
 import io.holdfast.net.extension.RequestNumber;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 public final class HoldfastWrites implements Writes {
   /** Larger values are sent as raw publishes. */
   private static final int LARGE_VALUE_BYTES = 32 * 1024;
+
+  private static final int MAX_RESENT_BYTES = 4096;
 
   private final CallSender requester;
   private final Transport transport;
@@ -118,13 +122,14 @@ public final class HoldfastWrites implements Writes {
               messages.length()));
     }
     var call =
-        new Call(
+        call(
             () -> description(bucket, transaction),
-            Lane.of(transaction.operations(), transaction.conditions()),
-            Effect.IDEMPOTENT,
+            transaction.operations(),
+            transaction.conditions(),
+            messages.length(),
             messages);
     return requester
-        .send(call.writing(messages.length()).renewing(renewedLease(call, transaction)))
+        .send(call.renewing(renewedLease(call, transaction)))
         .handle(
             (reply, failure) -> {
               numbers.settle(number);
@@ -133,6 +138,23 @@ public final class HoldfastWrites implements Writes {
               }
               return result(TxnReply.read(StreamClient.result(reply, bucket)));
             });
+  }
+
+  /**
+   * Only renewals and releases skip the client's limits, and only small writes are resent if late.
+   */
+  private static Call call(
+      Supplier<String> description,
+      List<Operation> operations,
+      List<Condition> conditions,
+      int bytes,
+      Call.Attempt message) {
+    Lane lane =
+        VitalCommands.mayOvertake(operations, conditions)
+            ? Lane.of(operations, conditions)
+            : Lane.NORMAL;
+    Effect effect = bytes <= MAX_RESENT_BYTES ? Effect.IDEMPOTENT : Effect.ALWAYS_ANSWERED;
+    return new Call(description, lane, effect, message).writing(bytes);
   }
 
   /** Returns the TTL of the lease that a transaction renews, or null. */
@@ -222,13 +244,14 @@ public final class HoldfastWrites implements Writes {
               put.value().length()));
     }
     var call =
-        new Call(
+        call(
             () -> description,
-            Lane.of(List.of(put), expectation == null ? List.of() : List.of(expectation)),
-            Effect.IDEMPOTENT,
+            List.of(put),
+            expectation == null ? List.of() : List.of(expectation),
+            put.value().length(),
             left -> timed(bucket, put, headers, left));
     return requester
-        .send(call.writing(put.value().length()))
+        .send(call)
         .whenComplete((reply, failure) -> numbers.settle(number))
         .thenApply(reply -> acknowledged(reply, target));
   }

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * All attempts are equivalent, so a reply to any of them can complete the call.
  */
 final class PendingCall implements Overdue.Renewal {
+  /** How long a write can take that an overloaded server has accepted. */
+  private static final long BUSY_WRITE_NANOS = Duration.ofSeconds(3).toNanos();
+
   private final Call call;
   private final Transport transport;
   private final Clock clock;
@@ -49,6 +52,7 @@ final class PendingCall implements Overdue.Renewal {
   private boolean existenceChecked;
   private @Nullable WireError lastError;
   private int retries;
+  private long sentNanos;
   private volatile String subject = "";
   private volatile long dueNanos;
 
@@ -88,6 +92,11 @@ final class PendingCall implements Overdue.Renewal {
    */
   int attempts() {
     return attempts;
+  }
+
+  /** Returns when the last attempt was sent. Call only as for {@link #attempts}. */
+  long sentNanos() {
+    return sentNanos;
   }
 
   String describe() {
@@ -201,9 +210,10 @@ final class PendingCall implements Overdue.Renewal {
     backingOff = false;
     var message = nextMessage();
     subject = message.subject();
+    sentNanos = clock.nanos();
     attempts++;
     undecided++;
-    dueIn(Math.min(left, attemptNanos));
+    dueIn(call.effect() == Call.Effect.ALWAYS_ANSWERED ? left : Math.min(left, attemptNanos));
     transport
         .request(message)
         .whenComplete(
@@ -262,6 +272,18 @@ final class PendingCall implements Overdue.Renewal {
     undecided--;
     lastError = error;
     scheduleRetry();
+    if (WireErrors.isOverload(error) && isTooLateToQueue()) {
+      finish(unanswered("refused"));
+    }
+  }
+
+  /** An ordinary write that entered a busy server's queue now could time out in it, undecided. */
+  private boolean isTooLateToQueue() {
+    long needed = Math.min((deadlineNanos - startedNanos) / 2, BUSY_WRITE_NANOS);
+    return call.lane() == Call.Lane.NORMAL
+        && call.writeBytes() >= 0
+        && undecided == 0
+        && deadlineNanos - dueNanos < needed;
   }
 
   /**

@@ -81,6 +81,9 @@ public final class Requester implements CallSender, Transport.Listener {
   /** Keeps calls timing out even if a full heap breaks the chain of timers. */
   private final Scheduler.Cancellation sweep;
 
+  /** How long the last answered ordinary write took once it was sent. */
+  private volatile long writeNanos;
+
   private volatile boolean closed;
 
   public Requester(
@@ -191,17 +194,24 @@ public final class Requester implements CallSender, Transport.Listener {
               this,
               Math.max(MIN_WRITE_BYTES, call.writeBytes()),
               turn -> startWrite(pending, started));
-      outcome.whenComplete((reply, failure) -> permit.release());
+      outcome.whenComplete(
+          (reply, failure) -> {
+            if (failure == null) {
+              writeNanos = scheduler.clock().nanos() - pending.sentNanos();
+            }
+            permit.release();
+          });
     }
     return result;
   }
 
   /** Refuses a write that has little time left, because sending it risks an unknown outcome. */
   private void startWrite(PendingCall pending, long queuedNanos) {
+    long total = timeout.toNanos();
+    long needed = Math.max(total / 4, Math.min(total / 2, 2 * writeNanos));
     if (closed) {
       pending.abort("the store was closed");
-    } else if (scheduler.clock().nanos() - queuedNanos > timeout.toNanos() / 4 * 3
-        && transport.connected()) {
+    } else if (scheduler.clock().nanos() - queuedNanos > total - needed && transport.connected()) {
       pending.fail(
           new OverloadedException(
               pending.describe()

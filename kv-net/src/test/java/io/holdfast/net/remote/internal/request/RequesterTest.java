@@ -363,4 +363,52 @@ class RequesterTest {
     failure(UnavailableException.class, read);
     failure(UnavailableException.class, late);
   }
+
+  @Test
+  @Tag("G35")
+  void shouldResendAValueOnlyOnANewConnection() {
+    var outcome = write();
+    scheduler.advance(Duration.ofSeconds(4));
+    assertEquals(1, link.sent.size());
+
+    requester.reconnected();
+    scheduler.advance(Duration.ZERO);
+    link.answer(1, "{\"seq\":7}");
+    scheduler.advance(Duration.ZERO);
+
+    assertEquals(7, join(outcome).result().number("seq"));
+  }
+
+  @Test
+  @Tag("G35")
+  void shouldReportOverloadInsteadOfRetryingAWriteThatMightNotFinish() {
+    link.answerAll("{\"error\":{\"code\":429,\"err_code\":10167,\"description\":\"busy\"}}");
+    var outcome = write();
+
+    scheduler.advance(Duration.ofMillis(2500));
+
+    assertTrue(link.sent.size() > 1);
+    failure(OverloadedException.class, outcome);
+  }
+
+  @Test
+  @Tag("G35")
+  void shouldNotSendAQueuedWriteWithLessTimeLeftThanWritesTake() {
+    write();
+    var queued = write();
+    scheduler.advance(Duration.ofSeconds(3));
+
+    link.answer(0, "{}");
+    scheduler.advance(Duration.ZERO);
+
+    failure(OverloadedException.class, queued);
+    assertEquals(1, link.sent.size());
+  }
+
+  /** Sends a write that fills the connection's window. */
+  private CompletionStage<Reply> write() {
+    var message = new Transport.Outgoing("subject", Bytes.EMPTY);
+    return requester.send(
+        new Call("put", Lane.NORMAL, Effect.ALWAYS_ANSWERED, left -> message).writing(4 << 20));
+  }
 }

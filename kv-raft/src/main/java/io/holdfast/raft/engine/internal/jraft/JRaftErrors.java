@@ -14,7 +14,6 @@ import io.holdfast.kv.UnavailableException;
 public final class JRaftErrors {
   private static final String NOT_LEADER = "Is not leader.";
   private static final String OTHER_TERM = "expected_term=";
-  private static final String HANDING_OVER = "Is transferring leadership.";
 
   private JRaftErrors() {}
 
@@ -34,23 +33,15 @@ public final class JRaftErrors {
   }
 
   /**
-   * Returns whether the entry was rejected before appending because this node is not leader or is
-   * closing.
+   * Returns whether the entry was rejected before appending, because this node is not leader, is
+   * closing, is transferring leadership or has a full disk queue. It can then be proposed again.
    */
-  static boolean isNotLeader(Status status) {
+  static boolean neverAppended(Status status) {
     return switch (status.getRaftError()) {
-      case ENODESHUTDOWN -> true;
-      case EBUSY -> status.getErrorMsg().equals(HANDING_OVER);
+      case ENODESHUTDOWN, EBUSY -> true;
       case EPERM ->
           status.getErrorMsg().equals(NOT_LEADER) || status.getErrorMsg().startsWith(OTHER_TERM);
       default -> false;
-    };
-  }
-
-  private static boolean neverAppended(Status status) {
-    return switch (status.getRaftError()) {
-      case EBUSY -> true;
-      default -> isNotLeader(status);
     };
   }
 

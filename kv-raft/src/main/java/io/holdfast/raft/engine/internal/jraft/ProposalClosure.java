@@ -13,7 +13,7 @@ public record ProposalClosure(Proposal proposal) implements TaskClosure {
 
   @Override
   public void run(Status status) {
-    if (JRaftErrors.isNotLeader(status)) {
+    if (JRaftErrors.neverAppended(status)) {
       proposal.notLed(() -> JRaftErrors.ofProposal(status));
     } else if (!status.isOk()) {
       proposal.failed(() -> JRaftErrors.ofProposal(status));

@@ -10,6 +10,7 @@ import io.holdfast.raft.storage.internal.FaultLatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -22,6 +23,9 @@ public final class SegmentAllocator {
   private static final String SPARE = "spare" + AtomicFile.TEMPORARY;
   private static final String OVERSIZE = "oversize" + AtomicFile.TEMPORARY;
   private static final int BLOCK = 256 << 10;
+
+  /** With slow syncs, more increments would take longer than the log needs to fill a segment. */
+  private static final long INCREMENTAL_NANOS = Duration.ofMillis(500).toNanos();
 
   private final Path folder;
   private final int segmentBytes;
@@ -148,9 +152,10 @@ public final class SegmentAllocator {
 
   private static void zero(DiskFile file, int bytes) throws IOException {
     var zeros = ByteBuffer.allocateDirect(Math.min(bytes, BLOCK));
+    long began = System.nanoTime();
     for (int at = 0; at < bytes; at += BLOCK) {
       file.write(zeros.clear().limit(Math.min(BLOCK, bytes - at)), at);
-      if (at / BLOCK % 4 == 3) {
+      if (at / BLOCK % 4 == 3 && System.nanoTime() - began < INCREMENTAL_NANOS) {
         file.sync(); // sync incrementally to avoid delaying the log's own syncs
       }
     }

@@ -3,6 +3,7 @@ package io.holdfast.net.access;
 import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -150,6 +151,17 @@ public final class AccessRules {
       }
     }
     return null;
+  }
+
+  /** Returns the hashed passwords or token. */
+  List<Secret> hashes() {
+    var hashes = new ArrayList<Secret>();
+    for (User user : tokenUser == null ? users.values() : List.of(tokenUser)) {
+      if (user.proof() instanceof Proof.Password password && password.secret().isSlow()) {
+        hashes.add(password.secret());
+      }
+    }
+    return hashes;
   }
 
   /** Returns the highest bcrypt cost of any password, or 0 if none is hashed. */

@@ -1,10 +1,17 @@
 package io.holdfast.net.access;
 
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Internal;
+import io.holdfast.kv.cluster.ClusterLink;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,11 +19,31 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Plain-text passwords are compared on the calling thread. Bcrypt hashes and signatures are
  * verified on a small thread pool, round-robin by client address, so that a flood from one address
- * does not delay others. Verified passwords are cached to avoid hashing them again.
+ * does not delay others. A password is hashed once, however many clients present it.
  */
 public final class Gate implements AutoCloseable {
+  private static final long SHARING_MILLIS = 500;
+
+  /** NATS clients commonly give up a connection attempt after this time. */
+  private static final Duration MAX_CHECK_WAIT = Duration.ofSeconds(2);
+
+  /** Longer, because a client that is refused must repeat its own costly half. */
+  private static final Duration MAX_HANDSHAKE_WAIT = Duration.ofSeconds(5);
+
+  /** Logins share a check only under the same rules, which are compared by identity. */
+  private record Credentials(AccessRules rules, Bytes fingerprint) {}
+
   private volatile AccessRules rules;
-  private final LoginExecutor executor = new LoginExecutor();
+  private final PendingLogins hashes =
+      new PendingLogins(new LoginExecutor(Duration.ofMillis(100), MAX_CHECK_WAIT));
+
+  /** Separate, because a signature takes a hundredth of the time of a hash. */
+  private final PendingLogins signatures =
+      new PendingLogins(new LoginExecutor(Duration.ofMillis(1), MAX_CHECK_WAIT));
+
+  private final LoginExecutor handshakes =
+      new LoginExecutor(Duration.ofMillis(5), MAX_HANDSHAKE_WAIT);
+
   private final LoginBackoff delays = new LoginBackoff(System::nanoTime);
   private final VerifiedSecretCache verified = new VerifiedSecretCache();
   private final AtomicInteger refused = new AtomicInteger();
@@ -29,6 +56,7 @@ public final class Gate implements AutoCloseable {
    */
   public Gate(AccessRules rules) {
     this.rules = rules;
+    verified.configure(rules.hashes());
   }
 
   /** {@return the current rules} */
@@ -41,9 +69,27 @@ public final class Gate implements AutoCloseable {
    *
    * @param changed the new rules
    */
-  public void rules(AccessRules changed) {
+  public synchronized void rules(AccessRules changed) {
+    verified.configure(changed.hashes());
     rules = changed;
-    verified.clear();
+  }
+
+  /**
+   * Exchanges verified passwords with the other nodes while they are {@code upgraded}, until {@code
+   * timer} stops. Returns the link to use for all other requests.
+   */
+  @Internal
+  public ClusterLink share(
+      ClusterLink link, ScheduledExecutorService timer, BooleanSupplier upgraded) {
+    var sharing = new LoginSharing(link, verified, this::rules);
+    Runnable poll =
+        () -> {
+          if (upgraded.getAsBoolean()) {
+            sharing.poll();
+          }
+        };
+    var unused = timer.scheduleWithFixedDelay(poll, 0, SHARING_MILLIS, TimeUnit.MILLISECONDS);
+    return sharing;
   }
 
   /**
@@ -62,7 +108,7 @@ public final class Gate implements AutoCloseable {
   }
 
   /**
-   * Authenticates a client without blocking.
+   * Authenticates a client without blocking, and refuses it if the server is too busy to check.
    *
    * @param login the credentials that the client presented
    * @param waiting whether the client is still connected; if not, a queued check is skipped and
@@ -70,6 +116,18 @@ public final class Gate implements AutoCloseable {
    * @param answer receives the result once, on the calling thread or later on a pool thread
    */
   public void check(Login login, BooleanSupplier waiting, Consumer<Verdict> answer) {
+    check(login, waiting, answer, () -> answer.accept(refusal(login)));
+  }
+
+  /**
+   * Authenticates a client without blocking, and tells overload from wrong credentials.
+   *
+   * @param login the credentials that the client presented
+   * @param waiting whether the client is still connected; if not, a queued check may be skipped
+   * @param answer receives the result once, on the calling thread or later on a pool thread
+   * @param busy runs instead, on the calling thread, if the check would wait too long
+   */
+  public void check(Login login, BooleanSupplier waiting, Consumer<Verdict> answer, Runnable busy) {
     AccessRules current = rules;
     Identity known = authenticateFast(current, login);
     if (known != null) {
@@ -80,19 +138,34 @@ public final class Gate implements AutoCloseable {
       answer.accept(refusal(login));
       return;
     }
+    var waiter =
+        new PendingLogins.Waiter(
+            waiting,
+            identity ->
+                answer.accept(identity == null ? refusal(login) : new Verdict.Admitted(identity)));
+    Supplier<@Nullable Identity> check =
+        () -> {
+          User user = authenticateSlow(current, login);
+          return user == null ? null : user.identity();
+        };
     boolean queued =
-        executor.offer(
-            login.from(),
-            () -> {
-              if (waiting.getAsBoolean()) {
-                User user = authenticateSlow(current, login);
-                answer.accept(
-                    user == null ? refusal(login) : new Verdict.Admitted(user.identity()));
-              }
-            });
+        login.nkey().isEmpty()
+            ? hashes.offer(credentials(current, login), login.from(), waiter, check)
+            : signatures.offer(new Object(), login.from(), waiter, check);
     if (!queued) {
-      answer.accept(refusal(login));
+      busy.run();
     }
+  }
+
+  /** Queues the costly step of a TLS handshake. Returns false if it would wait too long. */
+  @Internal
+  public boolean offerHandshake(InetAddress from, Runnable step) {
+    return handshakes.offer(from, step);
+  }
+
+  private Credentials credentials(AccessRules current, Login login) {
+    String user = current.tokenUser() == null ? login.user() : "";
+    return new Credentials(current, verified.fingerprint(user, presented(current, login)));
   }
 
   /** Returns the identity if it can be established without a slow check, otherwise null. */
@@ -142,6 +215,9 @@ public final class Gate implements AutoCloseable {
     User named = named(current, login);
     String presented = presented(current, login);
     if (named != null && named.proof() instanceof Proof.Password known && known.secret().isSlow()) {
+      if (verified.contains(known.secret(), presented)) {
+        return named; // Verified while this check was queued, perhaps by another node.
+      }
       if (!matches(known.secret(), presented)) {
         return null;
       }
@@ -178,9 +254,11 @@ public final class Gate implements AutoCloseable {
     return new Verdict.Refused(byAddress.compareTo(byName) > 0 ? byAddress : byName);
   }
 
-  /** Stops the thread pool and discards queued checks. */
+  /** Stops the thread pools and discards queued checks. */
   @Override
   public void close() {
-    executor.close();
+    hashes.close();
+    signatures.close();
+    handshakes.close();
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.net.access;
 
 import io.holdfast.kv.internal.DaemonThreads;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -14,21 +15,30 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs expensive login checks on a small thread pool, round-robin by client address. The queues are
- * bounded and guarded by this object's monitor, which is not held while a check runs.
+ * Runs the expensive steps of logins on a small thread pool, round-robin by client address. The
+ * queues are bounded by size and by the predicted wait. They are guarded by this object's monitor,
+ * which is not held while a check runs.
  */
 final class LoginExecutor implements AutoCloseable {
-  /** Large enough for a client's whole connection pool to log in at once. */
-  static final int MAX_PER_ADDRESS = 64;
+  /** Large enough for all clients behind one load balancer to log in at once. */
+  static final int MAX_PER_ADDRESS = 256;
+
+  /** A shorter check was skipped, and says nothing about the others. */
+  private static final long MIN_SAMPLE_NANOS = 100_000;
 
   private static final int MAX_QUEUED = 1024;
   private static final long IDLE_SECONDS = 30;
 
   private final ThreadPoolExecutor threads;
   private final Map<InetAddress, Queue<Runnable>> waiting = new LinkedHashMap<>();
+  private final long maxWaitNanos;
   private int count;
+  private long averageNanos;
 
-  LoginExecutor() {
+  /** Creates an executor that assumes the {@code expected} time per check until it has samples. */
+  LoginExecutor(Duration expected, Duration maxWait) {
+    this.maxWaitNanos = maxWait.toNanos();
+    this.averageNanos = expected.toNanos();
     int max = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     threads =
         new ThreadPoolExecutor(
@@ -41,11 +51,11 @@ final class LoginExecutor implements AutoCloseable {
     threads.allowCoreThreadTimeOut(true);
   }
 
-  /** Queues a check. Returns false if the queue is full or the executor is closed. */
+  /** Queues a check. Returns false if it would wait too long or the executor is closed. */
   boolean offer(InetAddress from, Runnable check) {
     synchronized (this) {
       Queue<Runnable> own = waiting.computeIfAbsent(from, absent -> new ArrayDeque<>());
-      if (own.size() >= MAX_PER_ADDRESS || count >= MAX_QUEUED) {
+      if (own.size() >= MAX_PER_ADDRESS || count >= MAX_QUEUED || waitsTooLong(own.size())) {
         if (own.isEmpty()) {
           waiting.remove(from);
         }
@@ -63,10 +73,27 @@ final class LoginExecutor implements AutoCloseable {
     }
   }
 
+  /** The first check of an address is always accepted, so that others cannot lock it out. */
+  private boolean waitsTooLong(int own) {
+    long ahead = 0;
+    for (Queue<Runnable> each : waiting.values()) {
+      ahead += Math.min(each.size(), own + 1);
+    }
+    return own > 0 && ahead * averageNanos / threads.getMaximumPoolSize() > maxWaitNanos;
+  }
+
+  private synchronized void record(long nanos) {
+    if (nanos >= MIN_SAMPLE_NANOS) {
+      averageNanos += (nanos - averageNanos) / 4;
+    }
+  }
+
   private void runNext() {
     Runnable next = next();
     if (next != null) {
+      long began = System.nanoTime();
       next.run();
+      record(System.nanoTime() - began);
     }
   }
 

@@ -7,6 +7,7 @@ import io.holdfast.net.protocol.ClientFrame;
 import io.holdfast.net.tls.CertificateNames;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,6 +32,12 @@ final class AuthenticationHandler extends ChannelInboundHandlerAdapter {
   }
 
   private static final String REFUSAL = "Authorization Violation";
+
+  /** Clients stop reconnecting after authorization errors, so this must not read like one. */
+  private static final String BUSY = "Server Busy: too many logins, try again";
+
+  /** The client is not to blame for this time, so it does not count towards its limit. */
+  private static final Duration MAX_CHECK = Duration.ofSeconds(10);
 
   private final Connection connection;
   private final Gate gate;
@@ -61,14 +68,45 @@ final class AuthenticationHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
-    deadline = ctx.executor().schedule(this::onTimeout, limit.toMillis(), TimeUnit.MILLISECONDS);
+    startTimer(ctx, limit);
+  }
+
+  /** Stops the timer while the server delays the TLS handshake, which has its own timeout. */
+  void awaitHandshake() {
+    if (state == State.AWAITING_CONNECT) {
+      stopTimer();
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (event instanceof SslHandshakeCompletionEvent
+        && state == State.AWAITING_CONNECT
+        && deadline == null) {
+      startTimer(ctx, gate.rules().timeout());
+    }
+    ctx.fireUserEventTriggered(event);
+  }
+
+  private void startTimer(ChannelHandlerContext ctx, Duration delay) {
+    stopTimer();
+    deadline = ctx.executor().schedule(this::onTimeout, delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void onTimeout() {
-    if (state == State.AWAITING_CONNECT || state == State.CHECKING) {
+    if (state == State.AWAITING_CONNECT) {
       state = State.REFUSED;
       connection.fail("Authentication Timeout");
+    } else if (state == State.CHECKING) {
+      refuseAsBusy();
     }
+  }
+
+  private void refuseAsBusy() {
+    state = State.REFUSED;
+    buffered.clear();
+    stopTimer();
+    connection.fail(BUSY);
   }
 
   @Override
@@ -102,11 +140,16 @@ final class AuthenticationHandler extends ChannelInboundHandlerAdapter {
       return;
     }
     state = State.CHECKING;
+    startTimer(ctx, MAX_CHECK);
     ctx.channel().config().setAutoRead(false);
     gate.check(
         login,
         ctx.channel()::isActive,
-        verdict -> connection.execute(() -> onResult(ctx, connect, verdict)));
+        verdict -> connection.execute(() -> onResult(ctx, connect, verdict)),
+        () -> {
+          violations.reportBusy(connection.id(), ctx.channel().remoteAddress(), "logins");
+          refuseAsBusy();
+        });
   }
 
   private void onResult(ChannelHandlerContext ctx, ClientFrame.Connect connect, Verdict verdict) {

@@ -37,6 +37,9 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
   private static final int LOW_WATER_BYTES = 128 * 1024;
   private static final int MAX_PAYLOAD_BEFORE_CONNECT = 16 * 1024;
 
+  /** Further rejected connections close at once, because each holds a file descriptor. */
+  private static final int MAX_LINGERING = 32;
+
   private final ConnectionLimits limits;
   private final Router router;
   private final Clients clients;
@@ -90,7 +93,7 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
     Connection connection = client.connection();
     Duration timeout = gate.rules().timeout();
     if (encryption != null) {
-      pipeline.addLast(TLS_GATE, new TlsGate(encryption, new TlsCallbacks(client)));
+      pipeline.addLast(TLS_GATE, new TlsGate(encryption, new TlsCallbacks(client, pipeline)));
       timeout = timeout.plus(encryption.options().timeout());
     }
     var frames =
@@ -133,6 +136,9 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
       }
       client.connection().fail("maximum connections exceeded");
       client.connection().flush();
+      if (clients.count() - MAX_LINGERING > limits.maxConnections()) {
+        client.connection().close();
+      }
       return;
     }
     if (tlsGate == null) {
@@ -151,9 +157,31 @@ public final class NatsPipeline extends ChannelInitializer<Channel> {
   /** Connects the {@link TlsGate} callbacks to one client. */
   private final class TlsCallbacks implements TlsGate.Connection {
     private final Client client;
+    private final ChannelPipeline pipeline;
 
-    TlsCallbacks(Client client) {
+    TlsCallbacks(Client client, ChannelPipeline pipeline) {
       this.client = client;
+      this.pipeline = pipeline;
+    }
+
+    @Override
+    public void compute(Runnable step) {
+      AuthenticationHandler login = pipeline.get(AuthenticationHandler.class);
+      if (login != null) {
+        login.awaitHandshake();
+      }
+      Connection connection = client.connection();
+      Runnable unlessGone =
+          () -> {
+            if (!connection.isClosed()) {
+              step.run();
+            }
+          };
+      if (!gate.offerHandshake(client.from(), unlessGone)) {
+        violations.reportBusy(connection.id(), pipeline.channel().remoteAddress(), "handshakes");
+        // Past the TLS handler, which would wait for the step before it closes.
+        var unused = pipeline.firstContext().close();
+      }
     }
 
     @Override

@@ -32,6 +32,19 @@ final class ViolationLog {
     }
   }
 
+  /** Reports a connection that was turned away because too many {@code what} are waiting. */
+  void reportBusy(int connection, SocketAddress address, String what) {
+    if (tryAcquire()) {
+      log.warn(
+          "Closed connection {} from {} because too many {} are waiting ({} similar "
+              + "messages suppressed)",
+          connection,
+          address,
+          what,
+          drainSuppressed());
+    }
+  }
+
   /** Returns true for one caller per second and counts the other calls as suppressed. */
   boolean tryAcquire() {
     long next = nextNanos.get();

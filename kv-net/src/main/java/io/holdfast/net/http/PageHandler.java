@@ -1,5 +1,7 @@
 package io.holdfast.net.http;
 
+import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.Waiting;
 import io.holdfast.net.http.internal.HttpMessages;
 import io.holdfast.net.http.internal.PageRequest;
 import io.holdfast.net.http.internal.RequestPage;
@@ -115,6 +117,9 @@ final class PageHandler extends SimpleChannelInboundHandler<Object> {
       String path, @Nullable Answer answer, @Nullable Throwable failure) {
     if (answer != null) {
       return answer;
+    }
+    if (failure != null && Waiting.causeOf(failure) instanceof OverloadedException busy) {
+      return Answer.text(503, String.valueOf(busy.getMessage()));
     }
     log.error("HTTP request for {} failed", path, failure);
     return Answer.text(500, "internal error; see the server log");

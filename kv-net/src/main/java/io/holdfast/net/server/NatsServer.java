@@ -6,6 +6,7 @@ import io.holdfast.kv.cluster.ClusterLink;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.net.ListenAddress;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Gate;
@@ -35,6 +36,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -141,6 +143,9 @@ public final class NatsServer implements AutoCloseable {
     for (RequestService extension : extensions) {
       router.register(extension);
     }
+    var gate = new Gate(options.access());
+    // The leader replaces the legacy quota once no member runs the first release.
+    BooleanSupplier upgraded = () -> store.view().quotaSource() != QuotaSource.LEGACY;
     var jetStream =
         JetStream.start(
             store,
@@ -148,14 +153,13 @@ public final class NatsServer implements AutoCloseable {
             loops,
             () -> Math.max(options.maxReplicas(), clusterSize.getAsInt()),
             options.consumers(),
-            link,
+            link == null ? null : gate.share(link, loops.next(), upgraded),
             options.clusterName());
     jetStream.services().forEach(router::register);
     ServerListener events =
         options.meters() == null ? ServerListener.NONE : new ServerMeters(options.meters());
     var serverInfo = new ServerInfoProvider(serverId(), options, link != null);
     var clients = new Clients(serverInfo);
-    var gate = new Gate(options.access());
     var pipeline =
         new NatsPipeline(options.connectionLimits(), router, clients, events, gate, tls::current);
     ChannelFuture bound =

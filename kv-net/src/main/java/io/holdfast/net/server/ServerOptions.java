@@ -4,6 +4,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.connection.ConnectionLimits;
+import io.holdfast.net.connection.internal.DescriptorBudget;
 import io.holdfast.net.tls.TlsOptions;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
@@ -135,7 +136,7 @@ public record ServerOptions(
     return new ConnectionLimits(
         maxPayload,
         maxControlLine,
-        maxConnections,
+        DescriptorBudget.connections(maxConnections),
         maxPerAddress,
         maxSubscriptions,
         maxPendingBytes,

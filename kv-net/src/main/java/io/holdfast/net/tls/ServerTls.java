@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 
 /** A server's loaded TLS certificates and key. Immutable. */
 public final class ServerTls {
@@ -58,10 +58,10 @@ public final class ServerTls {
     return options;
   }
 
-  /** Creates the TLS handler for one connection. */
-  SslHandler handler(ByteBufAllocator allocator) {
-    SslHandler handler = context.newHandler(allocator);
-    handler.setHandshakeTimeout(options.timeout().toMillis(), TimeUnit.MILLISECONDS);
+  /** Creates the TLS handler for one connection. The caller limits the time of its handshake. */
+  SslHandler handler(ByteBufAllocator allocator, Executor computations) {
+    SslHandler handler = context.newHandler(allocator, computations);
+    handler.setHandshakeTimeoutMillis(0);
     return handler;
   }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -206,5 +207,31 @@ class GateTest {
 
     assertFalse(shown.contains("opensesame") || shown.contains("t0ken"), shown);
     assertFalse(RULES.toString().contains("opensesame"), RULES.toString());
+  }
+
+  @Test
+  @Tag("G35")
+  void shouldHashAPasswordOnceForAllWhoPresentIt() {
+    var verdicts = new ArrayList<CompletableFuture<Verdict>>();
+    for (int i = 0; i < 1000; i++) {
+      var verdict = new CompletableFuture<Verdict>();
+      gate.check(password("hashed", "correct horse"), () -> true, verdict::complete);
+      verdicts.add(verdict);
+    }
+
+    verdicts.forEach(verdict -> assertInstanceOf(Verdict.Admitted.class, verdict.join()));
+    assertEquals(1 << 4, gate.hashWork());
+  }
+
+  @Test
+  @Tag("G35")
+  void shouldRememberAnUnchangedPasswordAcrossAReload() {
+    assertTrue(admits(password("hashed", "correct horse")));
+    long work = gate.hashWork();
+
+    gate.rules(AccessRules.ofUsers(List.of(User.withPassword("hashed", HASHED, Permissions.ALL))));
+
+    assertTrue(admits(password("hashed", "correct horse")));
+    assertEquals(work, gate.hashWork());
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,7 +50,7 @@ class LoginExecutorTest {
   void shouldTakeAddressesInTurn() throws Exception {
     List<String> order = new CopyOnWriteArrayList<>();
     var gate = new CountDownLatch(1);
-    try (var checks = new LoginExecutor()) {
+    try (var checks = new LoginExecutor(Duration.ZERO, Duration.ofDays(1))) {
       occupy(checks, gate);
       for (int i = 0; i < 20; i++) {
         checks.offer(address(1), () -> order.add("flood"));
@@ -68,7 +69,7 @@ class LoginExecutorTest {
   @Test
   void shouldRefuseWhatOneAddressHasTooManyOf() throws Exception {
     var gate = new CountDownLatch(1);
-    try (var checks = new LoginExecutor()) {
+    try (var checks = new LoginExecutor(Duration.ZERO, Duration.ofDays(1))) {
       occupy(checks, gate);
       for (int i = 0; i < LoginExecutor.MAX_PER_ADDRESS; i++) {
         assertTrue(checks.offer(address(1), () -> {}));
@@ -76,6 +77,24 @@ class LoginExecutorTest {
 
       assertFalse(checks.offer(address(1), () -> {}));
       assertTrue(checks.offer(address(2), () -> {}));
+      gate.countDown();
+    }
+  }
+
+  @Test
+  @Tag("G35")
+  void shouldRefuseACheckThatWouldWaitMoreThanTwoSeconds() throws Exception {
+    int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    var gate = new CountDownLatch(1);
+    try (var checks = new LoginExecutor(Duration.ofMillis(100L * threads), Duration.ofSeconds(2))) {
+      occupy(checks, gate);
+
+      for (int ahead = 0; ahead <= 20; ahead++) {
+        assertTrue(checks.offer(address(1), () -> {}));
+      }
+
+      assertFalse(checks.offer(address(1), () -> {}));
+      assertTrue(checks.offer(address(2), () -> {}), "another address has its own turn");
       gate.countDown();
     }
   }

@@ -67,7 +67,8 @@ class AuthenticationHandlerTest {
     var busy = new CountDownLatch(threads);
     for (int i = 1; i <= threads; i++) {
       var from = InetAddress.getByAddress(new byte[] {127, 0, 1, (byte) i});
-      var login = new Login("hashed", "x", "", "", "", false, "nonce-of-15-abc", from, List.of());
+      var login =
+          new Login("hashed", "x" + i, "", "", "", false, "nonce-of-15-abc", from, List.of());
       gate.check(
           login,
           () -> {

@@ -1,5 +1,6 @@
 package io.holdfast.node.internal;
 
+import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Gate;
@@ -80,7 +81,10 @@ public final class HttpAccess implements AutoCloseable {
             "unknown Host header: use localhost, an IP address or this node's configured name");
   }
 
-  /** Checks Basic credentials, where a token is the password. Completes empty if they are wrong. */
+  /**
+   * Checks Basic credentials, where a token is the password. Completes empty if they are wrong, and
+   * fails with {@link OverloadedException} if too many checks are waiting.
+   */
   public CompletionStage<Optional<Identity>> authenticate(PageRequest request) {
     String[] credentials = decode(request.authorization()).split(":", 2);
     if (credentials.length < 2) {
@@ -109,7 +113,10 @@ public final class HttpAccess implements AutoCloseable {
                 result.completeOnTimeout(
                     Optional.empty(), refused.toldAfter().toNanos(), TimeUnit.NANOSECONDS);
           }
-        });
+        },
+        () ->
+            result.completeExceptionally(
+                new OverloadedException("too many logins are waiting to be checked; try again")));
     return result;
   }
 

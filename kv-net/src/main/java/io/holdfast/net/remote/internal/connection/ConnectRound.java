@@ -56,7 +56,7 @@ final class ConnectRound<C extends ServerConnection> {
   }
 
   /** A server that has sent its greeting gets this many intervals, because a login is costly. */
-  private static final int INTERVALS_AFTER_GREETING = 3;
+  private static final int INTERVALS_AFTER_GREETING = 6;
 
   /** An address that may be unreachable delays a configured one by this part of an interval. */
   private static final int UNPROVEN_DIVISOR = 5;
@@ -224,6 +224,11 @@ final class ConnectRound<C extends ServerConnection> {
       connection.abort();
       take(connection);
     }
+  }
+
+  /** Returns whether a server has greeted an attempt that is still in progress. */
+  boolean isLoggingIn() {
+    return attempts.stream().anyMatch(connection -> connection.progress() > 0);
   }
 
   /** Returns whether a result is still to come. */

@@ -324,6 +324,10 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (now() - limitNanos < limit.toNanos()) {
       pause = FailoverTiming.min(pause, limit);
     }
+    if (rounds.stream().anyMatch(ConnectRound::isLoggingIn)) {
+      // The servers are busy, and another handshake would delay everyone's.
+      return FailoverTiming.max(pause, limit);
+    }
     return rounds.isEmpty() ? pause : FailoverTiming.max(pause, FailoverTiming.probeAfter(limit));
   }
 }

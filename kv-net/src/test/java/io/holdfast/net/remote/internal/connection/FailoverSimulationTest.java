@@ -177,6 +177,30 @@ class FailoverSimulationTest {
         });
   }
 
+  /** Every further attempt costs both sides a handshake, which makes all logins slower still. */
+  @ParameterizedTest
+  @CsvSource({"1200, 1", "4000, 2"})
+  @Tag("G35")
+  void shouldNotMultiplySlowLogins(int loginMillis, int attempts) {
+    simulate(
+        "n1 n2 n3",
+        world -> {
+          String failed = world.current().host;
+          int before = world.servers.links.size();
+          world.servers.loginTime = Duration.ofMillis(loginMillis);
+          world.servers.set(failed, State.DOWN);
+
+          world.assertWithin(Duration.ofMillis(loginMillis + 500), world.write());
+
+          assertEquals(
+              attempts,
+              world.servers.links.stream()
+                  .skip(before)
+                  .filter(l -> !l.host.equals(failed))
+                  .count());
+        });
+  }
+
   @Test
   void shouldRetryALoadBalancerThatChoosesAHungNode() {
     simulate(

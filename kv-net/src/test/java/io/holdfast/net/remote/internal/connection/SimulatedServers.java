@@ -44,6 +44,9 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
   List<String> advertised = List.of("n1:4222", "n2:4222", "n3:4222");
   Duration writeTime = Duration.ZERO;
 
+  /** How long the handshake and login take after an immediate greeting. */
+  Duration loginTime = Duration.ZERO;
+
   private final VirtualScheduler scheduler;
   private final Random random;
   private final Map<String, State> states = new HashMap<>();
@@ -143,7 +146,11 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     @Override
     public CompletionStage<Health> open(Events events) {
       onClosed = events::closed;
-      return probe();
+      if (loginTime.isZero() || state() != State.HEALTHY) {
+        return probe();
+      }
+      replies++;
+      return answer(loginTime, () -> true, () -> true).thenCompose(loggedIn -> probe());
     }
 
     @Override

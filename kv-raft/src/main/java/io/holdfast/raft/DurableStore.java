@@ -7,10 +7,12 @@ import io.holdfast.kv.time.Scheduler;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.EngineGroup;
+import io.holdfast.raft.internal.disk.DescriptorReserve;
 import io.holdfast.raft.internal.disk.DiskWatchdog;
 import io.holdfast.raft.internal.disk.FaultRelay;
 import io.holdfast.raft.internal.disk.LogMeters;
 import io.holdfast.raft.internal.disk.MeteredDisk;
+import io.holdfast.raft.internal.disk.SyncMonitor;
 import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.raft.storage.Fsync;
 import io.holdfast.raft.storage.WatchedDisk;
@@ -98,10 +100,13 @@ public final class DurableStore {
               faults.accept(hung);
               onFatal.accept(hung); // the relay has no listener during startup
             });
+    var syncs = new SyncMonitor(disk, scheduler.clock(), options.diskLimits().slow());
+    // Outermost, because waiting for a descriptor is no sign of a hung disk.
+    var descriptors = new DescriptorReserve(syncs);
     watch.start();
     try {
-      var node = NodeBootstrap.of(options, disk, faults, scheduler);
-      var spec = node.spec(opener, scheduler, listener, onFatal);
+      var node = NodeBootstrap.of(options, descriptors, faults, scheduler);
+      var spec = node.spec(opener, scheduler, listener, onFatal, syncs, descriptors);
       return open(options, spec, () -> close(watch, afterClose));
     } catch (RuntimeException e) {
       watch.close();

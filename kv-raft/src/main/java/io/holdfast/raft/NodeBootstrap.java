@@ -14,8 +14,10 @@ import io.holdfast.raft.cluster.Joining;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.GroupSettings;
 import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.internal.disk.DescriptorReserve;
 import io.holdfast.raft.internal.disk.FaultRelay;
 import io.holdfast.raft.internal.disk.NodeStorage;
+import io.holdfast.raft.internal.disk.SyncMonitor;
 import io.holdfast.raft.internal.node.AddressSharingLink;
 import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.raft.internal.node.NodeIdentity;
@@ -155,7 +157,9 @@ final class NodeBootstrap {
       ConsensusGroup.Opener opener,
       Scheduler scheduler,
       StorageListener listener,
-      Consumer<? super Throwable> onFatal) {
+      Consumer<? super Throwable> onFatal,
+      SyncMonitor syncs,
+      DescriptorReserve descriptors) {
     var settings = options.log();
     var group =
         new GroupSettings(
@@ -169,6 +173,8 @@ final class NodeBootstrap {
         group,
         place,
         storage,
+        syncs,
+        descriptors,
         faults,
         options.fsync() == Fsync.SYNC ? Durability.SYNCED : Durability.RELAXED,
         settings,

@@ -168,6 +168,7 @@ final class ReplicatedLog implements CommandLog {
                     leaderState,
                     replica::appliedIndex,
                     context.storage().log()::hasRoomAhead,
+                    context.syncs()::speed,
                     this::group));
     this.dispatcher = new PeerRequestDispatcher(writes, comparison, cluster);
   }
@@ -230,6 +231,7 @@ final class ReplicatedLog implements CommandLog {
       if (!context.hasPeers()) {
         log.awaitServing();
       }
+      context.descriptors().start();
       log.maintenance.start();
       if (log.cluster != null) {
         log.cluster.start();
@@ -446,6 +448,7 @@ final class ReplicatedLog implements CommandLog {
     writes.stop(reason).run();
     rounds.close();
     barrier.close(reason);
+    context.descriptors().close();
     groupHandle.closeGroup();
     context.link().close();
     context.storage().close();

@@ -96,8 +96,13 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
 
   private static String details(NodeStatus node) {
     String clients = node.clients().isEmpty() ? "" : ", clients at " + node.clients();
-    return "applied %d, release %s%s%s"
-        .formatted(node.applied(), node.release(), clients, node.ready() ? "" : ", not ready");
+    return "applied %d, release %s%s%s%s"
+        .formatted(
+            node.applied(),
+            node.release(),
+            clients,
+            node.ready() ? "" : ", not ready",
+            node.slowDisk() ? ", slow disk" : "");
   }
 
   private static String role(NodeStatus node) {
@@ -122,6 +127,7 @@ final class StatusCommand extends AdminCommand<ClusterStatus> {
     fields.put("role", role(node));
     fields.put("answers", node.answers());
     fields.put("ready", node.ready());
+    fields.put("slow_disk", node.slowDisk());
     fields.put("applied", node.applied());
     fields.put("release", node.release());
     fields.put("clients", node.clients());

@@ -46,6 +46,7 @@ public record ClusterStatus(String cluster, long version, long term, List<NodeSt
    *     serving clients
    * @param ready whether the node responded and accepts writes, for which it needs disk space and
    *     contact with a leader
+   * @param slowDisk whether the node reported that the syncs of its log are slow
    */
   public record NodeStatus(
       String name,
@@ -57,7 +58,34 @@ public record ClusterStatus(String cluster, long version, long term, List<NodeSt
       long applied,
       String release,
       String clients,
-      boolean ready) {
+      boolean ready,
+      boolean slowDisk) {
+    /** Creates the status of a node whose disk is not slow. */
+    public NodeStatus(
+        String name,
+        int number,
+        int incarnation,
+        String address,
+        Role role,
+        boolean answers,
+        long applied,
+        String release,
+        String clients,
+        boolean ready) {
+      this(
+          name,
+          number,
+          incarnation,
+          address,
+          role,
+          answers,
+          applied,
+          release,
+          clients,
+          ready,
+          false);
+    }
+
     /** Creates the status of a node that is ready if it responded. */
     public NodeStatus(
         String name,

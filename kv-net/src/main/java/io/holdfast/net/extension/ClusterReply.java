@@ -31,7 +31,8 @@ public final class ClusterReply {
                             .number("applied", each.applied())
                             .text("release", each.release())
                             .text("clients", each.clients())
-                            .optionalFlag("unready", !each.ready())));
+                            .optionalFlag("unready", !each.ready())
+                            .optionalFlag("slow_disk", each.slowDisk())));
   }
 
   /** Decodes a successful status reply. */
@@ -54,7 +55,8 @@ public final class ClusterReply {
         node.number("applied"),
         node.text("release"),
         node.text("clients"),
-        node.flag("answers") && !node.flag("unready"));
+        node.flag("answers") && !node.flag("unready"),
+        node.flag("slow_disk"));
   }
 
   /** A newer server may send roles that this version does not know. */

@@ -32,7 +32,7 @@ public final class Cluster implements ClusterControl {
   private final Reconciler reconciler;
   private final ClusterDesk desk;
   private final PendingRemovals removals;
-  private final FullDiskLeaderTransfer fullDiskTransfer;
+  private final DiskLeaderTransfer diskTransfer;
 
   /**
    * Creates the cluster controls.
@@ -56,7 +56,7 @@ public final class Cluster implements ClusterControl {
     this.reconciler = new Reconciler(book, log, edits, peerClient, ownAddress);
     this.desk = new ClusterDesk(log, edits, reconciler::voters, reconciler::coming);
     this.removals = new PendingRemovals(log, peerClient, desk);
-    this.fullDiskTransfer = new FullDiskLeaderTransfer(book, log, peerClient, desk);
+    this.diskTransfer = new DiskLeaderTransfer(book, log, peerClient, desk);
   }
 
   /** Runs membership maintenance. Call a few times a second, from one thread at a time. */
@@ -69,7 +69,7 @@ public final class Cluster implements ClusterControl {
     }
     reconciler.poll();
     removals.poll();
-    fullDiskTransfer.poll();
+    diskTransfer.poll();
   }
 
   /** Fails pending removals. Call after the last {@link #look}. */

@@ -79,7 +79,8 @@ public final class ClusterDesk {
     return CompletableFuture.completedFuture(
         question instanceof PeerQuestion.GetHeap
             ? new Answer.Heap(Runtime.getRuntime().maxMemory())
-            : health());
+            : health(
+                question instanceof PeerQuestion.GetHealth ? log.diskSpeed() : DiskSpeed.UNKNOWN));
   }
 
   /** Updates the address of a peer that the leader may no longer be able to reach. */
@@ -107,6 +108,10 @@ public final class ClusterDesk {
   }
 
   Answer.Health health() {
+    return health(log.diskSpeed());
+  }
+
+  private Answer.Health health(DiskSpeed disk) {
     return new Answer.Health(
         log.term(),
         log.leads(),
@@ -115,7 +120,8 @@ public final class ClusterDesk {
         log.appliedIndex(),
         log.isReady(),
         release,
-        clients);
+        clients,
+        disk);
   }
 
   CompletableFuture<Answer> transferLeadership(Member to) {

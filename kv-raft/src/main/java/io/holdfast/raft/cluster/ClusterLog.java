@@ -26,6 +26,11 @@ public interface ClusterLog {
   /** Returns whether the log has disk space to grow. */
   boolean hasRoom();
 
+  /** Returns how quickly this node syncs its log. */
+  default DiskSpeed diskSpeed() {
+    return DiskSpeed.UNKNOWN;
+  }
+
   /** Returns whether this node accepts ordinary writes: it has disk space and reaches a leader. */
   default boolean isReady() {
     return hasRoom();

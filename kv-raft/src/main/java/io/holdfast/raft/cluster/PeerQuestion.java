@@ -16,8 +16,11 @@ public sealed interface PeerQuestion {
   /** The first byte, which distinguishes this from a forwarded batch. */
   int MARK = 0xC1;
 
-  /** Requests a health report. */
+  /** Requests a health report without the disk's speed, which every release can answer and read. */
   record HowAreYou() implements PeerQuestion {}
+
+  /** Requests a full health report. Earlier releases reject this request. */
+  record GetHealth() implements PeerQuestion {}
 
   /** Requests the maximum heap size. Nodes of the first release reject this request. */
   record GetHeap() implements PeerQuestion {}
@@ -47,6 +50,7 @@ public sealed interface PeerQuestion {
      * @param room whether the node accepts ordinary writes; see {@link ClusterLog#isReady}
      * @param release the software version
      * @param clients the client address, or empty if none
+     * @param disk how quickly the node syncs its log
      */
     record Health(
         long term,
@@ -56,7 +60,8 @@ public sealed interface PeerQuestion {
         long applied,
         boolean room,
         String release,
-        String clients)
+        String clients,
+        DiskSpeed disk)
         implements Answer {
       /** Copies the sets. */
       public Health {
@@ -105,6 +110,8 @@ public sealed interface PeerQuestion {
     } else if (this instanceof CheckFormat check) {
       out.u8(6);
       out.varint(check.format());
+    } else if (this instanceof GetHealth) {
+      out.u8(7);
     } else {
       out.u8(1);
     }
@@ -128,7 +135,8 @@ public sealed interface PeerQuestion {
           case 4 -> new HaveMoved(member(in), in.string(), in.unsignedInt());
           case 5 -> new GetHeap();
           case 6 -> new CheckFormat(in.unsignedInt());
-          default -> throw in.unknown("kind", 1, kind, "1 to 6");
+          case 7 -> new GetHealth();
+          default -> throw in.unknown("kind", 1, kind, "1 to 7");
         };
     in.end();
     return question;
@@ -139,7 +147,8 @@ public sealed interface PeerQuestion {
     var out = new BinaryWriter(64);
     out.u8(MARK);
     if (answer instanceof Answer.Health health) {
-      out.u8(1);
+      boolean withDisk = health.disk() != DiskSpeed.UNKNOWN;
+      out.u8(withDisk ? 5 : 1);
       out.varint(health.term());
       out.bool(health.leads());
       out.list(List.copyOf(health.voters()), voter -> write(out, voter));
@@ -148,6 +157,9 @@ public sealed interface PeerQuestion {
       out.bool(health.room());
       out.string(health.release());
       out.string(health.clients());
+      if (withDisk) {
+        out.u8(health.disk().code());
+      }
     } else if (answer instanceof Answer.Refused refused) {
       out.u8(3);
       out.bool(refused.forGood());
@@ -175,7 +187,7 @@ public sealed interface PeerQuestion {
     int kind = in.u8();
     Answer answer =
         switch (kind) {
-          case 1 ->
+          case 1, 5 ->
               new Answer.Health(
                   in.varint(),
                   in.bool(),
@@ -184,11 +196,12 @@ public sealed interface PeerQuestion {
                   in.varint(),
                   in.bool(),
                   in.string(),
-                  in.string());
+                  in.string(),
+                  kind == 5 ? DiskSpeed.of(in.u8()) : DiskSpeed.UNKNOWN);
           case 2 -> new Answer.Done();
           case 3 -> new Answer.Refused(in.bool(), in.string());
           case 4 -> new Answer.Heap(in.unsigned());
-          default -> throw in.unknown("kind", 1, kind, "1 to 4");
+          default -> throw in.unknown("kind", 1, kind, "1 to 5");
         };
     in.end();
     return answer;

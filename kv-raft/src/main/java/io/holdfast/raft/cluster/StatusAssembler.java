@@ -66,6 +66,7 @@ final class StatusAssembler {
         health == null ? 0 : health.applied(),
         health == null ? "" : health.release(),
         health == null ? "" : health.clients(),
-        health != null && health.room());
+        health != null && health.room(),
+        health != null && health.disk() == DiskSpeed.SLOW);
   }
 }

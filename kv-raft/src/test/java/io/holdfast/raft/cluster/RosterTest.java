@@ -99,6 +99,7 @@ class RosterTest {
     for (PeerQuestion each :
         Set.of(
             new PeerQuestion.HowAreYou(),
+            new PeerQuestion.GetHealth(),
             new PeerQuestion.LetLead(member),
             new PeerQuestion.MayJoin(member, -7),
             new PeerQuestion.HaveMoved(member, "h", 6222))) {
@@ -108,7 +109,9 @@ class RosterTest {
     for (PeerQuestion.Answer each :
         Set.of(
             new PeerQuestion.Answer.Health(
-                7, true, Set.of(member), Set.of(), 9, true, "1.0", "h:4222"),
+                7, true, Set.of(member), Set.of(), 9, true, "1.0", "h:4222", DiskSpeed.UNKNOWN),
+            new PeerQuestion.Answer.Health(
+                7, true, Set.of(member), Set.of(), 9, true, "1.0", "h:4222", DiskSpeed.SLOW),
             new PeerQuestion.Answer.Done(),
             new PeerQuestion.Answer.Refused(true, "größer"))) {
       assertEquals(each, PeerQuestion.answer(PeerQuestion.encode(each)));

@@ -71,6 +71,15 @@ final class ClusterProblems {
                 "Examine its disk and network, and check",
                 STATUS));
       }
+      if (node.slowDisk()) {
+        problems.add(
+            problem(
+                Kind.NODE_SLOW_DISK,
+                name,
+                "Node " + name + " has a slow disk: the syncs of its log are delayed",
+                "Examine the disk and what else uses it, and check",
+                STATUS));
+      }
     }
     return problems;
   }

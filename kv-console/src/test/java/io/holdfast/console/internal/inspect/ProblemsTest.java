@@ -108,6 +108,18 @@ class ProblemsTest {
         expected, String.join(",", problems.list().stream().map(p -> p.kind().id()).toList()));
   }
 
+  @Test
+  void shouldNameASlowDisk() {
+    var problems = new Problems();
+    var node = new NodeStatus("n1", 1, 0, "a:1", Role.LEADER, true, 1, "", "", true, true);
+
+    problems.checkNodes(new ClusterStatus("c", 1, 1, List.of(node)));
+
+    assertEquals(
+        List.of("node-slow-disk n1"),
+        problems.list().stream().map(p -> p.kind().id() + " " + p.name()).toList());
+  }
+
   /** Writes holds and tickets as lock clients do. Every semaphore has two permits. */
   private void plant(String bucket, String steps) throws Exception {
     var target = store.openOrCreateBucket(BucketConfig.of(bucket));

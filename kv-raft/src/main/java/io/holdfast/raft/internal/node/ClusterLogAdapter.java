@@ -4,6 +4,7 @@ import io.holdfast.kv.command.Command;
 import io.holdfast.kv.command.Outcome;
 import io.holdfast.kv.log.CommandLog;
 import io.holdfast.raft.cluster.ClusterLog;
+import io.holdfast.raft.cluster.DiskSpeed;
 import io.holdfast.raft.engine.ConsensusGroup;
 import io.holdfast.raft.engine.Member;
 import io.holdfast.raft.engine.PeerAnswer;
@@ -28,6 +29,7 @@ public record ClusterLogAdapter(
     LeaderState leaderState,
     LongSupplier applied,
     BooleanSupplier room,
+    Supplier<DiskSpeed> disk,
     Supplier<ConsensusGroup> group)
     implements ClusterLog {
   @Override
@@ -53,6 +55,11 @@ public record ClusterLogAdapter(
   @Override
   public boolean hasRoom() {
     return room.getAsBoolean();
+  }
+
+  @Override
+  public DiskSpeed diskSpeed() {
+    return disk.get();
   }
 
   @Override

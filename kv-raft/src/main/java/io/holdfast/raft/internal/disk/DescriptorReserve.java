@@ -1,0 +1,177 @@
+package io.holdfast.raft.internal.disk;
+
+import io.holdfast.raft.storage.Disk;
+import io.holdfast.raft.storage.ForwardingDisk;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a store working while its process has no file descriptor left, which is temporary and no
+ * fault of the disk. An operation that cannot open a file gets one of a few spare descriptors, or
+ * else waits for one. Before {@link #start} and after {@link #close}, it fails. Thread-safe.
+ */
+public final class DescriptorReserve extends ForwardingDisk implements AutoCloseable {
+  private static final Logger logger = LoggerFactory.getLogger(DescriptorReserve.class);
+  private static final Path NULL_DEVICE = Path.of("/dev/null");
+  private static final int SPARES = 8;
+  private static final long RETRY_MILLIS = 50;
+
+  private interface Opening<T> {
+    T run() throws IOException;
+  }
+
+  private final Deque<Closeable> spares = new ArrayDeque<>();
+  private boolean active;
+  private boolean warned;
+
+  public DescriptorReserve(Disk disk) {
+    super(disk);
+  }
+
+  /** Sets the spare descriptors aside. */
+  public synchronized void start() {
+    active = true;
+    refill();
+  }
+
+  @Override
+  public DiskFile create(Path file) throws IOException {
+    return insist(() -> super.create(file));
+  }
+
+  @Override
+  public DiskFile open(Path file) throws IOException {
+    return insist(() -> super.open(file));
+  }
+
+  @Override
+  public List<String> list(Path folder) throws IOException {
+    List<String> names = insist(() -> super.list(folder));
+    refill();
+    return names;
+  }
+
+  @Override
+  public void createFolder(Path folder) throws IOException {
+    var unused =
+        insist(
+            () -> {
+              super.createFolder(folder);
+              return folder;
+            });
+    refill();
+  }
+
+  @Override
+  public void syncFolder(Path folder) throws IOException {
+    var unused =
+        insist(
+            () -> {
+              super.syncFolder(folder);
+              return folder;
+            });
+    refill();
+  }
+
+  @Override
+  protected DiskFile around(Path path, DiskFile file) {
+    return new ForwardingFile(file) {
+      @Override
+      public void close() throws IOException {
+        super.close();
+        refill();
+      }
+    };
+  }
+
+  private <T> T insist(Opening<T> opening) throws IOException {
+    while (true) {
+      try {
+        return opening.run();
+      } catch (FileSystemException e) {
+        // A failed sync is a plain IOException, and must never be repeated.
+        if (!isShortage(e) || !isActive()) {
+          throw e;
+        }
+        if (!releaseSpare()) {
+          pause();
+        }
+      }
+    }
+  }
+
+  /** Also tries to open another file, because the error message may be localized. */
+  private static boolean isShortage(FileSystemException failure) {
+    if (String.valueOf(failure.getReason()).contains("Too many open files")) {
+      return true;
+    }
+    try {
+      FileChannel.open(NULL_DEVICE).close();
+      return false;
+    } catch (IOException e) {
+      return e instanceof FileSystemException same
+          && failure.getReason() != null
+          && failure.getReason().equals(same.getReason());
+    }
+  }
+
+  private synchronized boolean isActive() {
+    return active;
+  }
+
+  private synchronized boolean releaseSpare() throws IOException {
+    if (!warned) {
+      warned = true;
+      logger.warn(
+          "The process has run out of file descriptors; writes may be delayed until some are"
+              + " closed: raise its limit (ulimit -n)");
+    }
+    if (spares.isEmpty()) {
+      return false;
+    }
+    spares.pop().close();
+    return true;
+  }
+
+  private static void pause() throws InterruptedIOException {
+    try {
+      Thread.sleep(RETRY_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for a file descriptor");
+    }
+  }
+
+  private synchronized void refill() {
+    try {
+      while (active && spares.size() < SPARES && Files.exists(NULL_DEVICE)) {
+        spares.push(FileChannel.open(NULL_DEVICE));
+      }
+    } catch (IOException stillShort) {
+      // The next file that is closed frees one.
+    }
+  }
+
+  /** Frees the spare descriptors, and ends all waiting. */
+  @Override
+  public synchronized void close() {
+    active = false;
+    while (!spares.isEmpty()) {
+      try {
+        spares.pop().close();
+      } catch (IOException e) {
+        logger.debug("Could not close a spare file descriptor", e);
+      }
+    }
+  }
+}

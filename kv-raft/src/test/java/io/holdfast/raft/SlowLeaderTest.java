@@ -1,0 +1,60 @@
+package io.holdfast.raft;
+
+import static io.holdfast.raft.TestCluster.LONG;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.testkit.Eventually;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+@Tag("G33")
+class SlowLeaderTest {
+  @TempDir Path folder = Path.of("");
+
+  @Test
+  void shouldHandOverAndNameTheSlowDisk() throws Exception {
+    List<FaultyDisk> disks = List.of(new FaultyDisk(), new FaultyDisk(), new FaultyDisk());
+    var limits = new DiskLimits(Duration.ofSeconds(1), Duration.ofMinutes(2));
+    var recovered = new CountDownLatch(1);
+    try (var nodes = new TestCluster(folder, 3)) {
+      for (int number = 1; number <= 3; number++) {
+        FaultyDisk disk = disks.get(number - 1);
+        nodes.begin(number, options -> options.disk(disk).diskLimits(limits));
+      }
+      nodes.createBucket("B");
+      int slow = nodes.leader();
+      int other = 1 + slow % 3;
+      var control = nodes.node("n" + other).cluster().orElseThrow();
+      var bucket = TestCluster.once(() -> nodes.store(other).bucket("B"));
+
+      disks.get(slow - 1).holdSyncs(".segment", recovered);
+      try {
+        Eventually.until(
+            LONG,
+            "another leader",
+            () -> {
+              TestCluster.putOrFind(bucket, "k", "v");
+              return Eventually.within(LONG, control.status())
+                  .leader()
+                  .filter(leader -> leader.number() != slow)
+                  .isPresent();
+            });
+
+        assertNotEquals(-1, TestCluster.putOrFind(bucket, "after", "v"));
+        ClusterStatus status = Eventually.within(LONG, control.status());
+        assertTrue(status.nodes().get(slow - 1).slowDisk(), status::toString);
+      } finally {
+        recovered.countDown();
+      }
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.holdfast.raft.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.holdfast.raft.cluster.PeerQuestion.Answer;
+import io.holdfast.raft.engine.Member;
+import io.holdfast.raft.engine.PeerAnswer;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Whether and to whom a leader with a full or slow disk hands over. */
+@Tag("G15")
+@Tag("G33")
+class DiskLeaderTransferTest {
+  private static final Member SECOND = new Member(2, 0);
+  private static final Member THIRD = new Member(3, 0);
+
+  /** Enough for the first attempt. */
+  private static final int POLLS = 10;
+
+  private final Map<Member, Long> appliedWithRoom = new HashMap<>();
+  private final Map<Member, DiskSpeed> speeds = new HashMap<>();
+  private final List<Member> heirs = new ArrayList<>();
+  private boolean full = true;
+  private DiskSpeed ownSpeed = DiskSpeed.FAST;
+  private int rejectedRequests;
+
+  /** Polls a leader of three voters, of which the first {@code members} are to stay. */
+  private void poll(int members, int polls) {
+    var log = new Leader();
+    var addresses = new TreeMap<String, InetSocketAddress>();
+    for (int number = 1; number <= members; number++) {
+      addresses.put("n" + number, InetSocketAddress.createUnresolved("host" + number, 1));
+    }
+    var book = new AddressBook(Map.of(), Roster.founding(addresses));
+    var desk = new ClusterDesk(log, new MemberListUpdater(book, log), Set::of, Set::of);
+    var transfer = new DiskLeaderTransfer(book, log, new PeerClient(log), desk);
+    for (int i = 0; i < polls; i++) {
+      transfer.poll();
+    }
+  }
+
+  /** Whoever removed it may stop it at any moment, and writes would wait for the next leader. */
+  @Test
+  void shouldPassOverWhoeverIsToLeave() {
+    appliedWithRoom.put(SECOND, 7L);
+    appliedWithRoom.put(THIRD, 9L);
+
+    poll(2, POLLS);
+
+    assertEquals(List.of(SECOND), heirs);
+  }
+
+  @Test
+  void shouldKeepTheLeadWhereOnlyWhoeverIsToLeaveHasRoom() {
+    appliedWithRoom.put(THIRD, 9L);
+
+    poll(2, POLLS);
+
+    assertEquals(List.of(), heirs);
+  }
+
+  @Test
+  void shouldPreferAFastDiskWhenLeavingAFullOne() {
+    followers(DiskSpeed.FAST, DiskSpeed.SLOW);
+
+    poll(3, POLLS);
+
+    assertEquals(List.of(SECOND), heirs);
+  }
+
+  @Test
+  void shouldLeaveASlowDiskOnce() {
+    slowLeader(DiskSpeed.FAST, DiskSpeed.FAST);
+
+    poll(3, POLLS);
+
+    assertEquals(List.of(THIRD), heirs);
+  }
+
+  @Test
+  void shouldNotActOnASingleObservation() {
+    slowLeader(DiskSpeed.FAST, DiskSpeed.FAST);
+
+    poll(3, 1);
+
+    assertEquals(List.of(), heirs);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SLOW, SLOW", "FAST, SLOW", "MODERATE, MODERATE", "FAST, UNKNOWN"})
+  void shouldStayWithoutAMajorityOfFastDisks(DiskSpeed second, DiskSpeed third) {
+    slowLeader(second, third);
+
+    poll(3, 100);
+
+    assertEquals(List.of(), heirs);
+  }
+
+  @Test
+  void shouldNotRepeatARequestThatAnEarlierReleaseRejects() {
+    slowLeader(DiskSpeed.FAST, DiskSpeed.UNKNOWN);
+
+    poll(3, 100);
+
+    assertEquals(1, rejectedRequests);
+  }
+
+  private void slowLeader(DiskSpeed second, DiskSpeed third) {
+    full = false;
+    ownSpeed = DiskSpeed.SLOW;
+    followers(second, third);
+  }
+
+  private void followers(DiskSpeed second, DiskSpeed third) {
+    appliedWithRoom.putAll(Map.of(SECOND, 7L, THIRD, 9L));
+    speeds.putAll(Map.of(SECOND, second, THIRD, third));
+  }
+
+  /** A leader whose followers run an earlier release unless their speed is known. */
+  private final class Leader extends FakeLeaderLog {
+    @Override
+    public boolean hasRoom() {
+      return !full;
+    }
+
+    @Override
+    public DiskSpeed diskSpeed() {
+      return ownSpeed;
+    }
+
+    @Override
+    public void ask(Member peer, byte[] request, Duration timeout, PeerAnswer answer) {
+      long applied = appliedWithRoom.getOrDefault(peer, 0L);
+      DiskSpeed speed = speeds.getOrDefault(peer, DiskSpeed.UNKNOWN);
+      Answer reply =
+          new Answer.Health(1, false, Set.of(), Set.of(), applied, applied > 0, "test", "", speed);
+      if (speed == DiskSpeed.UNKNOWN
+          && PeerQuestion.read(request) instanceof PeerQuestion.GetHealth) {
+        rejectedRequests++;
+        reply = new Answer.Refused(true, "unknown kind");
+      }
+      answer.answered(PeerQuestion.encode(reply));
+    }
+
+    @Override
+    public Set<Member> now() {
+      return Set.of(SELF, SECOND, THIRD);
+    }
+
+    @Override
+    public @Nullable String transfer(Member to) {
+      heirs.add(to);
+      return null;
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.holdfast.raft.internal.disk;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.holdfast.raft.SteppedScheduler;
+import io.holdfast.raft.cluster.DiskSpeed;
+import io.holdfast.raft.storage.Disk;
+import io.holdfast.raft.storage.ForwardingDisk;
+import io.holdfast.raft.storage.internal.segment.SegmentHeader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("G33")
+class SyncMonitorTest {
+  @TempDir Path folder = Path.of("");
+
+  private final SteppedScheduler time = new SteppedScheduler();
+  private final SyncMonitor monitor =
+      new SyncMonitor(new DelayedDisk(), time.clock(), Duration.ofSeconds(1));
+  private Duration delay = Duration.ZERO;
+  private DiskSpeed duringSync = DiskSpeed.UNKNOWN;
+  private int segments;
+
+  @AfterEach
+  void close() {
+    time.close();
+  }
+
+  @Test
+  void shouldBeSlowBeforeALongSyncReturns() throws IOException {
+    sync(1000);
+
+    assertEquals(DiskSpeed.SLOW, duringSync);
+    assertEquals(DiskSpeed.MODERATE, monitor.speed(), "a single delay has passed");
+  }
+
+  @Test
+  void shouldBeSlowWhileMostSyncsAre() throws IOException {
+    sync(500, 10, 500);
+    assertEquals(DiskSpeed.SLOW, monitor.speed());
+
+    sync(10, 10);
+    assertEquals(DiskSpeed.MODERATE, monitor.speed());
+
+    sync(200);
+    assertEquals(DiskSpeed.FAST, monitor.speed());
+  }
+
+  @Test
+  void shouldForgetDelaysWhenIdle() throws IOException {
+    sync(2000, 2000);
+
+    time.advance(Duration.ofSeconds(31));
+
+    assertEquals(DiskSpeed.FAST, monitor.speed());
+  }
+
+  @Test
+  void shouldIgnoreFilesOtherThanSegments() throws IOException {
+    delay = Duration.ofSeconds(5);
+    try (var file = monitor.create(folder.resolve("snapshot"))) {
+      file.sync();
+    }
+
+    assertEquals(DiskSpeed.FAST, duringSync);
+  }
+
+  private void sync(int... millis) throws IOException {
+    try (var file = monitor.create(folder.resolve(SegmentHeader.fileName(++segments)))) {
+      for (int each : millis) {
+        delay = Duration.ofMillis(each);
+        file.sync();
+      }
+    }
+  }
+
+  private final class DelayedDisk extends ForwardingDisk {
+    DelayedDisk() {
+      super(Disk.real());
+    }
+
+    @Override
+    protected DiskFile around(Path path, DiskFile file) {
+      return new ForwardingFile(file) {
+        @Override
+        public void sync() {
+          time.advance(delay);
+          duringSync = monitor.speed();
+        }
+      };
+    }
+  }
+}

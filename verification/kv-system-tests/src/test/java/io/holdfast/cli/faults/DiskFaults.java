@@ -30,6 +30,22 @@ final class DiskFaults {
     return traced(cluster, node, "delay_enter=200000");
   }
 
+  /** Each sync takes 2 s. Returns once another node leads. */
+  static Injected slowLeader(FaultCluster cluster, int leader)
+      throws IOException, InterruptedException, VoidException {
+    Injected tracer = traced(cluster, leader, "delay_enter=2000000");
+    try {
+      cluster.await(
+          1 + leader % FaultCluster.NODES,
+          "n" + leader + " to hand over",
+          status -> status.leader().filter(now -> !now.name().equals("n" + leader)).isPresent());
+      return tracer;
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      tracer.heal();
+      throw e;
+    }
+  }
+
   static Injected failedSync(FaultCluster cluster, int node)
       throws IOException, InterruptedException, VoidException {
     Injected tracer = traced(cluster, node, "error=EIO:when=1");

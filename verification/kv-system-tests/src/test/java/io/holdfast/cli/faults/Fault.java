@@ -47,6 +47,12 @@ enum Fault {
   TRANSFER,
   /** Each sync of the leader takes 200 ms. */
   SLOW_DISK,
+  /** Each sync of the leader takes 2 s, and it has to hand over. */
+  SLOW_LEADER,
+  /** Java and NATS clients put large values, while each sync of every node takes 200 ms. */
+  BULK_WRITES,
+  /** Far more acquires of one mutex, and small writes, than can be served. */
+  FLOOD,
   /** One sync of a node fails, and the node ends. */
   FAILED_SYNC,
   /** A node starts again with its clock an hour ahead, or behind. */
@@ -131,6 +137,9 @@ enum Fault {
       case DELAY -> LinkFaults.delay(cluster.net(), 100);
       case CUTS -> LinkFaults.cuts(cluster.net());
       case SLOW_DISK -> DiskFaults.slow(cluster, leader(cluster));
+      case SLOW_LEADER -> DiskFaults.slowLeader(cluster, leader(cluster));
+      case BULK_WRITES -> LoadFaults.bulkWrites(cluster);
+      case FLOOD -> LoadFaults.flood(cluster, follower(leader(cluster)));
       case FAILED_SYNC -> DiskFaults.failedSync(cluster, any);
       case FLIP -> DiskFaults.flip(cluster, any, random);
       case TRUNCATE -> DiskFaults.truncate(cluster, any, random);

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class JnatsCalls implements MixStore {
   private static final int WRONG_REVISION = 10071;
   private static final int NOTHING_DONE = 10008;
+  private static final int OVERLOADED = 10167;
 
   private final Connection connection;
   private final KeyValue kv;
@@ -74,7 +75,9 @@ final class JnatsCalls implements MixStore {
 
   private static Outcome of(JetStreamApiException told) {
     int code = told.getApiErrorCode();
-    return code == WRONG_REVISION || code == NOTHING_DONE ? Outcome.FAIL : Outcome.UNKNOWN;
+    return code == WRONG_REVISION || code == NOTHING_DONE || code == OVERLOADED
+        ? Outcome.FAIL
+        : Outcome.UNKNOWN;
   }
 
   private static byte[] bytes(String value) {

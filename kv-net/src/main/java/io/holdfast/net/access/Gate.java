@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Gate implements AutoCloseable {
   private static final long SHARING_MILLIS = 500;
+  private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+  private static final int CHECK_THREADS = Math.max(1, PROCESSORS / 2);
 
   /** NATS clients commonly give up a connection attempt after this time. */
   private static final Duration MAX_CHECK_WAIT = Duration.ofSeconds(2);
@@ -35,14 +37,14 @@ public final class Gate implements AutoCloseable {
 
   private volatile AccessRules rules;
   private final PendingLogins hashes =
-      new PendingLogins(new LoginExecutor(Duration.ofMillis(100), MAX_CHECK_WAIT));
+      new PendingLogins(new LoginExecutor(CHECK_THREADS, Duration.ofMillis(100), MAX_CHECK_WAIT));
 
   /** Separate, because a signature takes a hundredth of the time of a hash. */
   private final PendingLogins signatures =
-      new PendingLogins(new LoginExecutor(Duration.ofMillis(1), MAX_CHECK_WAIT));
+      new PendingLogins(new LoginExecutor(CHECK_THREADS, Duration.ofMillis(1), MAX_CHECK_WAIT));
 
   private final LoginExecutor handshakes =
-      new LoginExecutor(Duration.ofMillis(5), MAX_HANDSHAKE_WAIT);
+      new LoginExecutor(PROCESSORS, Duration.ofMillis(5), MAX_HANDSHAKE_WAIT);
 
   private final LoginBackoff delays = new LoginBackoff(System::nanoTime);
   private final VerifiedSecretCache verified = new VerifiedSecretCache();

@@ -35,11 +35,12 @@ final class LoginExecutor implements AutoCloseable {
   private int count;
   private long averageNanos;
 
-  /** Creates an executor that assumes the {@code expected} time per check until it has samples. */
-  LoginExecutor(Duration expected, Duration maxWait) {
+  /**
+   * Creates {@code max} threads. Assumes the {@code expected} time per check until it has samples.
+   */
+  LoginExecutor(int max, Duration expected, Duration maxWait) {
     this.maxWaitNanos = maxWait.toNanos();
     this.averageNanos = expected.toNanos();
-    int max = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     threads =
         new ThreadPoolExecutor(
             max,

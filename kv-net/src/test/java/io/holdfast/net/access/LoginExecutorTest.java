@@ -23,18 +23,15 @@ class LoginExecutorTest {
     return InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) last});
   }
 
-  /** Every thread of the pool waits for {@code gate}. */
+  /** The pool's only thread waits for {@code gate}. */
   private static void occupy(LoginExecutor checks, CountDownLatch gate) throws Exception {
-    int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-    var busy = new CountDownLatch(threads);
-    for (int i = 0; i < threads; i++) {
-      checks.offer(
-          address(100 + i),
-          () -> {
-            busy.countDown();
-            awaitQuietly(gate);
-          });
-    }
+    var busy = new CountDownLatch(1);
+    checks.offer(
+        address(100),
+        () -> {
+          busy.countDown();
+          awaitQuietly(gate);
+        });
     assertTrue(busy.await(20, TimeUnit.SECONDS));
   }
 
@@ -50,7 +47,7 @@ class LoginExecutorTest {
   void shouldTakeAddressesInTurn() throws Exception {
     List<String> order = new CopyOnWriteArrayList<>();
     var gate = new CountDownLatch(1);
-    try (var checks = new LoginExecutor(Duration.ZERO, Duration.ofDays(1))) {
+    try (var checks = new LoginExecutor(1, Duration.ZERO, Duration.ofDays(1))) {
       occupy(checks, gate);
       for (int i = 0; i < 20; i++) {
         checks.offer(address(1), () -> order.add("flood"));
@@ -69,7 +66,7 @@ class LoginExecutorTest {
   @Test
   void shouldRefuseWhatOneAddressHasTooManyOf() throws Exception {
     var gate = new CountDownLatch(1);
-    try (var checks = new LoginExecutor(Duration.ZERO, Duration.ofDays(1))) {
+    try (var checks = new LoginExecutor(1, Duration.ZERO, Duration.ofDays(1))) {
       occupy(checks, gate);
       for (int i = 0; i < LoginExecutor.MAX_PER_ADDRESS; i++) {
         assertTrue(checks.offer(address(1), () -> {}));
@@ -84,9 +81,8 @@ class LoginExecutorTest {
   @Test
   @Tag("G35")
   void shouldRefuseACheckThatWouldWaitMoreThanTwoSeconds() throws Exception {
-    int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     var gate = new CountDownLatch(1);
-    try (var checks = new LoginExecutor(Duration.ofMillis(100L * threads), Duration.ofSeconds(2))) {
+    try (var checks = new LoginExecutor(1, Duration.ofMillis(100), Duration.ofSeconds(2))) {
       occupy(checks, gate);
 
       for (int ahead = 0; ahead <= 20; ahead++) {

@@ -9,7 +9,6 @@ import json
 import os
 import re
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
@@ -21,6 +20,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 sys.dont_write_bytecode = True
+from ports import reserve_port
 from postgres import Postgres
 
 HOME = os.environ.get("JAVA_HOME")
@@ -86,17 +86,6 @@ def libraries(jar):
                 if name.endswith(".class") and not name.endswith("-info.class"):
                     assert owners.setdefault(name, library) == library, f"{name} is in {library} and {owners[name]}"
     return " ".join(set(owners.values()))
-
-
-def reserve_port(cleanup):
-    """Bound but not listening, the port stays free for its node and is not given to a client."""
-    reserved = cleanup.enter_context(socket.socket())
-    reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-    reserved.bind(("127.0.0.1", 0))
-    port = reserved.getsockname()[1]
-    if sys.platform != "linux":  # Elsewhere the node could not bind it.
-        reserved.close()
-    return port
 
 
 def start(directory, cleanup, client_jar, embedded_jar, embedded):

@@ -22,7 +22,7 @@ class Postgres:
             shutil.chown(data, "nobody")
             options["user"] = "nobody"
         subprocess.run([f"{self.bin}/initdb", "-D", data, "-U", "orders", "-A", "trust", "--no-sync", "--no-locale"], check=True, **options)
-        flags = ["-D", data, "-h", "127.0.0.1", "-p", self.port, "-k", "", "-F", "--log-min-messages=fatal"]
+        flags = ["-D", data, "-h", "127.0.0.1", "-p", self.port, "-k", "", "-F", "-N", "200", "--log-min-messages=fatal"]
         server = subprocess.Popen([f"{self.bin}/postgres", *flags], **options)
         cleanup.callback(server.wait)
         cleanup.callback(server.send_signal, signal.SIGINT)

@@ -33,11 +33,23 @@
       <artifactId>kv-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The architecture rules and the jcstress run cover this module too. -->
+    <!-- The architecture rules and the jcstress run cover these modules too. -->
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>kv-shedlock</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>

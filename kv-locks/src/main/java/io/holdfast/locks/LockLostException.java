@@ -13,7 +13,10 @@ public final class LockLostException extends HoldfastException {
 
   /** What became of the work that ran under the lock. */
   public enum Outcome {
-    /** The work did not start, or its transaction was rolled back. It can be retried. */
+    /**
+     * The work did not start, or its transaction was rolled back. Separate transactions that it had
+     * already committed remain.
+     */
     NOT_COMMITTED,
     /**
      * The work had finished, with its commit, when the loss was noticed. Another holder may have

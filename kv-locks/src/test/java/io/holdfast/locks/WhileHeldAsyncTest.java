@@ -15,8 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("G48")
 class WhileHeldAsyncTest {
   private final LockWorld world = new LockWorld(37);
   private final LockWorld.Peer alice = world.peer("alice");

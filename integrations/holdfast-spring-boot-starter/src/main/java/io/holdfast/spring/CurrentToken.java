@@ -2,22 +2,26 @@ package io.holdfast.spring;
 
 import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.Hold;
-import io.holdfast.spring.internal.method.TokenScope;
+import io.holdfast.spring.internal.hold.Call;
+import io.holdfast.spring.internal.hold.CurrentCall;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a {@link DistributedLock} or {@link LeaderOnly} method its fencing token. */
+/**
+ * Gives a {@link DistributedLock} or {@link LeaderOnly} method, or a job, its fencing token. Inside
+ * a {@code Mono}, use {@link ReactiveLocks}.
+ */
 public final class CurrentToken {
   private CurrentToken() {}
 
   /**
-   * Returns the token of the innermost annotated method on this thread.
+   * Returns the token of the innermost annotated method or job on this thread.
    *
    * @return the token to send with writes to the protected resource
    * @throws IllegalStateException if this thread is not running such a method
    */
   public static FencingToken get() {
-    return TokenScope.current();
+    return CurrentCall.require().token();
   }
 
   /**
@@ -27,7 +31,7 @@ public final class CurrentToken {
    * @throws IllegalStateException if this thread is not running such a method
    */
   public static Hold hold() {
-    return TokenScope.hold();
+    return CurrentCall.require().requireHold();
   }
 
   /**
@@ -41,7 +45,7 @@ public final class CurrentToken {
    */
   public static <T extends @Nullable Object> T with(FencingToken token, Callable<T> task)
       throws Exception {
-    var scope = TokenScope.open(token, null);
+    var scope = CurrentCall.bind(new Call(CurrentCall.get(), token));
     try {
       return task.call();
     } finally {

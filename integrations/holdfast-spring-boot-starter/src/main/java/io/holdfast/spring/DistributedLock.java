@@ -14,12 +14,14 @@ import org.springframework.core.annotation.AliasFor;
  * <p>The lock is acquired before the method's transaction begins. It is released when the method
  * has returned, a transaction of its caller has ended, and a {@link
  * java.util.concurrent.CompletionStage} or {@code Mono} that it returned has completed. A method
- * that returns a {@code Mono} is always {@link #async}. The lock is reentrant on one thread. As
- * with {@code @Transactional}, a call on {@code this} is not intercepted.
+ * that returns a {@code Mono} is always {@link #async}. Nested calls on one thread, or in one
+ * {@code Mono}, share the lock. As with {@code @Transactional}, a call on {@code this} is not
+ * intercepted.
  *
  * <p>A call throws {@link io.holdfast.locks.LockTimeoutException} if the lock is not granted in
  * time, and {@link io.holdfast.locks.LockLostException} if it was lost while the method ran. A
- * transaction rolls back if the lock is known to be lost when it commits.
+ * transaction rolls back if the lock is known to be lost when it commits, and the exception's
+ * {@code outcome} says whether the work was committed.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -48,7 +50,8 @@ public @interface DistributedLock {
   /**
    * {@return whether a method that returns a {@code CompletionStage} or {@code CompletableFuture}
    * waits for the lock without blocking its caller} It then runs on another thread, without the
-   * caller's thread-locals, and cancelling its result releases the lock.
+   * caller's thread-locals. Cancelling its result withdraws a waiting call, but does not end one
+   * that has started.
    */
   boolean async() default false;
 

@@ -7,11 +7,21 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Skips a {@code void} bean method, typically a {@code @Scheduled} one, unless this instance leads
- * its application. {@link CurrentToken} has the epoch of the term. On shutdown, leadership passes
- * on after running methods have returned.
+ * Skips a bean method, typically a {@code @Scheduled} one, unless this instance leads its
+ * application. The method returns {@code void}, or a {@code Mono}, which is empty on a follower.
+ * {@link CurrentToken} has the epoch of the term.
+ *
+ * <p>On shutdown, leadership passes on after running methods and their transactions have ended. A
+ * transaction fails with {@link io.holdfast.locks.LockLostException} instead of committing if the
+ * term is known to be lost.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
-public @interface LeaderOnly {}
+public @interface LeaderOnly {
+  /**
+   * {@return whether to check the epoch in the method's transaction, before the method runs} The
+   * fenced methods of a leader share one row of the fence, and so run one at a time.
+   */
+  boolean fenced() default false;
+}

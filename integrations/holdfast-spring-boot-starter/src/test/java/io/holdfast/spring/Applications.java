@@ -11,12 +11,12 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Starts applications with the starter, using only API that both Spring Boot lines have. */
-final class Applications {
-  static final String MEMORY = "holdfast.embedded.memory=true";
+public final class Applications {
+  public static final String MEMORY = "holdfast.embedded.memory=true";
 
   private Applications() {}
 
-  static ConfigurableApplicationContext start(Class<?> beans, String... properties) {
+  public static ConfigurableApplicationContext start(Class<?> beans, String... properties) {
     return new SpringApplicationBuilder(beans, Starter.class)
         .web(WebApplicationType.NONE)
         .registerShutdownHook(false)
@@ -29,7 +29,7 @@ final class Applications {
     return "holdfast.url=" + node.url().orElseThrow();
   }
 
-  static void await(String what, BooleanSupplier condition) throws Exception {
+  public static void await(String what, BooleanSupplier condition) throws Exception {
     Eventually.until(Duration.ofSeconds(20), what, condition::getAsBoolean);
   }
 

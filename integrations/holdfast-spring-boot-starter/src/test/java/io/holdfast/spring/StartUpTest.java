@@ -15,14 +15,23 @@ import jakarta.annotation.PostConstruct;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.jta.JtaTransactionManager;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 @Timeout(60)
 class StartUpTest {
@@ -68,6 +77,34 @@ class StartUpTest {
   static class Fenced {
     @DistributedLock(name = "a", fenced = true)
     void run() {}
+  }
+
+  @Import(Fenced.class)
+  static class Jta {
+    @Bean
+    JtaTransactionManager transactions() {
+      return new JtaTransactionManager() {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public void afterPropertiesSet() {}
+      };
+    }
+  }
+
+  static class FencedStage {
+    @DistributedLock(name = "a", fenced = true)
+    CompletableFuture<Void> run() {
+      return new CompletableFuture<>();
+    }
+  }
+
+  @Transactional
+  static class FencedMono {
+    @LeaderOnly(fenced = true)
+    Mono<Void> run() {
+      return Mono.empty();
+    }
   }
 
   static class Leading {
@@ -124,6 +161,39 @@ class StartUpTest {
     fails("CREATE TABLE holdfast_fence", Fenced.class, Applications.MEMORY);
     fails(
         "holdfast.leader.election", Leading.class, Applications.MEMORY, "spring.application.name=");
+  }
+
+  @Test
+  void shouldRefuseAFenceThatCannotWork() {
+    fails("does not work in JTA", Jta.class, Applications.MEMORY);
+    fails("CurrentTransaction.fence", FencedStage.class, Applications.MEMORY);
+    fails("R2DBC ConnectionFactory", FencedMono.class, Applications.MEMORY);
+  }
+
+  @Test
+  void shouldNotReadAnImportDuringAotProcessing() {
+    var environment = new StandardEnvironment();
+    environment
+        .getPropertySources()
+        .addFirst(
+            new MapPropertySource(
+                "test",
+                Map.of(
+                    "holdfast.url",
+                    "127.0.0.1:1",
+                    "holdfast.config.timeout",
+                    "200ms",
+                    "spring.config.import",
+                    "holdfast:shop")));
+    var application = new SpringApplication(Applications.Empty.class);
+    application.setEnvironment(environment);
+    application.setWebApplicationType(WebApplicationType.NONE);
+    System.setProperty(AbstractAotProcessor.AOT_PROCESSING, "true");
+    try (var context = application.run()) {
+      assertTrue(context.isActive());
+    } finally {
+      System.clearProperty(AbstractAotProcessor.AOT_PROCESSING);
+    }
   }
 
   @Test

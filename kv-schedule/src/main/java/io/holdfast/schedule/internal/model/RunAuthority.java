@@ -64,8 +64,9 @@ public final class RunAuthority {
   }
 
   public boolean held() {
-    // The second read sees a transfer that released the first lock in between.
-    return basis.held.getAsBoolean() || basis.held.getAsBoolean();
+    Basis first = basis;
+    // A transfer may have released the first lock just after it was read.
+    return first.held.getAsBoolean() || basis.held.getAsBoolean();
   }
 
   public HoldState state() {

@@ -13,6 +13,7 @@ import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEven
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.Ordered;
 
 /**
@@ -29,6 +30,10 @@ final class FirstLoad implements ApplicationListener<ApplicationEnvironmentPrepa
 
   @Override
   public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
+    // A build has no server. The application reads the values when it starts.
+    if (Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)) {
+      return;
+    }
     var environment = event.getEnvironment();
     for (BucketImport imported : BucketImport.in(environment)) {
       var properties = Binder.get(environment).bindOrCreate("holdfast", HoldfastProperties.class);

@@ -1,9 +1,6 @@
 package io.holdfast.spring.internal.method;
 
 import java.util.ArrayList;
-import org.aopalliance.intercept.MethodInterceptor;
-import org.aopalliance.intercept.MethodInvocation;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -22,7 +19,7 @@ final class AdviceOrder implements BeanPostProcessor {
       for (Advisor advisor : proxy.getAdvisors()) {
         if (advisor.getAdvice() instanceof LockInterceptor) {
           lock = advisor;
-        } else if (advisor.getAdvice() instanceof Inside) {
+        } else if (advisor.getAdvice() instanceof InsideAdvice) {
           proxy.removeAdvisor(advisor);
           proxy.addAdvisor(advisor);
         } else if (lock == null && isRetry(advisor)) {
@@ -42,13 +39,5 @@ final class AdviceOrder implements BeanPostProcessor {
   private static boolean isRetry(Advisor advisor) {
     String type = advisor.getAdvice().getClass().getName();
     return type.startsWith("org.springframework.") && type.contains("Retry");
-  }
-
-  /** The advice that must be the last. */
-  record Inside(LockInterceptor locks) implements MethodInterceptor {
-    @Override
-    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-      return locks.invokeInside(call);
-    }
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.method;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.LeaderOnly;
 import io.holdfast.spring.LeadershipEvent;
+import io.holdfast.spring.internal.hold.Libraries;
 import io.holdfast.spring.internal.store.SetupException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -52,14 +53,12 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
       }
     }
     if (!fenced.isEmpty()) {
-      if (!ClassUtils.isPresent(
-          "org.springframework.jdbc.datasource.ConnectionHolder", getClass().getClassLoader())) {
+      if (!Libraries.TRANSACTIONS) {
         throw new SetupException(
-            "@DistributedLock(fenced = true) needs a JDBC transaction.",
-            "Add Spring Boot's JDBC or JPA starter.");
+            "A fenced method needs a transaction.",
+            "Add Spring Boot's JDBC, JPA or R2DBC starter.");
       }
-      fenced.forEach(use -> TransactionFence.requireTransaction(use.getKey(), use.getValue()));
-      TransactionFence.requireTable(beans);
+      FenceSetup.check(fenced, beans);
     }
   }
 
@@ -78,7 +77,7 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
       Class<?> result = method.getReturnType();
       if (KotlinDetector.isSuspendingFunction(method)
           || (!CompletionStage.class.isAssignableFrom(result)
-              && !MonoCalls.isMono(result)
+              && !Libraries.isMono(result)
               && ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null)) {
         throw new SetupException(
             "@DistributedLock cannot protect the reactive method " + method + ".",
@@ -90,9 +89,13 @@ final class AnnotatedMethods implements SmartInitializingSingleton {
     }
     if (AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)) {
       requireInterceptable(method);
-      if (method.getReturnType() != void.class) {
+      if (method.getReturnType() != void.class && !Libraries.isMono(method.getReturnType())) {
         throw new SetupException(
-            "The @LeaderOnly method " + method + " has no result on a follower.", "Make it void.");
+            "The @LeaderOnly method " + method + " has no result on a follower.",
+            "Make it void, or return a Mono.");
+      }
+      if (InsideAdvice.isFencedForLeader(method)) {
+        fenced.add(Map.entry(bean, method));
       }
       usesLeadership = true;
     }

@@ -6,15 +6,23 @@ import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
 import io.holdfast.election.TermListener;
 import io.holdfast.kv.Bytes;
-import io.holdfast.locks.HoldState;
 import io.holdfast.spring.LeaderOnly;
 import io.holdfast.spring.LeadershipEvent;
+import io.holdfast.spring.internal.hold.Call;
+import io.holdfast.spring.internal.hold.CurrentCall;
+import io.holdfast.spring.internal.hold.Grant;
+import io.holdfast.spring.internal.hold.Libraries;
+import io.holdfast.spring.internal.reactive.MonoCall;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import io.holdfast.spring.internal.store.SetupException;
+import java.lang.reflect.Method;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,8 +42,10 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
   private final AnnotatedMethods methods;
   private final ApplicationContext context;
 
-  /** Leader-only methods hold the read lock, so that the end of a term can wait for them. */
-  private final ReentrantReadWriteLock running = new ReentrantReadWriteLock();
+  /** A term, and the methods and transactions that its end waits for. */
+  private record Term(Leadership leadership, Grant grant) {}
+
+  private final Map<Method, Boolean> fenced = new ConcurrentHashMap<>();
 
   /** Set if start-up found no use for leadership. A lazy bean can still turn out to need it. */
   private final AtomicBoolean idle = new AtomicBoolean();
@@ -53,30 +63,46 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
     this.context = context;
   }
 
-  private volatile @Nullable Leadership current;
+  private volatile @Nullable Term current;
 
   /** Returns the current term, or empty on a follower. */
   public Optional<Leadership> term() {
-    return Optional.ofNullable(current);
+    return Optional.ofNullable(current).map(Term::leadership);
   }
 
-  @Nullable Object invokeIfLeader(MethodInvocation call) throws Throwable {
+  @Nullable Object invokeIfLeader(MethodInvocation invocation) throws Throwable {
     if (idle.get() && idle.compareAndSet(true, false)) {
       startCandidacy();
     }
-    if (!running.readLock().tryLock()) {
+    Method method = InsideAdvice.methodOf(invocation);
+    boolean isFenced = fenced.computeIfAbsent(method, InsideAdvice::isFencedForLeader);
+    if (Libraries.isMono(method.getReturnType())) {
+      return MonoCall.ifGranted(
+          new MonoCall.Target(invocation, method, isFenced, properties.leaseTtl()), this::enter);
+    }
+    Call outer = CurrentCall.get();
+    Grant grant = enter(outer);
+    if (grant == null) {
       return null;
     }
     try {
-      Leadership term = current;
-      // A method that is finishing its work during a hand-off may still call others.
-      boolean nested = running.getReadHoldCount() > 1;
-      return term != null && (term.isLeader() || (nested && term.state() instanceof HoldState.Held))
-          ? TokenScope.proceed(call, term.epoch(), null)
-          : null;
+      var call = new Call(outer, grant, method, isFenced, InsideAdvice.keepForCaller(grant));
+      return CurrentCall.proceed(call, invocation);
     } finally {
-      running.readLock().unlock();
+      grant.exit();
     }
+  }
+
+  /** Enters the current term, or returns null if the call is to be skipped. */
+  private @Nullable Grant enter(@Nullable Call outer) {
+    Term term = current;
+    if (term == null) {
+      return null;
+    }
+    // A method that is finishing its work during a hand-off may still call others.
+    boolean nested = Call.chain(outer).stream().anyMatch(call -> call.grant() == term.grant);
+    boolean leads = nested ? term.leadership.isExclusive() : term.leadership.isLeader();
+    return leads && term.grant.tryEnter() ? term.grant : null;
   }
 
   @Override
@@ -103,7 +129,7 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
 
   @Override
   public void onElected(Leadership term) {
-    current = term;
+    current = new Term(term, Grant.of(term));
     context.publishEvent(new LeadershipEvent.Granted(term));
   }
 
@@ -112,22 +138,22 @@ public final class ApplicationLeader implements SmartLifecycle, TermListener {
     try {
       context.publishEvent(new LeadershipEvent.Revoked(term, reason));
     } finally {
-      awaitMethods();
+      Term ending = current;
+      if (ending != null) {
+        awaitMethods(ending.grant);
+      }
       current = null;
     }
   }
 
-  private void awaitMethods() {
+  private void awaitMethods(Grant term) {
+    term.exit();
     try {
-      if (running
-          .writeLock()
-          .tryLock(properties.shutdownTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
-        running.writeLock().unlock();
-      } else {
-        log.warn(
-            "A @LeaderOnly method is still running after its term ended; another instance may now"
-                + " lead, so only the fencing token protects its writes");
-      }
+      term.idle().get(properties.shutdownTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException | ExecutionException stillRunning) {
+      log.warn(
+          "A @LeaderOnly method is still running after its term ended; another instance may now"
+              + " lead, so only the fencing token protects its writes");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -6,6 +6,7 @@ import io.holdfast.locks.Locks;
 import io.holdfast.locks.Mutex;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.DistributedLock.Mode;
+import io.holdfast.spring.internal.hold.Libraries;
 import io.holdfast.spring.internal.store.SetupException;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
@@ -76,7 +76,7 @@ record LockDeclaration(
       require(
           result == CompletionStage.class
               || result == CompletableFuture.class
-              || MonoCalls.isMono(result),
+              || Libraries.isMono(result),
           "async needs a method that returns a CompletionStage or CompletableFuture");
       require(!hasOwnThread, "async would move an @Async method off its executor");
     }
@@ -85,8 +85,9 @@ record LockDeclaration(
           mode() == Mode.MUTEX || mode() == Mode.WRITE,
           "fenced needs mode = MUTEX or WRITE, because concurrent holders would reject each other");
       require(
-          CompletionStage.class.isAssignableFrom(result) ? hasOwnThread : !MonoCalls.isMono(result),
-          "fenced needs a JDBC transaction, which ends before asynchronous work does");
+          hasOwnThread || !CompletionStage.class.isAssignableFrom(result),
+          "the method's transaction would end before its stage does; instead of fenced, pass"
+              + " CurrentToken.hold() to CurrentTransaction.fence in the stage's own transaction");
     }
   }
 
@@ -114,11 +115,10 @@ record LockDeclaration(
     return skips() ? shared.tryAcquire() : Optional.of(shared.acquire(timeout));
   }
 
-  <T> CompletableFuture<T> whileHeldAsync(
-      Locks locks, String lock, Function<Hold, CompletionStage<T>> task) {
+  CompletableFuture<? extends Hold> acquireAsync(Locks locks, String lock) {
     return mode() == Mode.MUTEX
-        ? mutex(locks, lock).whileHeldAsync(timeout, task)
-        : shared(locks, lock).whileHeldAsync(timeout, task);
+        ? mutex(locks, lock).acquireAsync(timeout)
+        : shared(locks, lock).acquireAsync(timeout);
   }
 
   private Mutex mutex(Locks locks, String lock) {

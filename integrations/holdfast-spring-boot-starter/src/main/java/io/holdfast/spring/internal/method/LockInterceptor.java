@@ -1,55 +1,43 @@
 package io.holdfast.spring.internal.method;
 
-import io.holdfast.kv.UnavailableException;
-import io.holdfast.locks.Hold;
-import io.holdfast.locks.LockTimeoutException;
-import io.holdfast.locks.Locks;
+import io.holdfast.kv.Waiting;
 import io.holdfast.spring.DistributedLock;
-import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationRegistry;
+import io.holdfast.spring.internal.hold.Call;
+import io.holdfast.spring.internal.hold.CurrentCall;
+import io.holdfast.spring.internal.hold.Grant;
+import io.holdfast.spring.internal.hold.GuardedTransaction;
+import io.holdfast.spring.internal.hold.Libraries;
+import io.holdfast.spring.internal.hold.OpenTransactions;
+import io.holdfast.spring.internal.reactive.MonoCall;
+import io.holdfast.spring.internal.store.HoldfastProperties;
+import io.holdfast.spring.internal.transaction.JdbcSnapshots;
+import io.holdfast.spring.internal.transaction.LoadedEntities;
+import io.holdfast.spring.internal.transaction.ThreadTransactions;
 import java.lang.reflect.Method;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Implements {@link DistributedLock}. Thread-safe. */
 final class LockInterceptor implements MethodInterceptor {
-  static final boolean TRANSACTIONS =
-      ClassUtils.isPresent(
-          "org.springframework.transaction.support.TransactionSynchronization",
-          LockInterceptor.class.getClassLoader());
-
   private final ConfigurableBeanFactory beans;
-  private final ActiveHolds active;
-  private final SingletonSupplier<Locks> locks;
-  private final SingletonSupplier<ObservationRegistry> observations;
+  private final LockRequests requests;
+  private final SingletonSupplier<Duration> leaseTtl;
   private final Map<Method, LockDeclaration> declarations = new ConcurrentHashMap<>();
-  private final ReentrantHolds holds = new ReentrantHolds();
-  private final LoadedEntities entities = new LoadedEntities();
 
   LockInterceptor(ConfigurableBeanFactory beans, ActiveHolds active) {
     this.beans = beans;
-    this.active = active;
-    this.locks = SingletonSupplier.of(() -> beans.getBean(Locks.class));
-    this.observations =
-        SingletonSupplier.of(
-            () ->
-                beans
-                    .getBeanProvider(ObservationRegistry.class)
-                    .getIfUnique(() -> ObservationRegistry.NOOP));
+    this.requests = new LockRequests(beans, active);
+    this.leaseTtl = SingletonSupplier.of(() -> beans.getBean(HoldfastProperties.class).leaseTtl());
   }
 
   /** Parses a method's annotation once. Called at start-up, so that a mistake fails early. */
@@ -57,146 +45,112 @@ final class LockInterceptor implements MethodInterceptor {
     return declarations.computeIfAbsent(method, key -> LockDeclaration.of(key, beans));
   }
 
-  private static Method methodOf(MethodInvocation call) {
-    return AopUtils.getMostSpecificMethod(
-        call.getMethod(), AopUtils.getTargetClass(Objects.requireNonNull(call.getThis())));
-  }
-
   @Override
-  public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-    Method method = methodOf(call);
+  public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+    Method method = InsideAdvice.methodOf(invocation);
     LockDeclaration declared = prepare(method);
-    String name = declared.name().evaluate(call, beans);
-    Class<?> type = method.getReturnType();
-    if (MonoCalls.isMono(type)) {
-      return MonoCalls.Deferred.of(toStage -> invokeAsync(call, declared, name, toStage));
+    boolean fenced = declared.annotation().fenced();
+    var key = new Grant.Key(declared.mode(), declared.name().evaluate(invocation, beans));
+    if (Libraries.isMono(method.getReturnType())) {
+      var target = new MonoCall.Target(invocation, method, fenced, leaseTtl.obtain());
+      return MonoCall.locked(
+          target, key, declared.timeout(), () -> requests.acquireAsync(declared, key));
     }
-    var hold = holds.reenter(declared.mode(), name);
-    if (hold == null) {
-      // A caller's transaction is bound to this thread.
-      if (declared.annotation().async() && !(TRANSACTIONS && TransactionHold.isActive())) {
-        return invokeAsync(call, declared, name, result -> cast((CompletionStage<?>) result));
-      }
-      if (TRANSACTIONS) {
-        entities.warnIfAny(method);
-      }
-      Optional<? extends Hold> granted = acquire(declared, name);
-      if (granted.isEmpty()) {
-        return null;
-      }
-      hold = holds.enter(declared.mode(), name, granted.get(), true);
+    Grant shared =
+        OpenTransactions.reenter(
+            key, CurrentCall.get(), Libraries.TRANSACTIONS ? ThreadTransactions.open() : null);
+    // A caller's transaction is bound to this thread.
+    if (shared == null
+        && declared.annotation().async()
+        && !(Libraries.TRANSACTIONS && ThreadTransactions.isActive())) {
+      return invokeAsync(invocation, method, requests.acquireAsync(declared, key));
+    }
+    Grant grant = shared == null ? requests.acquire(declared, key) : shared;
+    if (grant == null) {
+      return null;
     }
     try {
-      hold.check();
-      if (TRANSACTIONS) {
-        TransactionHold.joinIfActive(hold);
-      }
-      Object result = TokenScope.proceed(call, hold.handle().token(), hold.handle());
-      if (result instanceof CompletionStage<?> stage) {
-        CompletableFuture<?> guarded = hold.keepUntil(stage);
-        return type.isInstance(guarded) ? guarded : result;
-      }
-      hold.check();
-      return result;
+      grant.check();
+      GuardedTransaction callers = InsideAdvice.keepForCaller(grant);
+      var call = new Call(CurrentCall.get(), grant, method, fenced, callers);
+      return shared == null && key.isExclusive()
+          ? proceedUnderNewLock(call, invocation, callers != null)
+          : proceed(call, invocation);
     } finally {
-      hold.exit();
+      grant.exit();
     }
   }
 
-  @SuppressWarnings("unchecked") // The stage is only read.
-  private static CompletionStage<Object> cast(CompletionStage<?> stage) {
-    return (CompletionStage<Object>) stage;
-  }
-
-  /** Runs directly around the method: inside its transaction, and once for each retry. */
-  @Nullable Object invokeInside(MethodInvocation call) throws Throwable {
-    List<Hold> held = TokenScope.holds();
-    // Reactive advice may call the method later, on another thread.
-    if (!held.isEmpty()) {
-      Hold hold = held.get(0);
-      TokenScope.check(hold);
-      if (prepare(methodOf(call)).annotation().fenced()) {
-        TransactionFence.admit(hold);
-        // A paused predecessor may have kept the fence's row locked for longer than the lease.
-        TokenScope.check(hold);
-      }
-    } else if (prepare(methodOf(call)).annotation().fenced()) {
-      throw new IllegalStateException(
-          "cannot fence "
-              + call.getMethod()
-              + ": other advice moved it off the thread of its lock");
+  private static @Nullable Object proceed(Call call, MethodInvocation invocation) throws Throwable {
+    Object result = CurrentCall.proceed(call, invocation);
+    if (result instanceof CompletionStage<?> stage && call.grant().tryEnter()) {
+      CompletableFuture<?> guarded = call.exitAfter(stage);
+      return InsideAdvice.methodOf(invocation).getReturnType().isInstance(guarded)
+          ? guarded
+          : result;
     }
-    return call.proceed();
-  }
-
-  private Optional<? extends Hold> acquire(LockDeclaration declared, String name) {
-    Observation wait = observe(declared);
-    try {
-      Optional<? extends Hold> granted = declared.acquire(locks.obtain(), name);
-      granted.ifPresent(active::add);
-      wait.lowCardinalityKeyValue("outcome", granted.isPresent() ? "granted" : "busy");
-      return granted;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new UnavailableException("interrupted while waiting for lock '" + name + "'", e);
-    } catch (RuntimeException e) {
-      failed(wait, e);
-      throw e;
-    } finally {
-      wait.stop();
-    }
-  }
-
-  private CompletableFuture<Object> invokeAsync(
-      MethodInvocation call,
-      LockDeclaration declared,
-      String name,
-      Function<Object, CompletionStage<Object>> toStage) {
-    MethodInvocation copy = ((ProxyMethodInvocation) call).invocableClone();
-    Observation wait = observe(declared);
-    var granted = new CompletableFuture<Hold>();
-    var unusedStop =
-        granted.whenComplete(
-            (hold, failure) -> {
-              if (failure == null) {
-                wait.lowCardinalityKeyValue("outcome", "granted");
-              } else {
-                failed(wait, failure);
-              }
-              wait.stop();
-            });
-    CompletableFuture<Object> result =
-        declared.whileHeldAsync(
-            locks.obtain(),
-            name,
-            held -> {
-              granted.complete(held);
-              active.add(held);
-              var hold = holds.enter(declared.mode(), name, held, false);
-              try {
-                Object work = TokenScope.proceed(copy, held.token(), held);
-                return toStage.apply(Objects.requireNonNull(work, "the method returned null"));
-              } catch (Throwable thrown) {
-                return CompletableFuture.failedFuture(thrown);
-              } finally {
-                hold.exit();
-              }
-            });
-    var unused = result.exceptionally(granted::completeExceptionally);
+    call.checkAfterReturn();
     return result;
   }
 
-  private Observation observe(LockDeclaration declared) {
-    return Observation.createNotStarted("holdfast.lock.wait", observations.obtain())
-        .lowCardinalityKeyValue("name", declared.annotation().name())
-        .lowCardinalityKeyValue("outcome", "failed")
-        .start();
+  /** What the caller has read so far may predate the previous holder's commit. */
+  private static @Nullable Object proceedUnderNewLock(
+      Call call, MethodInvocation invocation, boolean inTransaction) throws Throwable {
+    String lock = call.grant().name();
+    if (inTransaction && !call.isFenced() && Libraries.JDBC) {
+      JdbcSnapshots.rejectOutdatedWrites(lock);
+    }
+    if (!Libraries.HIBERNATE) {
+      return proceed(call, invocation);
+    }
+    LoadedEntities loaded = LoadedEntities.watch(lock);
+    Object result;
+    try {
+      result = proceed(call, invocation);
+    } catch (Throwable thrown) {
+      try {
+        loaded.finish();
+      } catch (RuntimeException stale) {
+        thrown.addSuppressed(stale);
+      }
+      throw thrown;
+    }
+    loaded.finish();
+    return result;
   }
 
-  private static void failed(Observation wait, Throwable failure) {
-    if (failure instanceof LockTimeoutException timeout && timeout.isBusy()) {
-      wait.lowCardinalityKeyValue("outcome", "busy");
+  /** Ending the result withdraws a waiting request, but does not end work that has started. */
+  private static CompletableFuture<@Nullable Object> invokeAsync(
+      MethodInvocation invocation, Method method, CompletableFuture<Grant> request) {
+    MethodInvocation copy = ((ProxyMethodInvocation) invocation).invocableClone();
+    var result = new CompletableFuture<@Nullable Object>();
+    var unusedWithdrawal = result.whenComplete((value, error) -> request.cancel(false));
+    var unused =
+        request
+            .thenCompose(
+                grant -> {
+                  var call = new Call(null, grant, method, false, null);
+                  CompletionStage<?> work = result.isDone() ? result : start(call, copy);
+                  call.cancelOnLoss(work);
+                  return call.exitAfter(work);
+                })
+            .whenComplete(
+                (value, error) -> {
+                  if (error == null) {
+                    result.complete(value);
+                  } else {
+                    result.completeExceptionally(Waiting.causeOf(error));
+                  }
+                });
+    return result;
+  }
+
+  private static CompletionStage<?> start(Call call, MethodInvocation invocation) {
+    try {
+      return (CompletionStage<?>)
+          Objects.requireNonNull(CurrentCall.proceed(call, invocation), "the method returned null");
+    } catch (Throwable thrown) {
+      return CompletableFuture.failedFuture(thrown);
     }
-    wait.error(failure);
   }
 }

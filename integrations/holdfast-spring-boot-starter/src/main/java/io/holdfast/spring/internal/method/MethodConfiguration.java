@@ -3,11 +3,15 @@ package io.holdfast.spring.internal.method;
 import io.holdfast.election.Elections;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.LeaderOnly;
+import io.holdfast.spring.internal.reactive.TransactionAdvice;
 import io.holdfast.spring.internal.store.HoldfastProperties;
+import io.holdfast.spring.internal.transaction.CommitCheck;
 import java.lang.annotation.Annotation;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.Pointcut;
 import org.springframework.aop.config.AopConfigUtils;
+import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
@@ -51,9 +55,10 @@ public class MethodConfiguration {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  Advisor holdfastInsideAdvisor(LockInterceptor interceptor) {
-    return advisor(
-        DistributedLock.class, Ordered.LOWEST_PRECEDENCE, new AdviceOrder.Inside(interceptor));
+  Advisor holdfastInsideAdvisor() {
+    var annotated =
+        new ComposablePointcut(annotated(DistributedLock.class)).union(annotated(LeaderOnly.class));
+    return advisor(annotated, Ordered.LOWEST_PRECEDENCE, new InsideAdvice());
   }
 
   @Bean
@@ -75,17 +80,37 @@ public class MethodConfiguration {
     }
   }
 
+  @Configuration(proxyBeanMethods = false)
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  @ConditionalOnClass(
+      name = {
+        "org.springframework.transaction.ReactiveTransactionManager",
+        "reactor.core.publisher.Mono"
+      })
+  static class ReactiveTransactions {
+    private ReactiveTransactions() {}
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static TransactionAdvice holdfastTransactionAdvice(
+        ObjectProvider<HoldfastProperties> provider) {
+      return new TransactionAdvice(
+          SingletonSupplier.of(() -> provider.getObject().leaseTtl())::obtain);
+    }
+  }
+
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   Advisor holdfastLockAdvisor(LockInterceptor interceptor) {
-    return advisor(DistributedLock.class, LOCK_ORDER, interceptor);
+    return advisor(annotated(DistributedLock.class), LOCK_ORDER, interceptor);
   }
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   Advisor holdfastLeaderAdvisor(ObjectProvider<ApplicationLeader> provider) {
     SingletonSupplier<ApplicationLeader> leader = SingletonSupplier.of(() -> provider.getObject());
-    return advisor(LeaderOnly.class, LOCK_ORDER - 1, call -> leader.obtain().invokeIfLeader(call));
+    return advisor(
+        annotated(LeaderOnly.class), LOCK_ORDER - 1, call -> leader.obtain().invokeIfLeader(call));
   }
 
   @Bean
@@ -103,11 +128,12 @@ public class MethodConfiguration {
     return new ApplicationLeader(elections, properties, methods, context);
   }
 
-  private static Advisor advisor(
-      Class<? extends Annotation> annotation, int order, MethodInterceptor interceptor) {
-    var advisor =
-        new DefaultPointcutAdvisor(
-            new AnnotationMatchingPointcut(null, annotation, true), interceptor);
+  private static Pointcut annotated(Class<? extends Annotation> annotation) {
+    return new AnnotationMatchingPointcut(null, annotation, true);
+  }
+
+  private static Advisor advisor(Pointcut methods, int order, MethodInterceptor interceptor) {
+    var advisor = new DefaultPointcutAdvisor(methods, interceptor);
     advisor.setOrder(order);
     return advisor;
   }

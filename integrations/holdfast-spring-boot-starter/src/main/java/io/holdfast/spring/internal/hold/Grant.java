@@ -1,0 +1,192 @@
+package io.holdfast.spring.internal.hold;
+
+import io.holdfast.election.Leadership;
+import io.holdfast.kv.FencingToken;
+import io.holdfast.locks.Hold;
+import io.holdfast.locks.HoldState;
+import io.holdfast.locks.LockLostException;
+import io.holdfast.locks.LockLostException.Outcome;
+import io.holdfast.schedule.internal.model.RunAuthority;
+import io.holdfast.spring.DistributedLock.Mode;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lock, a term or a job's run, with a count of the calls and transactions that use it. It starts
+ * with one user, and an annotation's lock is released when the last one exits. Thread-safe.
+ */
+public final class Grant {
+  /** Holds outlast commits, so a fence waits only for a paused holder and can give up soon. */
+  private static final Duration FENCE_WAIT = Duration.ofSeconds(3);
+
+  /** A leader's methods share one row, and so also wait for each other. */
+  private static final Duration LEADER_FENCE_WAIT = Duration.ofSeconds(30);
+
+  private static final Map<Hold, Grant> OWNED = new ConcurrentHashMap<>();
+
+  /** Identifies a lock that nested calls can share. */
+  public record Key(Mode mode, String name) {
+    /** Returns the lock that includes this one: a writer may also read. */
+    Key stronger() {
+      return mode == Mode.READ ? new Key(Mode.WRITE, name) : this;
+    }
+
+    public boolean isExclusive() {
+      return mode == Mode.MUTEX || mode == Mode.WRITE;
+    }
+  }
+
+  private final String name;
+  private final FencingToken token;
+  private final BooleanSupplier held;
+  private final Supplier<HoldState> state;
+  private final Duration fenceWait;
+  private final @Nullable Hold hold;
+  private final @Nullable Key key;
+  private final AtomicInteger users = new AtomicInteger(1);
+  private final CompletableFuture<Void> idle = new CompletableFuture<>();
+  private volatile boolean guardsTransaction;
+  private volatile boolean reachedCommit;
+
+  private Grant(
+      String name,
+      FencingToken token,
+      BooleanSupplier held,
+      Supplier<HoldState> state,
+      Duration fenceWait,
+      @Nullable Hold hold,
+      @Nullable Key key) {
+    this.name = name;
+    this.token = token;
+    this.held = held;
+    this.state = state;
+    this.fenceWait = fenceWait;
+    this.hold = hold;
+    this.key = key;
+  }
+
+  private Grant(Hold hold, @Nullable Key key) {
+    this(hold.name(), hold.token(), hold::held, hold::state, FENCE_WAIT, hold, key);
+  }
+
+  /** Takes over an annotation's hold. */
+  public static Grant owning(Hold hold, Key key) {
+    var grant = new Grant(hold, key);
+    OWNED.put(hold, grant);
+    return grant;
+  }
+
+  /** Returns the grant of an annotation's hold, or a view of one that the application releases. */
+  public static Grant of(Hold hold) {
+    Grant owned = OWNED.get(hold);
+    return owned == null ? new Grant(hold, null) : owned;
+  }
+
+  /** Tokens of different buckets are not comparable, so a term's row is apart from any lock's. */
+  public static Grant of(Leadership term) {
+    String name = "holdfast.election:" + term.election();
+    return new Grant(
+        name, term.epoch(), term::isExclusive, term::state, LEADER_FENCE_WAIT, null, null);
+  }
+
+  static Grant of(RunAuthority run) {
+    return new Grant(
+        "holdfast.job:" + run.job(), run.token(), run::held, run::state, FENCE_WAIT, null, null);
+  }
+
+  /** Returns the name of the fence's row. */
+  public String name() {
+    return name;
+  }
+
+  public FencingToken token() {
+    return token;
+  }
+
+  public Duration fenceWait() {
+    return fenceWait;
+  }
+
+  public @Nullable Hold hold() {
+    return hold;
+  }
+
+  @Nullable Key key() {
+    return key;
+  }
+
+  public boolean held() {
+    return held.getAsBoolean();
+  }
+
+  /** Counts a hold in doubt as lost, but not one that its holder released. */
+  boolean isLost() {
+    return !held() && !(state.get() instanceof HoldState.Released);
+  }
+
+  /** Throws unless work may start or commit. */
+  public void check() {
+    if (!held()) {
+      throw lost(Outcome.NOT_COMMITTED);
+    }
+  }
+
+  LockLostException lost(Outcome outcome) {
+    return new LockLostException(name, token, state.get(), outcome);
+  }
+
+  void markTransaction() {
+    guardsTransaction = true;
+  }
+
+  boolean guardsTransaction() {
+    return guardsTransaction;
+  }
+
+  void markCommit() {
+    reachedCommit = true;
+  }
+
+  boolean reachedCommit() {
+    return reachedCommit;
+  }
+
+  /** Adds a user, unless the last one has exited. */
+  public boolean tryEnter() {
+    return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+  }
+
+  /** Removes a user. If that releases the lock, the future completes after the release. */
+  public CompletableFuture<?> exitAsync() {
+    Hold last = leave();
+    return last == null ? CompletableFuture.completedFuture(null) : last.releaseAsync();
+  }
+
+  /** Removes a user. If that releases the lock, waits a bounded time for the release. */
+  public void exit() {
+    Hold last = leave();
+    if (last != null) {
+      last.close();
+    }
+  }
+
+  /** Returns the hold if it is now to be released. */
+  private @Nullable Hold leave() {
+    if (users.decrementAndGet() > 0) {
+      return null;
+    }
+    idle.complete(null);
+    return hold != null && OWNED.remove(hold, this) ? hold : null;
+  }
+
+  /** Returns a future that completes when the last user has exited. */
+  public CompletableFuture<Void> idle() {
+    return idle;
+  }
+}

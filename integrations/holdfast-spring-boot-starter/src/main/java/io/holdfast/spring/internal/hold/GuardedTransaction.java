@@ -1,0 +1,122 @@
+package io.holdfast.spring.internal.hold;
+
+import io.holdfast.kv.FencingToken;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A blocking or reactive transaction and the grants that it depends on. It keeps them until it
+ * ends, and commits only while all are held. Thread-safe.
+ */
+public final class GuardedTransaction {
+  private record Row(Object database, String name, FencingToken token) {}
+
+  private final OpenTransactions owner;
+  private final Set<Grant> grants = new LinkedHashSet<>();
+  private final Map<Grant.Key, Grant> kept = new HashMap<>();
+  private final Set<Row> fenced = new HashSet<>();
+  private boolean committing;
+  private boolean ended;
+
+  GuardedTransaction(OpenTransactions owner) {
+    this.owner = owner;
+  }
+
+  /** Makes this transaction depend on a grant. Returns false if either has ended. */
+  public synchronized boolean join(Grant grant) {
+    if (ended || (!grants.contains(grant) && !grant.tryEnter())) {
+      return false;
+    }
+    grants.add(grant);
+    grant.markTransaction();
+    return true;
+  }
+
+  /** Joins the grants of a call and of those around it. */
+  public void joinAll(@Nullable Call innermost) {
+    Call.chain(innermost).forEach(call -> join(call.grant()));
+  }
+
+  /**
+   * Joins a grant that was taken in this transaction, and lets later calls in it share the grant.
+   */
+  public synchronized boolean keep(Grant grant) {
+    if (!join(grant)) {
+      return false;
+    }
+    Grant.Key key = grant.key();
+    if (key != null) {
+      kept.put(key, grant);
+    }
+    return true;
+  }
+
+  synchronized @Nullable Grant kept(Grant.Key key) {
+    return kept.getOrDefault(key, kept.get(key.stronger()));
+  }
+
+  /**
+   * Prepares to fence this transaction. Returns false if a transaction that it has suspended
+   * already locks the fence's row with the same token: that one protects both.
+   */
+  public boolean needsFence(Object database, Grant grant) {
+    Grant.Key key = grant.key();
+    if (key != null && !key.isExclusive()) {
+      throw new IllegalStateException(
+          "cannot fence '%s': concurrent holders would reject each other; use a mutex or a write lock"
+              .formatted(grant.name()));
+    }
+    join(grant);
+    grant.check();
+    var row = new Row(database, grant.name(), grant.token());
+    return owner.list().stream().noneMatch(other -> other != this && other.locks(row));
+  }
+
+  private synchronized boolean locks(Row row) {
+    return fenced.contains(row);
+  }
+
+  /** Records that the fence's row is locked. The wait for it may have outlasted the grant. */
+  public synchronized void fenced(Object database, Grant grant) {
+    fenced.add(new Row(database, grant.name(), grant.token()));
+    grant.check();
+  }
+
+  /** A rollback to a savepoint can unlock rows. */
+  public synchronized void forgetFences() {
+    fenced.clear();
+  }
+
+  /** Throws unless every grant is held. */
+  public synchronized void check() {
+    grants.forEach(Grant::check);
+  }
+
+  /** Makes the last check. From here on, cancelling the work no longer prevents its commit. */
+  public synchronized void beginCommit() {
+    // Marking first means that a concurrent loss either sees the mark or fails the check.
+    committing = true;
+    grants.forEach(Grant::markCommit);
+    check();
+  }
+
+  public synchronized boolean isCommitting() {
+    return committing;
+  }
+
+  /** Ends the transaction, and returns the grants to exit. Later calls return none. */
+  public List<Grant> end() {
+    owner.remove(this);
+    synchronized (this) {
+      List<Grant> used = ended ? List.of() : new ArrayList<>(grants);
+      ended = true;
+      return used;
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.holdfast.spring.internal.hold;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The guarded transactions of one thread or reactive pipeline: the current one and those that it
+ * has suspended. Thread-safe.
+ */
+public final class OpenTransactions {
+  private final List<GuardedTransaction> open = new CopyOnWriteArrayList<>();
+  private final Turns turns = new Turns();
+
+  public GuardedTransaction begin() {
+    var transaction = new GuardedTransaction(this);
+    open.add(transaction);
+    return transaction;
+  }
+
+  void remove(GuardedTransaction transaction) {
+    open.remove(transaction);
+  }
+
+  public List<GuardedTransaction> list() {
+    return open;
+  }
+
+  /** Returns the queue of the concurrent calls in these transactions. */
+  public Turns turns() {
+    return turns;
+  }
+
+  /** Enters the grant that an enclosing call or an open transaction has for a lock, if any. */
+  public static @Nullable Grant reenter(
+      Grant.Key key, @Nullable Call innermost, @Nullable OpenTransactions transactions) {
+    Call holder = Call.holding(innermost, key);
+    if (holder != null && holder.grant().tryEnter()) {
+      return holder.grant();
+    }
+    if (transactions != null) {
+      for (GuardedTransaction transaction : transactions.open) {
+        Grant kept = transaction.kept(key);
+        if (kept != null && kept.tryEnter()) {
+          return kept;
+        }
+      }
+    }
+    return null;
+  }
+}

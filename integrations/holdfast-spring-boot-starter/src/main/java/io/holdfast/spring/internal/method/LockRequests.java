@@ -1,0 +1,94 @@
+package io.holdfast.spring.internal.method;
+
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.locks.Hold;
+import io.holdfast.locks.LockTimeoutException;
+import io.holdfast.locks.Locks;
+import io.holdfast.spring.internal.hold.Grant;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Acquires the locks of annotated methods, and observes each wait. Thread-safe. */
+final class LockRequests {
+  private final ActiveHolds active;
+  private final SingletonSupplier<Locks> locks;
+  private final SingletonSupplier<ObservationRegistry> observations;
+
+  LockRequests(BeanFactory beans, ActiveHolds active) {
+    this.active = active;
+    this.locks = SingletonSupplier.of(() -> beans.getBean(Locks.class));
+    this.observations =
+        SingletonSupplier.of(
+            () ->
+                beans
+                    .getBeanProvider(ObservationRegistry.class)
+                    .getIfUnique(() -> ObservationRegistry.NOOP));
+  }
+
+  /** Blocks for the lock. Returns null if the call is to be skipped. */
+  @Nullable Grant acquire(LockDeclaration declared, Grant.Key key) {
+    Observation wait = observe(declared);
+    try {
+      Optional<? extends Hold> granted = declared.acquire(locks.obtain(), key.name());
+      wait.lowCardinalityKeyValue("outcome", granted.isPresent() ? "granted" : "busy");
+      return granted.map(hold -> own(hold, key)).orElse(null);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UnavailableException("interrupted while waiting for lock '" + key.name() + "'", e);
+    } catch (RuntimeException e) {
+      failed(wait, e);
+      throw e;
+    } finally {
+      wait.stop();
+    }
+  }
+
+  /** Cancelling the future withdraws the request, and releases a grant that raced with it. */
+  CompletableFuture<Grant> acquireAsync(LockDeclaration declared, Grant.Key key) {
+    CompletableFuture<? extends Hold> request = declared.acquireAsync(locks.obtain(), key.name());
+    Observation wait = observe(declared);
+    var granted = new CompletableFuture<Grant>();
+    var unusedWithdrawal = granted.whenComplete((grant, error) -> request.cancel(false));
+    var unused =
+        request.whenComplete(
+            (hold, error) -> {
+              if (error != null) {
+                failed(wait, Waiting.causeOf(error));
+                wait.stop();
+                granted.completeExceptionally(Waiting.causeOf(error));
+                return;
+              }
+              wait.lowCardinalityKeyValue("outcome", "granted").stop();
+              Grant grant = own(hold, key);
+              if (!granted.complete(grant)) {
+                var unusedRelease = grant.exitAsync();
+              }
+            });
+    return granted;
+  }
+
+  private Grant own(Hold hold, Grant.Key key) {
+    active.add(hold);
+    return Grant.owning(hold, key);
+  }
+
+  private Observation observe(LockDeclaration declared) {
+    return Observation.createNotStarted("holdfast.lock.wait", observations.obtain())
+        .lowCardinalityKeyValue("name", declared.annotation().name())
+        .lowCardinalityKeyValue("outcome", "failed")
+        .start();
+  }
+
+  private static void failed(Observation wait, Throwable failure) {
+    if (failure instanceof LockTimeoutException timeout && timeout.isBusy()) {
+      wait.lowCardinalityKeyValue("outcome", "busy");
+    }
+    wait.error(failure);
+  }
+}

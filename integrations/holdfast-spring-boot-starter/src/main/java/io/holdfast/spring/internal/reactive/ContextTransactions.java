@@ -1,0 +1,123 @@
+package io.holdfast.spring.internal.reactive;
+
+import io.holdfast.spring.internal.hold.Grant;
+import io.holdfast.spring.internal.hold.GuardedTransaction;
+import io.holdfast.spring.internal.hold.OpenTransactions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.reactive.TransactionContext;
+import org.springframework.transaction.reactive.TransactionSynchronization;
+import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import reactor.core.publisher.Mono;
+import reactor.util.context.ContextView;
+
+/** Guards the transactions that Spring keeps in Reactor's context. */
+final class ContextTransactions {
+  private ContextTransactions() {}
+
+  /** Returns the pipeline's guarded transactions, or null outside transactions. */
+  static @Nullable OpenTransactions open(ContextView context) {
+    TransactionContext spring = context.getOrDefault(TransactionContext.class, null);
+    if (spring == null) {
+      return null;
+    }
+    synchronized (spring) {
+      return (OpenTransactions)
+          spring
+              .getResources()
+              .computeIfAbsent(OpenTransactions.class, key -> new OpenTransactions());
+    }
+  }
+
+  /** Starts guarding the pipeline's transaction if necessary. Returns null if there is none. */
+  static @Nullable GuardedTransaction guard(ContextView context) {
+    OpenTransactions open = open(context);
+    if (open == null) {
+      return null;
+    }
+    TransactionContext spring = context.get(TransactionContext.class);
+    synchronized (spring) {
+      var manager = new TransactionSynchronizationManager(spring);
+      if (!manager.isSynchronizationActive() || !manager.isActualTransactionActive()) {
+        return null;
+      }
+      for (var synchronization : manager.getSynchronizations()) {
+        if (synchronization instanceof Guard guard) {
+          return guard.transaction;
+        }
+      }
+      var guard = new Guard(open.begin());
+      manager.registerSynchronization(guard);
+      context.<Pipeline>getOrEmpty(Pipeline.class).ifPresent(pipeline -> pipeline.add(guard));
+      return guard.transaction;
+    }
+  }
+
+  /**
+   * The guards within an outermost transaction. If that is cancelled while another has suspended
+   * it, Spring rolls both back at once and calls their synchronizations early or never.
+   */
+  static final class Pipeline {
+    private final List<Guard> guards = new CopyOnWriteArrayList<>();
+
+    private void add(Guard guard) {
+      guards.removeIf(each -> each.ended);
+      guards.add(guard);
+    }
+
+    /** Ends the guards without Spring if necessary, giving a commit in progress time to finish. */
+    void cancel(Duration grace) {
+      if (guards.stream().noneMatch(guard -> guard.suspended)) {
+        return;
+      }
+      for (Guard guard : guards) {
+        guard.detached = true;
+        Duration delay = guard.transaction.isCommitting() ? grace : Duration.ZERO;
+        Mono.delay(delay).then(Mono.defer(guard::end)).subscribe();
+      }
+    }
+  }
+
+  private static final class Guard implements TransactionSynchronization {
+    private final GuardedTransaction transaction;
+    private volatile boolean suspended;
+    private volatile boolean detached;
+    private volatile boolean ended;
+
+    Guard(GuardedTransaction transaction) {
+      this.transaction = transaction;
+    }
+
+    @Override
+    public Mono<Void> suspend() {
+      return Mono.fromRunnable(() -> suspended = true);
+    }
+
+    @Override
+    public Mono<Void> resume() {
+      return Mono.fromRunnable(() -> suspended = false);
+    }
+
+    @Override
+    public Mono<Void> beforeCommit(boolean readOnly) {
+      return Mono.fromRunnable(transaction::beginCommit);
+    }
+
+    @Override
+    public Mono<Void> afterCompletion(int status) {
+      return Mono.defer(() -> detached && status != STATUS_COMMITTED ? Mono.empty() : end());
+    }
+
+    /** Does not wait for the release, which would keep a connection while the store is down. */
+    private Mono<Void> end() {
+      ended = true;
+      for (Grant grant : transaction.end()) {
+        CompletableFuture<?> unused = grant.exitAsync();
+      }
+      return Mono.empty();
+    }
+  }
+}

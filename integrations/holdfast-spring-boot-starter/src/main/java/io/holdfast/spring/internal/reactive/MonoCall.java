@@ -1,0 +1,197 @@
+package io.holdfast.spring.internal.reactive;
+
+import io.holdfast.locks.LockTimeoutException;
+import io.holdfast.spring.internal.hold.Call;
+import io.holdfast.spring.internal.hold.Grant;
+import io.holdfast.spring.internal.hold.GuardedTransaction;
+import io.holdfast.spring.internal.hold.Libraries;
+import io.holdfast.spring.internal.hold.OpenTransactions;
+import io.holdfast.spring.internal.hold.Turns;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.context.ContextView;
+
+/** One subscription to an annotated method that returns a {@code Mono}. Thread-safe. */
+public final class MonoCall {
+  /**
+   * An intercepted method.
+   *
+   * @param grace how long work that cannot be rolled back may go on after its caller has left
+   */
+  public record Target(
+      MethodInvocation invocation, Method method, boolean fenced, Duration grace) {}
+
+  private final Target target;
+  private final ContextView context;
+  private final @Nullable Call outer;
+  private final @Nullable GuardedTransaction callers;
+  private final @Nullable OpenTransactions transactions;
+
+  /** Ends early if the caller leaves. */
+  private final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+
+  /** Completes when the work has ended or can no longer start. */
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  private MonoCall(Target target, ContextView context) {
+    this.target = target;
+    this.context = context;
+    this.outer = ContextCalls.get(context);
+    this.callers = Libraries.TRANSACTIONS ? ContextTransactions.guard(context) : null;
+    this.transactions = Libraries.TRANSACTIONS ? ContextTransactions.open(context) : null;
+  }
+
+  /**
+   * Returns a Mono that runs the method under a lock for each subscription.
+   *
+   * @param acquire requests the lock; cancelling its future withdraws the request
+   */
+  public static Object locked(
+      Target target, Grant.Key key, Duration timeout, Supplier<CompletableFuture<Grant>> acquire) {
+    return Mono.deferContextual(
+        context -> {
+          var call = new MonoCall(target, context);
+          call.awaitTurn(key, timeout, () -> call.enter(key, acquire));
+          return Mono.fromFuture(call.result);
+        });
+  }
+
+  /**
+   * Returns a Mono that runs the method for each subscription, or is empty without a grant.
+   *
+   * @param enter enters a grant for the enclosing call, or returns null
+   */
+  public static Object ifGranted(Target target, Function<@Nullable Call, @Nullable Grant> enter) {
+    return Mono.deferContextual(
+        context -> {
+          Grant grant = enter.apply(ContextCalls.get(context));
+          if (grant == null) {
+            return Mono.empty();
+          }
+          var call = new MonoCall(target, context);
+          call.run(grant, false);
+          return Mono.fromFuture(call.result);
+        });
+  }
+
+  /** Calls that would share an exclusive hold must still exclude each other. */
+  private void awaitTurn(Grant.Key key, Duration timeout, Runnable next) {
+    Call holder = Call.holding(outer, key);
+    Turns turns =
+        holder != null ? holder.turns() : transactions == null ? null : transactions.turns();
+    CompletableFuture<Void> turn =
+        turns == null || !key.isExclusive() ? null : turns.take(key, ended);
+    if (turn == null || turn.isDone()) {
+      next.run();
+      return;
+    }
+    var unused =
+        turn.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+            .whenCompleteAsync(
+                (ready, late) -> {
+                  if (late == null) {
+                    next.run();
+                  } else {
+                    String busy =
+                        "lock '" + key.name() + "' is still used by another call in this pipeline";
+                    fail(new LockTimeoutException(busy, key.name(), timeout, null));
+                  }
+                },
+                Schedulers.boundedElastic()::schedule);
+  }
+
+  private void enter(Grant.Key key, Supplier<CompletableFuture<Grant>> acquire) {
+    Grant shared = OpenTransactions.reenter(key, outer, transactions);
+    if (shared != null) {
+      run(shared, false);
+      return;
+    }
+    CompletableFuture<Grant> request;
+    try {
+      request = acquire.get();
+    } catch (RuntimeException e) {
+      fail(e);
+      return;
+    }
+    var unusedWithdrawal = result.whenComplete((value, error) -> request.cancel(false));
+    var unused =
+        request.whenComplete(
+            (grant, error) -> {
+              if (error == null) {
+                run(grant, key.isExclusive());
+              } else {
+                fail(error);
+              }
+            });
+  }
+
+  private void fail(Throwable failure) {
+    ended.complete(null);
+    result.completeExceptionally(failure);
+  }
+
+  /**
+   * Runs the method and then exits the grant.
+   *
+   * @param newLock whether the caller's transaction may predate the previous holder's commit
+   */
+  private void run(Grant grant, boolean newLock) {
+    if (result.isDone() || (callers != null && !callers.keep(grant))) {
+      var unused = grant.exitAsync();
+      fail(new CancellationException("the caller's transaction has ended"));
+      return;
+    }
+    var call = new Call(outer, grant, target.method, target.fenced, callers);
+    MethodInvocation invocation = ((ProxyMethodInvocation) target.invocation).invocableClone();
+    Mono<Void> prepared =
+        newLock && callers != null && !target.fenced && Libraries.R2DBC
+            ? R2dbcTransactionFence.rejectOutdatedWrites(grant.name())
+            : Mono.empty();
+    CompletableFuture<Object> work =
+        prepared
+            .then(Mono.fromRunnable(grant::check))
+            .then(Mono.defer(() -> Mono.fromDirect(ContextCalls.proceed(call, invocation))))
+            .contextWrite(inner -> inner.putAll(context).put(Call.class, call))
+            .toFuture();
+    call.cancelOnLoss(work);
+    var unusedStop = result.whenComplete((value, error) -> stop(call, work));
+    var unused =
+        call.exitAfter(work)
+            .whenComplete(
+                (value, error) -> {
+                  ended.complete(null);
+                  if (error == null) {
+                    result.complete(value);
+                  } else {
+                    result.completeExceptionally(error);
+                  }
+                });
+  }
+
+  /**
+   * Cancelling is known to stop only a transaction, which rolls back and keeps the grant until
+   * then. A statement that was sent or a blocking call would go on unprotected, so other work may
+   * finish.
+   */
+  private void stop(Call call, CompletableFuture<Object> work) {
+    if (work.isDone()) {
+      return;
+    }
+    if (call.abandon()) {
+      work.cancel(false);
+    } else {
+      var timer = Mono.delay(target.grace).subscribe(late -> work.cancel(false));
+      var unused = work.whenComplete((value, error) -> timer.dispose());
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package io.holdfast.spring.internal.reactive;
+
+import io.holdfast.kv.FencingToken;
+import io.holdfast.locks.fencing.FenceTable;
+import io.holdfast.locks.fencing.StaleTokenException;
+import io.holdfast.locks.internal.fence.FenceFailures;
+import io.holdfast.spring.internal.hold.Grant;
+import io.holdfast.spring.internal.hold.GuardedTransaction;
+import io.holdfast.spring.internal.transaction.MySql;
+import io.r2dbc.spi.ConnectionFactory;
+import io.r2dbc.spi.IsolationLevel;
+import io.r2dbc.spi.R2dbcException;
+import io.r2dbc.spi.R2dbcTimeoutException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.r2dbc.connection.ConnectionHolder;
+import org.springframework.r2dbc.core.DatabaseClient;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.reactive.TransactionContext;
+import org.springframework.transaction.reactive.TransactionSynchronization;
+import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.util.context.ContextView;
+
+/** Does what {@link FenceTable} does, in the R2DBC connection of a Spring transaction. */
+final class R2dbcTransactionFence {
+  private static final String INSERT =
+      "INSERT INTO holdfast_fence (resource, fence) VALUES (:resource, :token)";
+  private static final String SELECT =
+      "SELECT fence FROM holdfast_fence WHERE resource = :resource";
+  private static final String UPDATE =
+      "UPDATE holdfast_fence SET fence = :token WHERE resource = :resource";
+
+  private final DatabaseClient client;
+  private final String product;
+  private final TransactionContext transaction;
+
+  private R2dbcTransactionFence(ConnectionFactory database, ContextView context) {
+    this.client = DatabaseClient.create(database);
+    this.product = database.getMetadata().getName();
+    this.transaction = context.get(TransactionContext.class);
+  }
+
+  /** Other databases would need their own way to limit the wait. */
+  static boolean supports(String product) {
+    return MySql.is(product) || product.equals("PostgreSQL") || product.equals("H2");
+  }
+
+  static Mono<Void> admit(Grant grant, boolean mayHaveRead) {
+    return Mono.deferContextual(
+        context -> {
+          GuardedTransaction guarded = ContextTransactions.guard(context);
+          List<ConnectionFactory> databases = guarded == null ? List.of() : databases(context);
+          if (guarded == null
+              || databases.size() != 1
+              || !supports(databases.get(0).getMetadata().getName())) {
+            throw new IllegalStateException(
+                ("cannot fence '%s': this needs an R2DBC transaction on exactly one PostgreSQL,"
+                        + " MySQL, MariaDB or H2 database; add @Transactional")
+                    .formatted(grant.name()));
+          }
+          ConnectionFactory database = databases.get(0);
+          if (!guarded.needsFence(database, grant)) {
+            return Mono.empty();
+          }
+          return new R2dbcTransactionFence(database, context)
+              .write(grant, mayHaveRead)
+              .onErrorMap(failure -> explain(grant.name(), failure))
+              .then(Mono.fromRunnable(() -> guarded.fenced(database, grant)));
+        });
+  }
+
+  /** For the rest of the transaction, fails a write to a row that the snapshot has outdated. */
+  static Mono<Void> rejectOutdatedWrites(String lock) {
+    return Mono.deferContextual(
+        context ->
+            Flux.fromIterable(databases(context))
+                .filter(database -> MySql.is(database.getMetadata().getName()))
+                .concatMap(database -> new R2dbcTransactionFence(database, context).isolate(lock))
+                .then());
+  }
+
+  private static List<ConnectionFactory> databases(ContextView context) {
+    TransactionContext spring = context.get(TransactionContext.class);
+    synchronized (spring) {
+      return spring.getResources().entrySet().stream()
+          .filter(resource -> resource.getValue() instanceof ConnectionHolder)
+          .map(resource -> (ConnectionFactory) resource.getKey())
+          .toList();
+    }
+  }
+
+  private Mono<Void> write(Grant grant, boolean mayHaveRead) {
+    return lock(grant)
+        .then(read(SELECT + " FOR UPDATE", grant))
+        .flatMap(
+            newest -> {
+              if (newest.isEmpty()) {
+                return execute(INSERT, grant);
+              }
+              if (newest.get().isAfter(grant.token())) {
+                return Mono.error(
+                    new StaleTokenException(
+                        "holdfast_fence " + grant.name(), grant.token(), newest.get()));
+              }
+              Mono<Optional<FencingToken>> snapshot =
+                  mayHaveRead && MySql.is(product) ? read(SELECT, grant) : Mono.just(newest);
+              return snapshot.flatMap(
+                  seen ->
+                      seen.equals(newest)
+                          ? execute(UPDATE, grant)
+                          : Mono.error(
+                              new ConcurrencyFailureException(
+                                  FenceFailures.outdated(grant.name()))));
+            });
+  }
+
+  /** Locks the row, inserting it if necessary. Only the database can end a statement's wait. */
+  private Mono<Void> lock(Grant grant) {
+    long seconds = grant.fenceWait().toSeconds();
+    if (MySql.is(product)) {
+      return text("SELECT CAST(@@innodb_lock_wait_timeout AS CHAR)", 0)
+          .flatMap(
+              before -> {
+                Mono<Void> reset =
+                    resetOnce("SET innodb_lock_wait_timeout = " + Long.parseLong(before));
+                return client
+                    .sql("SET innodb_lock_wait_timeout = " + seconds)
+                    .then()
+                    .then(execute(INSERT + " ON DUPLICATE KEY UPDATE resource = resource", grant))
+                    .then(reset);
+              });
+    }
+    if (product.equals("PostgreSQL")) {
+      String limit = "SELECT set_config('lock_timeout', :time, true)";
+      return text("SHOW lock_timeout", 0)
+          .flatMap(
+              before ->
+                  client
+                      .sql(limit)
+                      .bind("time", seconds + "s")
+                      .then()
+                      .then(
+                          execute(
+                              INSERT
+                                  + " ON CONFLICT (resource) DO UPDATE SET fence = holdfast_fence.fence",
+                              grant))
+                      .then(client.sql(limit).bind("time", before).then()));
+    }
+    // H2 limits the wait of the locking read by itself.
+    return Mono.empty();
+  }
+
+  private Mono<Void> isolate(String lock) {
+    Integer declared = transaction.getCurrentTransactionIsolationLevel();
+    Mono<Boolean> repeatable =
+        declared == null
+            ? client.inConnection(
+                connection ->
+                    Mono.just(
+                        connection.getTransactionIsolationLevel()
+                            == IsolationLevel.REPEATABLE_READ))
+            : Mono.just(declared == TransactionDefinition.ISOLATION_REPEATABLE_READ);
+    return repeatable
+        .filter(yes -> yes && !transaction.isCurrentTransactionReadOnly())
+        .flatMap(
+            yes ->
+                text(MySql.SHOW_SNAPSHOT_ISOLATION, 1)
+                    .switchIfEmpty(Mono.fromRunnable(() -> MySql.warnOfSnapshot(lock))))
+        .filter("OFF"::equals)
+        .flatMap(
+            off -> {
+              var unused = resetOnce(MySql.SNAPSHOT_ISOLATION_OFF);
+              return client.sql(MySql.SNAPSHOT_ISOLATION_ON).then();
+            });
+  }
+
+  /** Returns a statement that runs at most once, and at the latest when the transaction ends. */
+  private Mono<Void> resetOnce(String sql) {
+    var pending = new AtomicBoolean(true);
+    Mono<Void> reset =
+        Mono.defer(() -> pending.getAndSet(false) ? client.sql(sql).then() : Mono.empty());
+    new TransactionSynchronizationManager(transaction)
+        .registerSynchronization(
+            new TransactionSynchronization() {
+              @Override
+              public Mono<Void> beforeCompletion() {
+                return reset;
+              }
+            });
+    return reset;
+  }
+
+  private Mono<Void> execute(String sql, Grant grant) {
+    return client
+        .sql(sql)
+        .bind("resource", grant.name())
+        .bind("token", grant.token().toString())
+        .then();
+  }
+
+  private Mono<Optional<FencingToken>> read(String sql, Grant grant) {
+    return client
+        .sql(sql)
+        .bind("resource", grant.name())
+        .map(
+            row ->
+                Optional.of(FencingToken.parse(String.valueOf(row.get(0, String.class)).strip())))
+        .one()
+        .defaultIfEmpty(Optional.empty());
+  }
+
+  private Mono<String> text(String sql, int column) {
+    return client.sql(sql).map(row -> String.valueOf(row.get(column, String.class))).one();
+  }
+
+  private static Throwable explain(String resource, Throwable failure) {
+    if (failure.getCause() instanceof R2dbcException cause) {
+      if (cause instanceof R2dbcTimeoutException
+          || FenceFailures.isTimeout(cause.getSqlState(), cause.getErrorCode())) {
+        return new CannotAcquireLockException(FenceFailures.timedOut(resource), cause);
+      }
+      if (cause.getErrorCode() == FenceFailures.RECORD_CHANGED) {
+        return new ConcurrencyFailureException(FenceFailures.outdated(resource), cause);
+      }
+    }
+    return failure;
+  }
+}

@@ -1,0 +1,207 @@
+package io.holdfast.spring.internal.reactive;
+
+import io.holdfast.spring.internal.hold.Call;
+import io.holdfast.spring.internal.hold.Grant;
+import io.holdfast.spring.internal.hold.GuardedTransaction;
+import io.holdfast.spring.internal.hold.Libraries;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.reactive.TransactionCallback;
+import org.springframework.transaction.reactive.TransactionalOperator;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.util.context.ContextView;
+
+/**
+ * Guards the reactive transactions that begin under a grant. A transaction manager's listeners do
+ * not see Reactor's context, so this surrounds {@code @Transactional} and the operator beans.
+ */
+public final class TransactionAdvice implements BeanPostProcessor {
+  private static final String STATE = TransactionAdvice.class.getName();
+
+  /** A reactive transaction runs the method on subscription, and any other kind at once. */
+  private enum State {
+    UNKNOWN,
+    IMMEDIATE,
+    REACTIVE
+  }
+
+  private final Supplier<Duration> grace;
+
+  /**
+   * Creates the post-processor.
+   *
+   * @param grace how long a commit may take once Spring can no longer report its end
+   */
+  public TransactionAdvice(Supplier<Duration> grace) {
+    this.grace = grace;
+  }
+
+  /** Returns whether an invocation runs in its own reactive transaction advice. */
+  public static boolean covers(MethodInvocation invocation) {
+    return ((ProxyMethodInvocation) invocation).getUserAttribute(STATE) == State.REACTIVE;
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    // An application's own implementation may be injected by its class.
+    if (bean instanceof TransactionalOperator operator
+        && bean.getClass().getPackage() == TransactionalOperator.class.getPackage()) {
+      return new Operator(operator);
+    }
+    if (bean instanceof Advised proxy && !proxy.isFrozen()) {
+      for (Advisor advisor : proxy.getAdvisors()) {
+        if (advisor.getAdvice() instanceof TransactionInterceptor) {
+          proxy.addAdvisor(proxy.indexOf(advisor), advisor(this::outside));
+          proxy.addAdvisor(proxy.indexOf(advisor) + 1, advisor(TransactionAdvice::inside));
+        }
+      }
+    }
+    return bean;
+  }
+
+  private static Advisor advisor(MethodInterceptor advice) {
+    var reactive =
+        new StaticMethodMatcherPointcut() {
+          @Override
+          public boolean matches(Method method, Class<?> type) {
+            return method.getReturnType() == Mono.class || method.getReturnType() == Flux.class;
+          }
+        };
+    return new DefaultPointcutAdvisor(reactive, advice);
+  }
+
+  private @Nullable Object outside(MethodInvocation intercepted) throws Throwable {
+    var invocation = (ProxyMethodInvocation) intercepted;
+    invocation.setUserAttribute(STATE, State.UNKNOWN);
+    Object result = invocation.invocableClone().proceed();
+    if (invocation.getUserAttribute(STATE) == State.IMMEDIATE) {
+      return result;
+    }
+    invocation.setUserAttribute(STATE, State.REACTIVE);
+    // Subscribing again to one result, as a retry does, would skip the advice inside.
+    return asResultOf(
+        invocation, around(() -> ContextCalls.proceed(null, invocation.invocableClone())));
+  }
+
+  private static @Nullable Object inside(MethodInvocation invocation) throws Throwable {
+    if (!covers(invocation)) {
+      ((ProxyMethodInvocation) invocation).setUserAttribute(STATE, State.IMMEDIATE);
+      return invocation.proceed();
+    }
+    Object bean = invocation.getThis();
+    Method method =
+        AopUtils.getMostSpecificMethod(
+            invocation.getMethod(), bean == null ? null : AopUtils.getTargetClass(bean));
+    return asResultOf(
+        invocation,
+        Flux.deferContextual(
+            context -> {
+              Call call = ContextCalls.get(context);
+              return admit(Call.of(method, call), join(context))
+                  .thenMany(Flux.defer(() -> ContextCalls.proceed(call, invocation)));
+            }));
+  }
+
+  private static Object asResultOf(MethodInvocation invocation, Flux<Object> work) {
+    return invocation.getMethod().getReturnType() == Mono.class ? Mono.fromDirect(work) : work;
+  }
+
+  private <T> Flux<T> around(Supplier<Publisher<T>> transaction) {
+    return Flux.deferContextual(
+            context -> {
+              Flux<T> work = Flux.from(transaction.get());
+              if (context.hasKey(ContextTransactions.Pipeline.class)) {
+                return work;
+              }
+              var pipeline = new ContextTransactions.Pipeline();
+              return work.contextWrite(
+                      inner -> inner.put(ContextTransactions.Pipeline.class, pipeline))
+                  .doOnCancel(() -> pipeline.cancel(grace.get()));
+            })
+        .contextWrite(ContextCalls.capture());
+  }
+
+  /** Makes the pipeline's transaction depend on the grants around it. */
+  private static @Nullable GuardedTransaction join(ContextView context) {
+    Call call = ContextCalls.get(context);
+    Call creator = ContextCalls.creator(context);
+    GuardedTransaction transaction =
+        call == null && creator == null ? null : ContextTransactions.guard(context);
+    if (transaction != null) {
+      transaction.joinAll(call);
+      transaction.joinAll(creator);
+    }
+    return transaction;
+  }
+
+  private static Mono<Void> admit(List<Call> calls, @Nullable GuardedTransaction transaction) {
+    return Flux.fromIterable(calls)
+        .concatMap(
+            call -> {
+              call.runsIn(transaction);
+              if (call.isAbandoned()) {
+                return Mono.error(new CancellationException("the caller has left"));
+              }
+              return call.isFenced()
+                  ? fence(call.grant(), !call.hasOwnTransaction())
+                  : Mono.empty();
+            })
+        .then();
+  }
+
+  /**
+   * Fences the pipeline's transaction.
+   *
+   * @param mayHaveRead false if the transaction has just begun
+   */
+  public static Mono<Void> fence(Grant grant, boolean mayHaveRead) {
+    return Libraries.R2DBC
+        ? R2dbcTransactionFence.admit(grant, mayHaveRead)
+        : Mono.error(
+            new IllegalStateException(
+                "cannot fence '" + grant.name() + "': add Spring's R2DBC support"));
+  }
+
+  private final class Operator implements TransactionalOperator {
+    private final TransactionalOperator delegate;
+
+    Operator(TransactionalOperator delegate) {
+      this.delegate = delegate;
+    }
+
+    @Override
+    public <T> Mono<T> transactional(Mono<T> work) {
+      return Mono.fromDirect(
+          around(() -> delegate.transactional(Mono.fromDirect(joined(() -> work)))));
+    }
+
+    @Override
+    public <T> Flux<T> execute(TransactionCallback<T> action) {
+      return around(() -> delegate.execute(status -> joined(() -> action.doInTransaction(status))));
+    }
+
+    private <T> Flux<T> joined(Supplier<Publisher<T>> work) {
+      return Flux.deferContextual(
+          context -> {
+            join(context);
+            return work.get();
+          });
+    }
+  }
+}

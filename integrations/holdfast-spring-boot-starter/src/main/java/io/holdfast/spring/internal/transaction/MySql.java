@@ -1,0 +1,57 @@
+package io.holdfast.spring.internal.transaction;
+
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What MySQL and MariaDB need, for JDBC and R2DBC alike. At their default isolation, a lock that is
+ * taken inside a transaction does not refresh that transaction's snapshot.
+ */
+public final class MySql {
+  /** Returns no row on MySQL and on MariaDB before 10.6.18 or 10.11.8. */
+  public static final String SHOW_SNAPSHOT_ISOLATION =
+      "SHOW VARIABLES LIKE 'innodb_snapshot_isolation'";
+
+  /** Makes a write fail if its row has changed since the snapshot, as PostgreSQL does. */
+  public static final String SNAPSHOT_ISOLATION_ON = "SET innodb_snapshot_isolation = ON";
+
+  public static final String SNAPSHOT_ISOLATION_OFF = "SET innodb_snapshot_isolation = OFF";
+
+  public static final String SHOW_COLLATION =
+      "SELECT COLLATION(MAX(resource)) FROM holdfast_fence WHERE 1 = 0";
+
+  private static final Logger log = LoggerFactory.getLogger(MySql.class);
+  private static final Set<String> EXACT_COLLATIONS =
+      Set.of("binary", "utf8mb4_nopad_bin", "utf8mb4_0900_bin");
+  private static final AtomicBoolean warnedOfSnapshots = new AtomicBoolean();
+
+  private MySql() {}
+
+  public static boolean is(String product) {
+    return product.equals("MySQL") || product.equals("MariaDB");
+  }
+
+  /** Prints the migration for a fence table in which different names can share a row. */
+  public static void checkCollation(String collation) {
+    if (!EXACT_COLLATIONS.contains(collation)) {
+      log.warn(
+          "The table holdfast_fence has the collation {}, so locks whose names differ only by case,"
+              + " accents or trailing spaces can reject each other. Change it in a migration:"
+              + " ALTER TABLE holdfast_fence MODIFY resource VARBINARY(800) NOT NULL",
+          collation);
+    }
+  }
+
+  /** Without a fence, this server cannot tell a safe call from one that reads stale rows. */
+  public static void warnOfSnapshot(String lock) {
+    if (warnedOfSnapshots.compareAndSet(false, true)) {
+      log.warn(
+          "Lock '{}' was taken inside a REPEATABLE READ transaction. If that has read anything, the"
+              + " method sees old rows and can lose updates. Set fenced = true, take the lock before"
+              + " the transaction begins, or use READ COMMITTED",
+          lock);
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package io.holdfast.spring.database;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.locks.Hold;
+import io.holdfast.locks.LockLostException;
+import io.holdfast.locks.LockLostException.Outcome;
+import io.holdfast.spring.CurrentToken;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import org.hibernate.Session;
+import org.hibernate.SessionEventListener;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Each test has one session for all its transactions, as a request has with open-in-view. */
+@Timeout(60)
+@Tag("G49")
+class EntityTest {
+  private static final BlockingMethods METHODS = Access.JPA.methods();
+  private static final EntityManagerFactory FACTORY =
+      Bank.CONTEXT.getBean(EntityManagerFactory.class);
+
+  private final EntityManager entities = FACTORY.createEntityManager();
+  private String name;
+
+  @BeforeEach
+  void openInView(TestInfo test) {
+    name = test.getDisplayName();
+    Bank.open(name);
+    TransactionSynchronizationManager.bindResource(FACTORY, new EntityManagerHolder(entities));
+  }
+
+  @AfterEach
+  void close() {
+    TransactionSynchronizationManager.unbindResource(FACTORY);
+    entities.close();
+  }
+
+  private Account account() {
+    return entities.find(Account.class, name);
+  }
+
+  private void depositElsewhere() {
+    CompletableFuture.runAsync(
+            () -> Bank.SQL.update("UPDATE account SET balance = 10 WHERE id = ?", name))
+        .join();
+  }
+
+  private static void lose(Hold hold) {
+    Bank.LOCKS
+        .evictAsync(hold.name(), Bank.LOCKS.holderAsync(hold.name()).join().orElseThrow())
+        .join();
+    hold.lost().toCompletableFuture().join();
+  }
+
+  @Test
+  void shouldRefuseToChangeAStaleEntity() {
+    Account loaded = account();
+    depositElsewhere();
+
+    var failure =
+        assertThrows(
+            OptimisticLockingFailureException.class,
+            () -> METHODS.fencedTransaction(name, () -> loaded.balance++));
+
+    assertTrue(failure.getMessage().contains("open-in-view"), failure.getMessage());
+    assertEquals(10, Bank.balance(name));
+  }
+
+  @Test
+  void shouldRefuseAStaleEntityThatAQueryFlushes() {
+    Account loaded = account();
+    depositElsewhere();
+    Runnable work =
+        () -> {
+          loaded.balance++;
+          entities.createQuery("SELECT a.id FROM Account a", String.class).getResultList();
+        };
+
+    assertThrows(
+        OptimisticLockingFailureException.class, () -> METHODS.lockedTransaction(name, work));
+
+    assertEquals(10, Bank.balance(name));
+  }
+
+  @Test
+  void shouldNotCommitAStaleEntityIfTheCallerCatchesTheFailure() {
+    Runnable caller =
+        () -> {
+          Account loaded = account();
+          depositElsewhere();
+          try {
+            METHODS.locked(name, () -> loaded.balance++);
+          } catch (OptimisticLockingFailureException expected) {
+            // The caller commits regardless.
+          }
+        };
+
+    assertThrows(RuntimeException.class, () -> METHODS.transaction(caller));
+
+    assertEquals(10, Bank.balance(name));
+  }
+
+  @Test
+  void shouldAllowReadingAStaleEntity() {
+    Account loaded = account();
+    depositElsewhere();
+    METHODS.fencedTransaction(name, () -> assertEquals(0, loaded.balance));
+  }
+
+  @Test
+  void shouldAllowChangingARefreshedEntity() {
+    Account loaded = account();
+    depositElsewhere();
+    METHODS.fencedTransaction(
+        name,
+        () -> {
+          entities.refresh(loaded);
+          loaded.balance++;
+        });
+    assertEquals(11, Bank.balance(name));
+  }
+
+  @Test
+  void shouldAllowChangingACurrentEntityWithARoundedTime() {
+    METHODS.transaction(() -> account().opened = Instant.parse("2026-01-01T00:00:00.123456789Z"));
+    METHODS.fencedTransaction(name, () -> account().balance++);
+    assertEquals(1, Bank.balance(name));
+  }
+
+  @Test
+  void shouldRollBackIfTheLockIsLostDuringTheFlush() {
+    Runnable work =
+        () -> {
+          Hold hold = CurrentToken.hold();
+          account().balance++;
+          entities.unwrap(Session.class).addEventListeners(new AfterFlush(hold));
+        };
+
+    var lost = assertThrows(LockLostException.class, () -> METHODS.lockedTransaction(name, work));
+
+    assertEquals(Outcome.NOT_COMMITTED, lost.outcome());
+    assertEquals(0, Bank.balance(name));
+  }
+
+  @Test
+  void shouldReportACommitThatPrecededTheLoss() throws Exception {
+    Runnable work =
+        () -> {
+          Hold hold = CurrentToken.hold();
+          account().balance++;
+          TransactionSynchronizationManager.registerSynchronization(
+              new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                  lose(hold);
+                }
+              });
+        };
+
+    var lost = assertThrows(LockLostException.class, () -> METHODS.lockedTransaction(name, work));
+    assertEquals(Outcome.COMMITTED, lost.outcome());
+    // The fence has excluded other holders until the commit, so this call succeeds.
+    METHODS.fencedTransaction(name, work);
+
+    assertEquals(2, Bank.balance(name));
+    Bank.LOCKS.mutex(name).acquire(Duration.ofMinutes(1)).close();
+  }
+
+  @SuppressWarnings("serial")
+  private record AfterFlush(Hold hold) implements SessionEventListener {
+    @Override
+    public void flushEnd(int entities, int collections) {
+      if (hold.held()) {
+        lose(hold);
+      }
+    }
+  }
+}

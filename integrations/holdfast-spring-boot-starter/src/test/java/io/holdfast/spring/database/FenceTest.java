@@ -1,0 +1,196 @@
+package io.holdfast.spring.database;
+
+import static io.holdfast.spring.database.Access.REACTIVE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.FencingToken;
+import io.holdfast.locks.Hold;
+import io.holdfast.locks.LockLostException;
+import io.holdfast.locks.fencing.FenceTable;
+import io.holdfast.locks.fencing.JdbcFence;
+import io.holdfast.locks.fencing.StaleTokenException;
+import io.holdfast.spring.CurrentTransaction;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.dao.CannotAcquireLockException;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+@Timeout(60)
+@Tag("G49")
+class FenceTest {
+  private static final FencingToken OLD = new FencingToken(1, 1);
+  private static final BlockingMethods METHODS = Access.JDBC.methods();
+
+  private static Mono<Void> fenced(Access access, String name, Mono<Void> work) {
+    return access == Access.R2DBC
+        ? REACTIVE.fencedTransaction(name, work)
+        : Access.blocking(task -> access.methods().fencedTransaction(name, task), work)
+            .subscribeOn(Schedulers.boundedElastic());
+  }
+
+  private static Connection transaction() throws SQLException {
+    Connection connection = Bank.CONTEXT.getBean(DataSource.class).getConnection();
+    connection.setAutoCommit(false);
+    return connection;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldFenceNewNamesIndependently(Access access) {
+    int callers = 8;
+    for (int round = 0; round < 5; round++) {
+      String prefix = "order:" + access + round;
+      // Every transaction stays open until all have passed the fence.
+      var inside = new AtomicInteger();
+      var all = new CompletableFuture<Void>();
+      Mono<Void> work =
+          Mono.fromRunnable(
+                  () -> {
+                    if (inside.incrementAndGet() == callers) {
+                      all.complete(null);
+                    }
+                  })
+              .then(access.await(all));
+      Flux.range(0, callers)
+          .flatMap(id -> fenced(access, prefix + id, work))
+          .doFinally(signal -> all.complete(null))
+          .blockLast();
+      assertEquals(callers, inside.get());
+    }
+  }
+
+  @Test
+  void shouldInsertNeighbouringRowsIndependently() throws SQLException {
+    var rows = new JdbcFence("holdfast_fence", "resource", "fence");
+    try (Connection first = transaction();
+        Connection second = transaction()) {
+      rows.put(first, "neighbour:1", OLD, Map.of());
+      FenceTable.admit(second, "neighbour:2", OLD, Duration.ofSeconds(1));
+      first.commit();
+      second.commit();
+    }
+    assertEquals(
+        2,
+        Bank.SQL.queryForObject(
+            "SELECT COUNT(*) FROM holdfast_fence WHERE resource LIKE 'neighbour:%'",
+            Integer.class));
+  }
+
+  @Test
+  void shouldKeepSimilarNamesApart() throws SQLException {
+    try (Connection connection = transaction()) {
+      FenceTable.admit(connection, "rene", new FencingToken(1, 2));
+      for (String name : List.of("Rene", "ren\u00e9", "rene ")) {
+        FenceTable.admit(connection, name, OLD);
+      }
+      assertThrows(StaleTokenException.class, () -> FenceTable.admit(connection, "rene", OLD));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldRejectAStaleToken(Access access) {
+    String name = "stale:" + access;
+    Bank.SQL.update(
+        "INSERT INTO holdfast_fence VALUES (?, ?)",
+        name,
+        new FencingToken(Long.MAX_VALUE, 1).toString());
+    assertThrows(
+        StaleTokenException.class,
+        fenced(access, name, Mono.error(new AssertionError("the method ran")))::block);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldStopWaitingForAPausedHolder(Access access) throws SQLException {
+    String name = "paused:" + access;
+    fenced(access, name, Mono.empty()).block();
+    try (Connection paused = transaction();
+        var statement =
+            paused.prepareStatement("UPDATE holdfast_fence SET fence = fence WHERE resource = ?")) {
+      statement.setString(1, name);
+      statement.executeUpdate();
+
+      var failure =
+          assertThrows(CannotAcquireLockException.class, fenced(access, name, Mono.empty())::block);
+
+      assertTrue(failure.getMessage().contains("paused former holder"), failure.getMessage());
+    }
+    fenced(access, name, Mono.empty()).block();
+  }
+
+  @Test
+  void shouldRunAFencedMethodInANewTransactionWithinAnother() {
+    Bank.open("audit");
+    METHODS.fencedTransaction(
+        "audit",
+        () -> METHODS.fencedNewTransaction("audit", Access.JDBC.increment("audit", 0)::block));
+    assertEquals(1, Bank.balance("audit"));
+  }
+
+  @Test
+  void shouldSeeCurrentDataUnderASecondLock() {
+    Bank.open("to");
+    METHODS.fencedTransaction(
+        "from",
+        () -> {
+          fenced(Access.JDBC, "to", Access.JDBC.increment("to", 0)).block();
+          METHODS.fencedTransaction("to", Access.JDBC.increment("to", 1)::block);
+        });
+    assertEquals(2, Bank.balance("to"));
+  }
+
+  @Test
+  void shouldFenceATransactionForTheApplicationsOwnHold() throws Exception {
+    Bank.open("own");
+    Hold hold = Bank.LOCKS.mutex("own").acquire(Duration.ofMinutes(1));
+    assertThrows(IllegalStateException.class, () -> CurrentTransaction.fence(hold));
+    Mono<Void> increment = Access.JDBC.fence(hold).then(Access.JDBC.increment("own", 0));
+    Access.JDBC.transaction(increment).block();
+    assertTrue(hold.held());
+
+    assertThrows(
+        LockLostException.class,
+        Access.JDBC.transaction(increment.doOnSuccess(done -> hold.close()))::block);
+
+    assertEquals(1, Bank.balance("own"));
+  }
+
+  @Test
+  void shouldLeaveTheSettingsOfPooledConnectionsUnchanged() {
+    String settings =
+        Bank.MARIADB
+            ? "SELECT CONCAT(@@innodb_lock_wait_timeout, @@innodb_snapshot_isolation)"
+            : Bank.H2 ? "SELECT CAST(LOCK_TIMEOUT() AS VARCHAR)" : "SHOW lock_timeout";
+    String initial = Bank.SQL.queryForObject(settings, String.class);
+    Mono<String> reactive =
+        Bank.REACTIVE_SQL.sql(settings).map(row -> row.get(0, String.class)).one();
+
+    METHODS.transaction(() -> METHODS.lockedTransaction("settings", () -> {}));
+    Access.R2DBC.transaction(REACTIVE.lockedTransaction("settings", Mono.empty())).block();
+    REACTIVE
+        .fencedTransaction(
+            "settings", reactive.doOnNext(inside -> assertEquals(initial, inside)).then())
+        .block();
+
+    assertEquals(initial, Bank.SQL.queryForObject(settings, String.class));
+    assertFalse(
+        Flux.range(0, 48).flatMap(i -> reactive).any(each -> !each.equals(initial)).block());
+  }
+}

@@ -62,6 +62,11 @@ public class ValueAgainstChangeTest {
       }
       return () -> {};
     }
+
+    @Override
+    public Cancellation repeat(Duration period, Runnable task) {
+      return () -> {};
+    }
   }
 
   private void put(String text) {

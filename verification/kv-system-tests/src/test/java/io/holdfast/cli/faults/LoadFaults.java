@@ -67,7 +67,7 @@ final class LoadFaults implements Injected {
     var load = new LoadFaults();
     try {
       KeyValueStore store = load.connect(cluster, follower);
-      var unused = store.openOrCreateBucket(BucketConfig.of(BUCKET));
+      store.openOrCreateBucket(BucketConfig.of(BUCKET));
       var locks = Locks.on(store);
       load.cleanUp.push(locks::close);
       var mutex = locks.mutex("flooded");
@@ -75,7 +75,7 @@ final class LoadFaults implements Injected {
       load.repeat(
           () -> {
             for (int i = 0; i < 20; i++) {
-              var released =
+              var unused =
                   mutex
                       .acquireAsync(Duration.ofMillis(500))
                       .thenCompose(Hold::releaseAsync)

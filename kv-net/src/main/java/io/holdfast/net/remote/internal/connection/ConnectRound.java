@@ -226,9 +226,9 @@ final class ConnectRound<C extends ServerConnection> {
     }
   }
 
-  /** Returns whether a server has greeted an attempt that is still in progress. */
-  boolean isLoggingIn() {
-    return attempts.stream().anyMatch(connection -> connection.progress() > 0);
+  /** Returns the number of attempts in progress that a server has greeted. */
+  long logins() {
+    return attempts.stream().filter(connection -> connection.progress() > 0).count();
   }
 
   /** Returns whether a result is still to come. */

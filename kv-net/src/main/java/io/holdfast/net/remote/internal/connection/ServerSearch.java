@@ -64,6 +64,9 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   /** Limits the connections that clients make while the whole cluster is unready or slow. */
   private static final Duration MAX_OPTIONAL_PAUSE = Duration.ofSeconds(8);
 
+  /** Two slow logins mean overload rather than a failed server, so no further round starts. */
+  private static final int MAX_LOGINS = 2;
+
   private final ConnectRound.Context<C> context;
   private final RemoteOptions options;
   private final Client<C> client;
@@ -217,10 +220,19 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     context.after(
         pause,
         () -> {
-          if (generation == expected) {
+          if (generation != expected) {
+            return;
+          }
+          if (logins() < MAX_LOGINS) {
             startRound(context.servers().all());
+          } else {
+            scheduleRound(FailoverTiming.interval(limit));
           }
         });
+  }
+
+  private long logins() {
+    return rounds.stream().mapToLong(ConnectRound::logins).sum();
   }
 
   @Override
@@ -324,7 +336,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     if (now() - limitNanos < limit.toNanos()) {
       pause = FailoverTiming.min(pause, limit);
     }
-    if (rounds.stream().anyMatch(ConnectRound::isLoggingIn)) {
+    if (logins() > 0) {
       // The servers are busy, and another handshake would delay everyone's.
       return FailoverTiming.max(pause, limit);
     }

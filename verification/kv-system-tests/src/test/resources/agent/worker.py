@@ -1,5 +1,5 @@
 """Uses the lock of docs/agent.md. With a counter's address it increments that; without, it holds on."""
-import http.client, sys, time
+import http.client, multiprocessing, sys, time
 
 from example import lock
 
@@ -15,7 +15,9 @@ def call(counter, path):
 
 def increment(counter):
     with lock("counter") as (token, seconds_left):
-        value = int(call(counter, f"/read/python/{token}"))
+        # The pool's process inherits everything that this one has open, and can outlive it.
+        with multiprocessing.get_context("fork").Pool(1) as pool:
+            value = pool.apply(int, [call(counter, f"/read/python/{token}")])
         if seconds_left() > 1:
             call(counter, f"/write/python/{token}/{value + 1}")
 

@@ -1,16 +1,12 @@
 package io.holdfast.cli.agent;
 
-import io.holdfast.cli.support.Json;
-import io.holdfast.election.Elections;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.OverloadedException;
+import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.time.Clock;
-import io.holdfast.locks.Hold;
-import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
-import io.holdfast.locks.Mutex;
-import io.holdfast.locks.Semaphore;
 import io.holdfast.net.ListenAddress;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.internal.Exchange;
@@ -19,47 +15,57 @@ import io.holdfast.net.http.internal.StreamService;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves locks, semaphores and elections over HTTP; see {@code docs/agent.md}. Requests are
+ * Serves locks, elections, groups and settings over HTTP; see {@code docs/agent.md}. Requests are
  * confined to the listener's thread. {@link #listen} and {@link #close} are for the owner's thread.
  */
 final class Agent implements StreamService, AutoCloseable {
+  static final String STOPPING = "the agent is shutting down";
+
+  /** The connections that may wait or stream. */
   static final int MAX_CONNECTIONS = 1024;
 
+  /** Further connections, so that waiters cannot keep holders from renewing and releasing. */
+  private static final int RESERVED_CONNECTIONS = 1024;
+
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration MAX_HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
-  private static final Pattern PATH =
-      Pattern.compile("/v1/(locks|semaphores|elections)/(.*)", Pattern.DOTALL);
   private static final Pattern LOOPBACK =
       Pattern.compile(
           "localhost|127(\\.(25[0-5]|2[0-4]\\d|1?\\d?\\d)){3}|\\[?(::|(0:){7})1]?",
           Pattern.CASE_INSENSITIVE);
 
-  private final Locks locks;
+  final List<Route> routes = routes();
 
-  /** An election is a mutex in another bucket. */
-  private final Locks elections;
-
+  private final Loop loop;
+  private final Clients clients;
+  private final TimedHolds holds;
   private final Clock clock;
   private final Duration heartbeatInterval;
   private final Set<HoldStream> streams = new HashSet<>();
+  private final Set<Exchange> polls = new HashSet<>();
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private @Nullable HttpListener listener;
+  private int waiting;
   private boolean stopping;
 
   Agent(KeyValueStore store, LocksOptions options) {
-    this.locks = Locks.on(store, options);
-    this.elections = Locks.on(store, options.bucket(Elections.BUCKET));
+    this.loop = new Loop(options.scheduler());
+    this.clients = new Clients(store, options, loop);
+    this.holds = new TimedHolds(clients, loop, this::checkDrained);
     this.clock = options.scheduler().clock();
     Duration tenth = options.leaseTtl().dividedBy(10);
     this.heartbeatInterval =
@@ -73,7 +79,8 @@ final class Agent implements StreamService, AutoCloseable {
 
   /** Starts serving and returns the URL. */
   String listen(ListenAddress address) {
-    listener = listen(address, MAX_CONNECTIONS, REQUEST_TIMEOUT);
+    listener = listen(address, MAX_CONNECTIONS + RESERVED_CONNECTIONS, REQUEST_TIMEOUT);
+    loop.runOn(listener.executor());
     InetSocketAddress bound = listener.address();
     String host =
         bound.getAddress() instanceof Inet6Address ? "[::1]" : bound.getAddress().getHostAddress();
@@ -85,21 +92,72 @@ final class Agent implements StreamService, AutoCloseable {
     return Responses.error(status, message);
   }
 
+  private List<Route> routes() {
+    var all = new ArrayList<Route>();
+    for (Kind kind : Kind.values()) {
+      all.add(
+          new Route(
+              "POST",
+              "/v1/acquire/" + kind.word + "/",
+              kind.parameters,
+              true,
+              (exchange, name, given) -> holds.acquire(exchange, kind, name, given)));
+    }
+    all.add(
+        new Route(
+            "POST",
+            "/v1/renew/",
+            List.of(),
+            false,
+            (exchange, id, none) -> holds.renew(exchange, id)));
+    all.add(
+        new Route(
+            "POST",
+            "/v1/release/",
+            List.of(),
+            false,
+            (exchange, id, none) -> holds.release(exchange, id)));
+    all.add(watch("elections", (exchange, name) -> Topics.holder(clients.elections, name)));
+    all.add(watch("groups", (exchange, name) -> Topics.members(clients.leases.group(name))));
+    all.add(watch("settings", this::settings));
+    all.add(
+        new Route(
+            "GET",
+            "/v1/health",
+            List.of(),
+            false,
+            (exchange, empty, none) -> checkHealth(exchange)));
+    all.add(stream(Kind.LOCK, "value"));
+    all.add(stream(Kind.ELECTION, "value"));
+    all.add(stream(Kind.SEMAPHORE, "permits"));
+    all.add(holder(Kind.LOCK));
+    all.add(holder(Kind.ELECTION));
+    return List.copyOf(all);
+  }
+
   @Override
   public void handle(Exchange exchange) {
-    Matcher path = PATH.matcher(exchange.path());
+    // A request can arrive before listen() has returned.
+    loop.runOn(exchange.executor());
+    List<Route> found = routes.stream().filter(route -> route.matches(exchange.path())).toList();
+    Optional<Route> route =
+        found.stream().filter(each -> each.method().equals(exchange.method())).findFirst();
     if (!exchange.headers("Origin").isEmpty() || !exchange.headers("Sec-Fetch-Site").isEmpty()) {
       exchange.respond(error(403, "requests from web browsers are not accepted"));
     } else if (!hasLoopbackHost(exchange)) {
       exchange.respond(error(403, "the Host header must be localhost or a loopback address"));
-    } else if (!path.matches()) {
+    } else if (found.isEmpty()) {
       exchange.respond(
-          error(404, "not found: use /v1/locks/NAME, /v1/semaphores/NAME or /v1/elections/NAME"));
-    } else if (stopping) {
-      exchange.respond(error(503, HoldStream.STOPPING));
+          error(
+              404,
+              "not found: the paths begin with "
+                  + routes.stream().map(Route::path).distinct().collect(Collectors.joining(", "))));
+    } else if (route.isEmpty()) {
+      String allowed = found.get(0).method();
+      exchange.respond(error(405, "this path supports only " + allowed), allowed);
     } else {
       try {
-        route(exchange, path.group(1), path.group(2));
+        serve(exchange, route.get());
       } catch (RuntimeException e) {
         exchange.respond(Responses.error(e));
       }
@@ -111,100 +169,128 @@ final class Agent implements StreamService, AutoCloseable {
     return hosts.size() == 1 && isLoopback(hosts.get(0).replaceFirst(":\\d+$", ""));
   }
 
-  private void route(Exchange exchange, String kind, String name) {
+  private void serve(Exchange exchange, Route route) {
+    String name = exchange.path().substring(route.path().length());
     if (name.indexOf('\uFFFD') >= 0) {
       // Different invalid names would decode to the same lock.
       throw new InvalidArgumentException("the name is not valid UTF-8: check its percent-encoding");
     }
-    boolean acquire = exchange.method().equals("POST");
-    if (kind.equals("semaphores")) {
-      if (acquire) {
-        acquirePermit(exchange, name);
-      } else {
-        exchange.respond(error(405, "semaphores support only POST"));
+    var parameters = Parameters.check(exchange, route.parameters());
+    if (route.waits()) {
+      if (stopping) {
+        throw new UnavailableException(STOPPING);
       }
-      return;
+      if (waiting >= MAX_CONNECTIONS) {
+        throw new OverloadedException("too many connections: retry later");
+      }
+      waiting++;
+      exchange.onClose(() -> waiting--);
     }
-    Locks client = kind.equals("locks") ? locks : elections;
-    if (acquire) {
-      acquireMutex(exchange, client.mutex(name));
-    } else {
-      Parameters.check(exchange);
-      var unused =
-          client
-              .holderAsync(name)
-              .handle((holder, e) -> e == null ? holder(name, holder) : Responses.error(e))
-              .thenAcceptAsync(exchange::respond, exchange.executor());
-    }
+    route.handler().handle(exchange, name, parameters);
   }
 
-  private void acquireMutex(Exchange exchange, Mutex named) {
-    var parameters = Parameters.check(exchange, "wait", "value");
-    Mutex mutex = named.withValue(parameters.value());
-    Duration wait = parameters.waitTime();
-    stream(
-        exchange,
-        mutex.name(),
-        wait.isZero() ? mutex.tryAcquireAsync() : mutex.tryAcquireAsync(wait));
-  }
-
-  private void acquirePermit(Exchange exchange, String name) {
-    var parameters = Parameters.check(exchange, "wait", "permits");
-    Semaphore semaphore = locks.semaphore(name, parameters.permits());
-    Duration wait = parameters.waitTime();
-    stream(
-        exchange,
-        name,
-        wait.isZero() ? semaphore.tryAcquireAsync() : semaphore.tryAcquireAsync(wait));
-  }
-
-  private void stream(
-      Exchange exchange, String name, CompletableFuture<? extends Optional<? extends Hold>> call) {
-    var stream = new HoldStream(exchange, name, call, clock, heartbeatInterval);
-    streams.add(stream);
-    stream.start();
-    exchange.onClose(
-        () -> {
-          streams.remove(stream);
-          checkDrained();
+  private Route watch(String word, BiFunction<Exchange, String, LongPoll.Topic> topic) {
+    return new Route(
+        "GET",
+        "/v1/watch/" + word + "/",
+        List.of("version", "wait"),
+        true,
+        (exchange, name, parameters) -> {
+          LongPoll.start(exchange, topic.apply(exchange, name), parameters, loop);
+          polls.add(exchange);
+          exchange.onClose(() -> polls.remove(exchange));
         });
   }
 
-  private static Answer holder(String name, Optional<LockStatus.Holder> holder) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("name", name);
-    fields.put("held", holder.isPresent());
-    holder.ifPresent(
-        found -> {
-          fields.put("token", found.token().toString());
-          fields.put("owner", found.owner());
-          Json.putValue(fields, found.value());
+  private LongPoll.Topic settings(Exchange exchange, String bucket) {
+    var view = clients.views.borrow(bucket);
+    exchange.onClose(view::giveBack);
+    return Topics.settings(view.client, bucket);
+  }
+
+  private Locks client(Kind kind) {
+    return kind == Kind.ELECTION ? clients.elections : clients.locks;
+  }
+
+  private Route holder(Kind kind) {
+    return new Route(
+        "GET",
+        "/v1/" + kind.word + "/",
+        List.of(),
+        false,
+        (exchange, name, none) ->
+            respond(exchange, Topics.holder(client(kind), name).read().get()));
+  }
+
+  private void checkHealth(Exchange exchange) {
+    if (stopping) {
+      throw new UnavailableException(STOPPING);
+    }
+    var timer =
+        loop.after(
+            HEALTH_TIMEOUT,
+            () ->
+                exchange.respond(
+                    error(503, "the store does not answer: check the servers and --url")));
+    exchange.onClose(timer::cancel);
+    respond(exchange, clients.locks.holderAsync("health").thenApply(any -> Map.of("status", "ok")));
+  }
+
+  private void respond(Exchange exchange, CompletableFuture<? extends Map<String, ?>> fields) {
+    var unused =
+        fields
+            .handle(
+                (found, error) ->
+                    error == null ? Responses.json(200, found) : Responses.error(error))
+            .thenAcceptAsync(exchange::respond, loop);
+  }
+
+  private Route stream(Kind kind, String parameter) {
+    return new Route(
+        "POST",
+        "/v1/" + kind.word + "/",
+        List.of("wait", parameter),
+        true,
+        (exchange, name, parameters) -> {
+          var request = parameters.request(kind, name, clients.defaults);
+          var call = Clients.lock(client(kind), request, parameters.waitTime());
+          var stream = new HoldStream(exchange, name, call, clock, heartbeatInterval);
+          streams.add(stream);
+          stream.start();
+          exchange.onClose(
+              () -> {
+                streams.remove(stream);
+                checkDrained();
+              });
         });
-    return Responses.json(200, fields);
   }
 
   private void stop() {
     stopping = true;
+    List.copyOf(polls).forEach(poll -> poll.respond(error(503, STOPPING)));
     List.copyOf(streams).forEach(HoldStream::stop);
+    holds.stop();
+    // Only a hold with a longer TTL than the agent's can remain after this.
+    var timer =
+        loop.after(clients.defaults.leaseTtl().plusSeconds(1), () -> drained.complete(null));
+    var unused = drained.thenRun(timer::cancel);
     checkDrained();
   }
 
   private void checkDrained() {
-    if (stopping && streams.isEmpty()) {
+    if (stopping && streams.isEmpty() && holds.isEmpty()) {
       drained.complete(null);
     }
   }
 
-  /** Stops once every holder has disconnected or reached its deadline, within one lease TTL. */
+  /** Stops once every holder has left or reached its deadline, within about one lease TTL. */
   @Override
   public void close() {
     if (listener != null && !drained.isDone()) {
-      listener.executor().execute(this::stop);
+      loop.execute(this::stop);
       drained.join();
       listener.close();
     }
-    var unused = elections.closeAsync();
-    locks.close();
-    elections.close();
+    clients.close();
   }
 }

@@ -29,10 +29,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "agent",
     mixinStandardHelpOptions = true,
-    description = "Serve locks, semaphores and elections to local programs over HTTP.",
+    description = "Serve locks, elections, groups and settings to local programs over HTTP.",
     footer = {
-      "%nA lock is held for as long as its request stays open:",
-      "  curl -N -X POST http://127.0.0.1:4280/v1/locks/deploy"
+      "%nA caller acquires a lock, renews it within its TTL, and releases it:",
+      "  curl -X POST 'http://127.0.0.1:4280/v1/acquire/locks/deploy?id=ID'",
+      "  curl -X POST http://127.0.0.1:4280/v1/renew/ID",
+      "  curl -X POST http://127.0.0.1:4280/v1/release/ID"
     })
 public final class AgentCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -56,7 +58,7 @@ public final class AgentCommand implements Callable<Integer> {
       converter = DurationConverter.class,
       defaultValue = "10s",
       description =
-          "Lease TTL: how long others wait if the agent dies (default: ${DEFAULT-VALUE}).")
+          "How long others wait if a caller or the agent dies, unless the caller sets it (default: ${DEFAULT-VALUE}).")
   private Duration ttl = Duration.ofSeconds(10);
 
   @Option(
@@ -80,7 +82,7 @@ public final class AgentCommand implements Callable<Integer> {
               .owner("agent-" + ProcessHandle.current().pid())
               .bucket(bucket)
               .leaseTtl(ttl);
-      try (var store = client.connect(scheduler);
+      try (var store = client.connectInBackground(scheduler);
           var agent = new Agent(store, options)) {
         Runnable stop =
             () -> {

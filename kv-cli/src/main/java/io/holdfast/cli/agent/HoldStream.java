@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * otherwise never before the last deadline that was sent. Confined to the connection's thread.
  */
 final class HoldStream {
-  static final String STOPPING = "the agent is shutting down";
-
   private enum State {
     WAITING,
     HOLDING,
@@ -54,6 +52,7 @@ final class HoldStream {
   }
 
   void start() {
+    exchange.requireOpenInput();
     exchange.onClose(this::release);
     var unused =
         call.whenCompleteAsync(
@@ -69,10 +68,7 @@ final class HoldStream {
       granted(hold);
     } else {
       state = State.ENDED;
-      exchange.respond(
-          error != null
-              ? Responses.error(error)
-              : Responses.error(409, "'" + name + "' is busy: retry, or increase 'wait'"));
+      exchange.respond(error != null ? Responses.error(error) : Responses.busy(name));
     }
   }
 
@@ -150,9 +146,9 @@ final class HoldStream {
   void stop() {
     if (state == State.WAITING) {
       release();
-      exchange.respond(Responses.error(503, STOPPING));
+      exchange.respond(Responses.error(503, Agent.STOPPING));
     } else if (state == State.HOLDING && hold != null) {
-      askToStop(hold, STOPPING);
+      askToStop(hold, Agent.STOPPING);
     }
   }
 

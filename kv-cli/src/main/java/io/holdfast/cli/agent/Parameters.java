@@ -1,30 +1,36 @@
 package io.holdfast.cli.agent;
 
+import io.holdfast.cli.support.Limits;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.DurationText;
+import io.holdfast.locks.LocksOptions;
 import io.holdfast.net.http.internal.Exchange;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The query parameters of a request. Methods throw {@link InvalidArgumentException}. */
 record Parameters(Map<String, String> values) {
   private static final Duration FOREVER = Duration.ofDays(36_500);
+  private static final Duration DEFAULT_POLL = Duration.ofSeconds(30);
+  private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
   /** Rejects parameters that are repeated or not {@code allowed}. */
-  static Parameters check(Exchange exchange, String... allowed) {
+  static Parameters check(Exchange exchange, List<String> allowed) {
     var values = new HashMap<String, String>();
     exchange
         .query()
         .forEach(
             (name, given) -> {
-              if (!List.of(allowed).contains(name)) {
+              if (!allowed.contains(name)) {
                 throw new InvalidArgumentException(
                     "unknown parameter '%s': this request accepts %s"
-                        .formatted(
-                            name, allowed.length == 0 ? "none" : String.join(" and ", allowed)));
+                        .formatted(name, allowed.isEmpty() ? "none" : String.join(", ", allowed)));
               }
               if (given.size() > 1) {
                 throw new InvalidArgumentException("parameter '" + name + "' is repeated");
@@ -34,26 +40,70 @@ record Parameters(Map<String, String> values) {
     return new Parameters(values);
   }
 
+  Clients.Request request(Kind kind, String name, LocksOptions defaults) {
+    Duration ttl = duration("ttl", defaults.leaseTtl());
+    Limits.check("ttl", ttl, Duration.ofMillis(100), Duration.ofDays(1));
+    return new Clients.Request(
+        kind,
+        name,
+        values.getOrDefault("owner", defaults.owner()),
+        ttl,
+        Bytes.utf8(values.getOrDefault("value", "")),
+        kind == Kind.SEMAPHORE ? permits() : 0);
+  }
+
+  /** Returns the caller's ID for a hold, or a new one. */
+  String id() {
+    String id = values.get("id");
+    return id == null ? UUID.randomUUID().toString() : checkId(id);
+  }
+
+  static String checkId(String id) {
+    if (!ID.matcher(id).matches()) {
+      throw new InvalidArgumentException(
+          "an id must be 1 to 64 letters, digits, '-' or '_', such as a UUID");
+    }
+    return id;
+  }
+
   Duration waitTime() {
-    String text = values.get("wait");
+    return duration("wait", FOREVER);
+  }
+
+  Duration pollTime() {
+    return duration("wait", DEFAULT_POLL);
+  }
+
+  Duration atMost() {
+    Duration limit = duration("at_most", FOREVER);
+    Limits.check("at_most", limit, Duration.ofMillis(1));
+    return limit;
+  }
+
+  @Nullable String version() {
+    return values.get("version");
+  }
+
+  private Duration duration(String name, Duration absent) {
+    String text = values.get(name);
     if (text == null) {
-      return FOREVER;
+      return absent;
     }
-    if (text.equals("0")) {
-      return Duration.ZERO;
-    }
-    return DurationText.parse(text)
-        .orElseThrow(
-            () ->
-                new InvalidArgumentException(
-                    "wait '" + text + "' is not a duration: use a value such as 0, 500ms or 30s"));
+    Duration given =
+        text.equals("0")
+            ? Duration.ZERO
+            : DurationText.parse(text)
+                .orElseThrow(
+                    () ->
+                        new InvalidArgumentException(
+                            name
+                                + " '"
+                                + text
+                                + "' is not a duration: use a value such as 500ms or 30s"));
+    return given.compareTo(FOREVER) < 0 ? given : FOREVER;
   }
 
-  Bytes value() {
-    return Bytes.utf8(values.getOrDefault("value", ""));
-  }
-
-  int permits() {
+  private int permits() {
     try {
       return Integer.parseInt(values.getOrDefault("permits", ""));
     } catch (NumberFormatException e) {

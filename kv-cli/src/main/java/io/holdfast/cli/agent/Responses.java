@@ -25,6 +25,10 @@ final class Responses {
     return json(status, Map.of("error", message));
   }
 
+  static Answer busy(String name) {
+    return error(409, "'" + name + "' is busy: retry, or increase 'wait'");
+  }
+
   static Answer error(Throwable failure) {
     Throwable cause = Waiting.causeOf(failure);
     if (!(cause instanceof HoldfastException)) {

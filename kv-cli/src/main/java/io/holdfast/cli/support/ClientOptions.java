@@ -56,10 +56,17 @@ public final class ClientOptions {
 
   /** Connects to the store; callbacks run on {@code scheduler}. */
   public KeyValueStore connect(ThreadScheduler scheduler) throws InterruptedException {
-    return RemoteStore.connect(options(scheduler));
+    return RemoteStore.connect(options(scheduler).build());
   }
 
-  private RemoteOptions options(ThreadScheduler scheduler) {
+  /**
+   * Connects like {@link #connect}, but keeps trying in the background if no server is reachable.
+   */
+  public KeyValueStore connectInBackground(ThreadScheduler scheduler) throws InterruptedException {
+    return RemoteStore.connect(options(scheduler).connectInBackground().build());
+  }
+
+  private RemoteOptions.Builder options(ThreadScheduler scheduler) {
     Limits.check("--timeout", timeout, Duration.ofMillis(1), RemoteOptions.LONGEST_REQUEST_TIMEOUT);
     var options =
         RemoteOptions.to(url.split(",", -1))
@@ -68,12 +75,12 @@ public final class ClientOptions {
             .connectTimeout(timeout)
             .ignoreLeader();
     login.applyTo(options);
-    return options.build();
+    return options;
   }
 
   /** Connects to the server's cluster administration API. */
   public RemoteCluster cluster(ThreadScheduler scheduler) throws InterruptedException {
-    return RemoteCluster.connect(options(scheduler), scheduler);
+    return RemoteCluster.connect(options(scheduler).build(), scheduler);
   }
 
   /** An action that needs a store. */

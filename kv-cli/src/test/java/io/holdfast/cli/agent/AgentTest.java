@@ -104,8 +104,14 @@ class AgentTest {
       return status;
     }
 
+    /** Returns the next line of the body, without the framing of chunks, or null at its end. */
+    String line() throws IOException {
+      String line = in.readLine();
+      return line == null || line.startsWith("{") ? line : line();
+    }
+
     Map<String, Object> next() throws IOException {
-      return JSON.std.mapFrom(in.readLine());
+      return JSON.std.mapFrom(line());
     }
 
     Map<String, Object> granted() throws IOException {
@@ -211,7 +217,7 @@ class AgentTest {
     locks.evict("a", locks.holder("a").orElseThrow());
 
     assertTrue(holder.lost().get("reason").toString().contains("evicted"));
-    assertNull(holder.in.readLine());
+    assertNull(holder.line());
   }
 
   @Test
@@ -240,7 +246,7 @@ class AgentTest {
 
     var closed = CompletableFuture.runAsync(agent::close, scheduler);
     assertEquals(503, waiter.status());
-    assertEquals(HoldStream.STOPPING, holder.lost().get("reason"));
+    assertEquals(Agent.STOPPING, holder.lost().get("reason"));
     locks.mutex("a").acquire(LONG);
 
     assertTrue(
@@ -249,13 +255,53 @@ class AgentTest {
   }
 
   @Test
-  void shouldLimitConnections() throws Exception {
+  void shouldLimitWaitingRequestsButStillServeHolders() throws Exception {
+    Call holder = call("POST /v1/acquire/locks/c?id=x&ttl=1m");
+    holder.granted();
+    holder.socket.close();
     for (int i = 0; i < Agent.MAX_CONNECTIONS; i++) {
       call("POST /v1/locks/a");
     }
     awaitWaiters(Agent.MAX_CONNECTIONS - 1);
 
     assertEquals(503, call("POST /v1/locks/b").status());
+    assertEquals(200, call("POST /v1/renew/x").status());
+    assertEquals(200, call("POST /v1/release/x").status());
+  }
+
+  @Test
+  void shouldSendEachLineOfAStreamAsAChunk() throws Exception {
+    Call holder = call("POST /v1/locks/a");
+    assertEquals(200, holder.status());
+
+    int size = Integer.parseInt(holder.in.readLine(), 16);
+
+    assertEquals(size, holder.in.readLine().length() + 1);
+  }
+
+  @Test
+  void shouldAcceptAnEmptyChunkedBodyAndAnAbsoluteUrl() throws Exception {
+    new Call("POST /v1/locks/a", "Host: localhost\r\nTransfer-Encoding: chunked\r\n\r\n0")
+        .granted();
+    new Call("POST http://127.0.0.1:" + port + "/v1/locks/b", "Host: localhost").granted();
+
+    assertEquals(List.of("a", "b"), locks.names());
+  }
+
+  @Test
+  void shouldAnswerACallerThatClosesItsOutput() throws Exception {
+    locks.mutex("a").acquire(LONG);
+    for (String request : List.of("POST /v1/locks/a", "POST /v1/acquire/locks/a")) {
+      Call waiter = call(request);
+      awaitWaiters(1);
+      waiter.socket.shutdownOutput();
+
+      assertEquals(400, waiter.status());
+      awaitWaiters(0);
+    }
+    Call renewal = call("POST /v1/renew/x");
+    renewal.socket.shutdownOutput();
+    assertEquals(410, renewal.status());
   }
 
   @ParameterizedTest
@@ -278,6 +324,16 @@ class AgentTest {
           400 | duration     | POST /v1/locks/a?wait=5         | Host: localhost
           400 | unknown      | POST /v1/locks/a?timeout=5s     | Host: localhost
           400 | repeated     | POST /v1/locks/a?wait=0&wait=1s | Host: localhost
+          403 | Host         | POST http://a.example/v1/locks/a | Host: localhost
+          413 | bodies       | POST /v1/locks/a                | Host: localhost~Transfer-Encoding: chunked~~1~x~0
+          405 | only POST    | GET /v1/renew/a                 | Host: localhost
+          400 | ttl          | POST /v1/acquire/locks/a?ttl=0  | Host: localhost
+          400 | at_most      | POST /v1/acquire/locks/a?at_most=0 | Host: localhost
+          400 | owner        | POST /v1/acquire/locks/a?owner= | Host: localhost
+          400 | letters      | POST /v1/acquire/locks/a?id=a/b | Host: localhost
+          400 | letters      | POST /v1/release/               | Host: localhost
+          400 | empty        | POST /v1/acquire/groups/        | Host: localhost
+          400 | bucket       | GET /v1/watch/settings/a%20b    | Host: localhost
           400 | permits      | POST /v1/semaphores/a           | Host: localhost
           400 | permits      | POST /v1/semaphores/a?permits=0 | Host: localhost
           """)

@@ -1,5 +1,9 @@
 package io.holdfast.cli;
 
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import io.holdfast.kv.FencingToken;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -42,7 +46,7 @@ class AgentIT {
 
   @BeforeEach
   void requireTools() {
-    for (String tool : List.of("curl", "python3", "go")) {
+    for (String tool : List.of("curl", "python3", "go", "node")) {
       assumeTrue(
           Stream.of(System.getenv("PATH").split(File.pathSeparator))
               .anyMatch(each -> Files.isExecutable(Path.of(each, tool))),
@@ -62,12 +66,16 @@ class AgentIT {
       Process agent = agent(node.url().orElseThrow(), address);
       Files.writeString(directory.resolve("example.py"), example("python", address));
       Files.writeString(directory.resolve("example.go"), example("go", address));
+      Files.writeString(directory.resolve("example.mjs"), example("js", address));
 
+      String hold = "\\{\"id\":.*\"token\":\"" + TOKEN + "\",.*";
+      assertLinesMatch(List.of(hold, hold, "{\"released\":true}"), run("sh", "-c", example("sh", address)));
+      assertLinesMatch(List.of("deploying with token " + TOKEN), run("node", "example.mjs"));
       assertLinesMatch(
           List.of(
               "\\{\"event\":\"granted\",\"token\":\"" + TOKEN + "\",\"safe_ms\":\\d+,.*",
               "\\{\"event\":\"heartbeat\",.*,\"deadline_ms\":\\d+}"),
-          run("sh", "-c", example("sh", address)));
+          run("sh", "-c", example("sh", "/v1/locks/", address)));
       assertLinesMatch(List.of("deploying with token " + TOKEN), run("python3", "example.py"));
       assertLinesMatch(List.of("deploying with token " + TOKEN), run("go", "run", "example.go"));
 
@@ -79,19 +87,33 @@ class AgentIT {
   }
 
   @Test
+  void shouldStartBeforeItsServer() throws Exception {
+    var addresses = OwnAddress.choose().free(2);
+    InetSocketAddress server = addresses.get(1);
+    agent("nats://" + server.getHostString() + ":" + server.getPort(), addresses.get(0));
+    String health = "http://" + addresses.get(0).getHostString() + ":" + addresses.get(0).getPort() + "/v1/health";
+    Callable<List<String>> status = () -> run("curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", health);
+    assertEquals(List.of("503"), status.call());
+
+    start(ServerProcess.command("server", "--memory", "--host", server.getHostString(), "--port", Integer.toString(server.getPort())).toArray(String[]::new));
+
+    Eventually.until(LONG, "a healthy agent", () -> status.call().equals(List.of("200")));
+  }
+
+  @Test
   void shouldStopCallersOfAHungAgentBeforeTheirLocksPassOn() throws Exception {
     try (var node = HoldfastNode.builder().memory().listen(0).start();
         var locks = Locks.on(node.store())) {
       var address = freeAddress();
       buildWorkers(address, address);
       Process agent = agent(node.url().orElseThrow(), address);
-      var callers = List.of(start("python3", "worker.py"), start(goWorker()));
+      var callers = List.of(start("python3", "worker.py"), start(goWorker()), start("node", "worker.mjs"));
       for (Process caller : callers) {
         assertEquals("held", caller.inputReader().readLine());
       }
 
       run("kill", "-STOP", Long.toString(agent.pid()));
-      locks.multiLock("python", "go").acquire(LONG);
+      locks.multiLock("python", "go", "node").acquire(LONG);
 
       for (Process caller : callers) {
         assertTrue(caller.inputReader().ready(), "the caller is still working");
@@ -101,7 +123,7 @@ class AgentIT {
   }
 
   @Test
-  void shouldLoseNoUpdateWhenAHolderAnAgentAndTheLeaderAreKilled() throws Exception {
+  void shouldLoseNoUpdateWhenCallersAreFrozenAndKilled() throws Exception {
     var addresses = OwnAddress.choose().free(2);
     buildWorkers(addresses.get(0), addresses.get(1));
     try (var cluster = ClusterProcesses.start(directory);
@@ -109,11 +131,12 @@ class AgentIT {
       cluster.awaitReady();
       String urls =
           ClusterProcesses.NODES.stream()
-              .map(node -> cluster.server(node).url())
+              .map(name -> cluster.server(name).url())
               .collect(Collectors.joining(","));
       agent(urls, addresses.get(0));
       Process goAgent = agent(urls, addresses.get(1));
       Process python = start("python3", "worker.py", counter.address());
+      Process node = start("node", "worker.mjs", counter.address());
       start(goWorker(), counter.address());
       start(
           Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -125,11 +148,27 @@ class AgentIT {
           counter.address());
       awaitProgress(counter);
 
-      counter.whileHeldBy("python", () -> kill(python)).get();
+      var orphans = new ArrayList<ProcessHandle>();
+      try {
+        awaitHandOver(
+            counter,
+            "python",
+            () -> {
+              python.descendants().forEach(orphans::add);
+              python.destroyForcibly();
+            });
+        assertEquals(1, orphans.size(), "the caller had no forked pool");
+      } finally {
+        orphans.forEach(ProcessHandle::destroyForcibly);
+      }
       start("python3", "worker.py", counter.address());
       awaitProgress(counter);
 
-      counter.whileHeldBy("go", () -> kill(goAgent)).get();
+      awaitHandOver(counter, "node", () -> signal("STOP", node));
+      signal("CONT", node);
+      awaitProgress(counter);
+
+      awaitHandOver(counter, "go", () -> kill(goAgent));
       agent(urls, addresses.get(1));
       awaitProgress(counter);
 
@@ -140,13 +179,30 @@ class AgentIT {
       var totals = counter.totals();
       System.out.println(totals);
       assertEquals(totals.writes().values().stream().mapToInt(n -> n).sum(), totals.value());
-      assertEquals(List.of(), totals.rejected(), "a worker overlapped with the next holder");
+      // Only the frozen caller can have missed its deadline, and the fence has then stopped it.
+      assertEquals(List.of(), totals.rejected().stream().filter(path -> !path.startsWith("/write/node/")).toList(), "a worker overlapped with the next holder");
     }
+  }
+
+  /** Injects a fault into a holder, and waits until another has the lock. */
+  private static void awaitHandOver(HttpCounter counter, String worker, Runnable fault) throws Exception {
+    var token = new AtomicReference<FencingToken>();
+    counter.whileHeldBy(worker, () -> {
+      token.set(counter.highestToken());
+      fault.run();
+    }).get();
+    long start = System.nanoTime();
+    Eventually.until(LONG, "the next holder", () -> counter.highestToken().isAfter(token.get()));
+    System.out.println("After a fault in " + worker + ", the lock passed on in " + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms");
+  }
+
+  private void signal(String name, Process process) {
+    assertDoesNotThrow(() -> run("kill", "-" + name, Long.toString(process.pid())));
   }
 
   private static void awaitProgress(HttpCounter counter) throws Exception {
     var before = counter.totals().writes();
-    for (String worker : List.of("python", "go", "java")) {
+    for (String worker : List.of("python", "node", "go", "java")) {
       Eventually.until(
           LONG,
           "20 more increments by " + worker,
@@ -162,11 +218,15 @@ class AgentIT {
 
   /** Returns the page's code in {@code language} that calls the agent. */
   private static String example(String language, InetSocketAddress agent) throws IOException {
+    return example(language, "acquire/locks/", agent);
+  }
+
+  private static String example(String language, String route, InetSocketAddress agent) throws IOException {
     return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
         .matcher(Files.readString(Path.of("../..", "docs", "agent.md")))
         .results()
         .map(block -> block.group(1))
-        .filter(code -> code.contains("/v1/locks/"))
+        .filter(code -> code.contains(route))
         .findFirst()
         .orElseThrow()
         .replace(DOCUMENTED_ADDRESS, agent.getHostString() + ":" + agent.getPort());
@@ -174,13 +234,14 @@ class AgentIT {
 
   private void buildWorkers(InetSocketAddress pythonAgent, InetSocketAddress goAgent)
       throws Exception {
-    for (String file : List.of("worker.py", "worker.go")) {
+    for (String file : List.of("worker.py", "worker.go", "worker.mjs")) {
       Files.copy(Path.of("src", "test", "resources", "agent", file), directory.resolve(file));
     }
     Files.writeString(directory.resolve("example.py"), example("python", pythonAgent));
     Files.writeString(
         directory.resolve("example.go"),
         example("go", goAgent).replace("func main()", "func example()"));
+    Files.writeString(directory.resolve("library.mjs"), example("js", pythonAgent).replaceAll("(?s)\nawait withLock.*", ""));
     run("go", "build", "-o", goWorker(), "worker.go", "example.go");
   }
 

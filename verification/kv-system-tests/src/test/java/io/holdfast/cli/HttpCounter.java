@@ -56,6 +56,10 @@ final class HttpCounter implements AutoCloseable {
     return done;
   }
 
+  synchronized FencingToken highestToken() {
+    return highest;
+  }
+
   synchronized Totals totals() {
     return new Totals(value, new TreeMap<>(writes), List.copyOf(rejected));
   }

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -26,10 +28,20 @@ import java.util.concurrent.TimeUnit;
 public final class Exchange {
   static final String METHODS = "GET, POST";
 
+  /** A client that closes its output this soon, as {@code nc} does, may still read the response. */
+  private static final Duration HALF_CLOSE_WINDOW = Duration.ofMillis(100);
+
+  /** It may also be gone, so it is not served for long. */
+  private static final Duration HALF_CLOSE_WAIT = Duration.ofSeconds(1);
+
+  private final long arrivalNanos = System.nanoTime();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final ChannelHandlerContext ctx;
   private final HttpRequest request;
   private final String path;
   private final Map<String, List<String>> query;
+  private boolean needsOpenInput;
+  private boolean responded;
 
   /** Throws {@link IllegalArgumentException} if the URL cannot be decoded. */
   Exchange(ChannelHandlerContext ctx, HttpRequest request) {
@@ -38,6 +50,7 @@ public final class Exchange {
     this.request = request;
     this.path = url.path();
     this.query = url.parameters();
+    ctx.channel().closeFuture().addListener(done -> closed.complete(null));
   }
 
   public String method() {
@@ -59,14 +72,46 @@ public final class Exchange {
     return request.headers().getAll(name);
   }
 
-  /** Sends a complete response and closes the connection. */
+  /** Sends a complete response and closes the connection. Does nothing after the first response. */
   public void respond(Answer answer) {
-    HttpMessages.send(ctx, answer, answer.status() == 405 ? "POST" : METHODS);
+    respond(answer, METHODS);
   }
 
-  /** Starts a streamed response with status 200. */
+  /** Does the same as {@link #respond(Answer)}, with the methods that a status of 405 lists. */
+  public void respond(Answer answer, String allowedMethods) {
+    if (!responded) {
+      responded = true;
+      HttpMessages.send(ctx, answer, allowedMethods);
+    }
+  }
+
+  /** Treats a client that closes its output as gone, however soon it does so. */
+  public void requireOpenInput() {
+    needsOpenInput = true;
+  }
+
+  /** TCP does not show whether the client has left or is still reading, so it gets an answer. */
+  void inputClosed(Answer unanswered) {
+    if (responded) {
+      ctx.close();
+    } else if (needsOpenInput || System.nanoTime() - arrivalNanos > HALF_CLOSE_WINDOW.toNanos()) {
+      giveUp(unanswered);
+    } else {
+      schedule(HALF_CLOSE_WAIT, () -> giveUp(unanswered));
+    }
+  }
+
+  private void giveUp(Answer answer) {
+    respond(answer);
+    closed.complete(null);
+  }
+
+  /** Starts a streamed response with status 200. Libraries pass on each chunk as it arrives. */
   public void beginStream(String contentType) {
+    responded = true;
     var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+    HttpUtil.setTransferEncodingChunked(
+        response, request.protocolVersion().equals(HttpVersion.HTTP_1_1));
     HttpMessages.setHeaders(response, contentType);
     ctx.write(response);
   }
@@ -87,9 +132,11 @@ public final class Exchange {
     HttpMessages.linger(ctx.channel());
   }
 
-  /** Runs {@code action} when either side has closed the connection. */
+  /**
+   * Runs {@code action} when either side has closed the connection. Actions run in no fixed order.
+   */
   public void onClose(Runnable action) {
-    ctx.channel().closeFuture().addListener(closed -> action.run());
+    closed.thenRun(action);
   }
 
   /** Returns the connection's thread. Thread-safe. */

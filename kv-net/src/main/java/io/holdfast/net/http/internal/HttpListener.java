@@ -95,15 +95,16 @@ public final class HttpListener implements AutoCloseable {
     protected void initChannel(Channel channel) {
       boolean tooMany = connections.incrementAndGet() > maxConnections;
       channel.closeFuture().addListener(closed -> connections.decrementAndGet());
+      ChannelHandler handler = handlers.create(tooMany);
       channel
           .pipeline()
-          .addLast(new RequestHeadGuard())
+          .addLast(new RequestHeadGuard(handler instanceof StreamHandler))
           .addLast(
               new HttpServerCodec(
                   RequestHeadGuard.MAX_BYTES,
                   RequestHeadGuard.MAX_BYTES,
                   RequestHeadGuard.MAX_BYTES))
-          .addLast(handlers.create(tooMany));
+          .addLast(handler);
     }
   }
 

@@ -2,9 +2,13 @@ package io.holdfast.net.http.internal;
 
 import io.holdfast.net.http.Answer;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Passes one request head to Netty's HTTP codec and discards all later input (guarantees G35, G37).
@@ -20,14 +24,29 @@ public final class RequestHeadGuard extends ByteToMessageDecoder {
 
   private static final int CRLF_CRLF = 0x0d0a0d0a;
 
+  private static final Pattern CHUNKED =
+      Pattern.compile("(?i)\r\ntransfer-encoding:[ \t]*chunked[ \t]*(?=\r\n)");
+  private static final String LAST_CHUNK = "0\r\n\r\n";
+
+  private final boolean acceptsEmptyChunkedBody;
   private int scanned;
   private int lastFourBytes;
   private boolean inHeaders;
   private boolean done;
 
+  /**
+   * Creates the guard of one connection.
+   *
+   * @param acceptsEmptyChunkedBody whether to pass on such a request as one without a body, which
+   *     is how some libraries send a bare {@code POST}
+   */
+  public RequestHeadGuard(boolean acceptsEmptyChunkedBody) {
+    this.acceptsEmptyChunkedBody = acceptsEmptyChunkedBody;
+  }
+
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-    while (!done && scanned < in.readableBytes()) {
+    while (!done && lastFourBytes != CRLF_CRLF && scanned < in.readableBytes()) {
       int next = in.getUnsignedByte(in.readerIndex() + scanned);
       boolean allowed = isAllowed(next, lastFourBytes & 0xff);
       scanned++;
@@ -35,9 +54,7 @@ public final class RequestHeadGuard extends ByteToMessageDecoder {
       inHeaders |= next == '\n';
       if (!allowed) {
         out.add(Answer.text(400, "malformed request: expected HTTP/1.1 without TLS"));
-      } else if (lastFourBytes == CRLF_CRLF) {
-        out.add(in.readRetainedSlice(scanned));
-      } else if (scanned == MAX_BYTES) {
+      } else if (lastFourBytes != CRLF_CRLF && scanned == MAX_BYTES) {
         out.add(
             Answer.text(
                 431,
@@ -45,9 +62,30 @@ public final class RequestHeadGuard extends ByteToMessageDecoder {
       }
       done = !out.isEmpty();
     }
+    if (!done && lastFourBytes == CRLF_CRLF) {
+      passHead(in, out);
+      done = !out.isEmpty();
+    }
     if (done) {
       in.skipBytes(in.readableBytes());
     }
+  }
+
+  /** Adds nothing while a chunked body may still turn out to be empty. */
+  private void passHead(ByteBuf in, List<Object> out) {
+    if (acceptsEmptyChunkedBody) {
+      int length = Math.min(in.readableBytes(), scanned + LAST_CHUNK.length());
+      String text = in.toString(in.readerIndex(), length, StandardCharsets.ISO_8859_1);
+      Matcher chunked = CHUNKED.matcher(text.substring(0, scanned));
+      String body = text.substring(scanned);
+      if (chunked.find() && LAST_CHUNK.startsWith(body)) {
+        if (body.equals(LAST_CHUNK)) {
+          out.add(Unpooled.copiedBuffer(chunked.replaceFirst(""), StandardCharsets.ISO_8859_1));
+        }
+        return;
+      }
+    }
+    out.add(in.readRetainedSlice(scanned));
   }
 
   private boolean isAllowed(int next, int previous) {

@@ -2,13 +2,18 @@ package io.holdfast.net.http.internal;
 
 import io.holdfast.net.http.Answer;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,12 +22,17 @@ import org.slf4j.LoggerFactory;
 final class StreamHandler extends SimpleChannelInboundHandler<Object> {
   private static final Logger log = LoggerFactory.getLogger(StreamHandler.class);
 
+  private static final Pattern ABSOLUTE_URL =
+      Pattern.compile("http://([^/?#]+)(/.*)", Pattern.CASE_INSENSITIVE);
+
   private final StreamService service;
   private final Duration requestTimeout;
   private final boolean tooMany;
 
   /** Set while the request is awaited. */
   private @Nullable Future<?> timeout;
+
+  private @Nullable Exchange exchange;
 
   StreamHandler(StreamService service, Duration requestTimeout, boolean tooMany) {
     this.service = service;
@@ -32,6 +42,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<Object> {
 
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
+    ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     if (tooMany) {
       reject(ctx, 503, "too many connections: retry later");
     } else {
@@ -52,6 +63,21 @@ final class StreamHandler extends SimpleChannelInboundHandler<Object> {
   }
 
   @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      if (exchange == null) {
+        var unused = ctx.close();
+      } else {
+        exchange.inputClosed(
+            service.error(
+                400,
+                "the request was withdrawn because the client closed its side of the connection: keep it open"));
+      }
+    }
+    ctx.fireUserEventTriggered(event);
+  }
+
+  @Override
   protected void channelRead0(ChannelHandlerContext ctx, Object message) {
     if (timeout == null) {
       return;
@@ -69,6 +95,11 @@ final class StreamHandler extends SimpleChannelInboundHandler<Object> {
       reject(ctx, 413, "request bodies are not supported: use query parameters");
       return;
     }
+    // RFC 9112, section 3.2.2: the host of an absolute URL replaces the header.
+    Matcher absolute = ABSOLUTE_URL.matcher(request.uri());
+    if (absolute.matches()) {
+      request.setUri(absolute.group(2)).headers().set(HttpHeaderNames.HOST, absolute.group(1));
+    }
     if (!HttpMessages.isWellFormed(request)) {
       reject(ctx, 400, "malformed request: expected 'POST /path HTTP/1.1' and valid headers");
       return;
@@ -77,7 +108,6 @@ final class StreamHandler extends SimpleChannelInboundHandler<Object> {
       reject(ctx, 405, "only GET and POST are supported");
       return;
     }
-    Exchange exchange;
     try {
       exchange = new Exchange(ctx, request);
     } catch (IllegalArgumentException e) {

@@ -1,0 +1,65 @@
+package io.holdfast.cli.agent;
+
+import io.holdfast.locks.Group;
+import io.holdfast.locks.Hold;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** What the agent keeps for a caller: a lock or a membership. */
+sealed interface Claim {
+  /** Returns the response fields that identify it. */
+  Map<String, String> fields();
+
+  /** Returns how long it lasts if the agent dies now, up to {@code limit}. */
+  Duration safeFor(Duration limit);
+
+  void onLost(Consumer<String> listener);
+
+  CompletableFuture<?> release();
+
+  record Lock(Hold hold) implements Claim {
+    @Override
+    public Map<String, String> fields() {
+      return Map.of("token", hold.token().toString());
+    }
+
+    @Override
+    public Duration safeFor(Duration limit) {
+      Duration safe = hold.safeFor();
+      return safe.compareTo(limit) < 0 ? safe : limit;
+    }
+
+    @Override
+    public void onLost(Consumer<String> listener) {
+      hold.onLost(reason -> listener.accept(reason.describe()));
+    }
+
+    @Override
+    public CompletableFuture<?> release() {
+      return hold.releaseAsync();
+    }
+  }
+
+  /** A membership excludes nobody, and rejoins by itself after a loss. */
+  record Member(Group.Membership membership) implements Claim {
+    @Override
+    public Map<String, String> fields() {
+      return Map.of("member", membership.member().id());
+    }
+
+    @Override
+    public Duration safeFor(Duration limit) {
+      return limit;
+    }
+
+    @Override
+    public void onLost(Consumer<String> listener) {}
+
+    @Override
+    public CompletableFuture<?> release() {
+      return membership.leaveAsync();
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package io.holdfast.cli.agent;
+
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.OverloadedException;
+import io.holdfast.net.http.Answer;
+import io.holdfast.net.http.internal.Exchange;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Serves acquire, renew and release by ID. Confined to the loop. */
+final class TimedHolds {
+  static final int MAX_HOLDS = 10_000;
+
+  /** A release goes on in the background if the store is slow. */
+  private static final Duration RELEASE_WAIT = Duration.ofSeconds(2);
+
+  private static final String RELEASED = "it was released";
+
+  private final Clients clients;
+  private final Loop loop;
+  private final Runnable onEnd;
+  private final Map<String, TimedHold> holds = new HashMap<>();
+
+  /** Why recent holds ended, oldest first. A late retry of their acquire must not take another. */
+  private final Map<String, String> ended = new LinkedHashMap<>();
+
+  private boolean stopping;
+
+  TimedHolds(Clients clients, Loop loop, Runnable onEnd) {
+    this.clients = clients;
+    this.loop = loop;
+    this.onEnd = onEnd;
+  }
+
+  void acquire(Exchange exchange, Kind kind, String name, Parameters parameters) {
+    String id = parameters.id();
+    var request = parameters.request(kind, name, clients.defaults);
+    Duration atMost = parameters.atMost();
+    Duration wait = parameters.waitTime();
+    TimedHold hold = holds.get(id);
+    if (hold == null) {
+      if (ended.containsKey(id)) {
+        exchange.respond(gone(id));
+        return;
+      }
+      if (holds.size() >= MAX_HOLDS) {
+        throw new OverloadedException(
+            "the agent keeps at most " + MAX_HOLDS + " holds: release some and retry");
+      }
+      hold =
+          new TimedHold(
+              id,
+              request,
+              atMost,
+              clients.acquire(request, wait),
+              loop,
+              reason -> remove(id, reason));
+      holds.put(id, hold);
+    } else if (!hold.request.equals(request)) {
+      throw new InvalidArgumentException(
+          "the id '" + id + "' belongs to another request: use a new random id for each hold");
+    }
+    hold.await(exchange);
+  }
+
+  void renew(Exchange exchange, String id) {
+    TimedHold hold = holds.get(Parameters.checkId(id));
+    if (hold == null) {
+      exchange.respond(gone(id));
+    } else if (stopping) {
+      exchange.respond(
+          Responses.error(410, Agent.STOPPING + ": stop the work and release the hold"));
+    } else if (hold.isGranted()) {
+      exchange.respond(hold.renew());
+    } else {
+      exchange.respond(Responses.error(409, "hold '" + id + "' has not been granted yet"));
+    }
+  }
+
+  /** Can be repeated, and can precede its acquire. */
+  void release(Exchange exchange, String id) {
+    TimedHold hold = holds.get(Parameters.checkId(id));
+    if (hold == null) {
+      String reason = ended.get(id);
+      if (reason == null) {
+        remove(id, "it was released before it was granted, or the agent has restarted");
+      }
+      exchange.respond(released(RELEASED.equals(reason)));
+      return;
+    }
+    Answer answer = released(hold.isGranted());
+    var confirmed = hold.end(hold.isGranted() ? RELEASED : "it was released before it was granted");
+    hold.answer(gone(id));
+    var timer = loop.after(RELEASE_WAIT, () -> exchange.respond(answer));
+    var unused =
+        confirmed.whenCompleteAsync(
+            (outcome, retriedUntilTheLeaseEnds) -> {
+              timer.cancel();
+              exchange.respond(answer);
+            },
+            loop);
+  }
+
+  private static Answer released(boolean held) {
+    return Responses.json(200, Map.of("released", held));
+  }
+
+  private Answer gone(String id) {
+    String reason = ended.getOrDefault(id, "this agent does not know it, and may have restarted");
+    return Responses.error(
+        410, "hold '" + id + "' has ended: " + reason + "; acquire again with a new id");
+  }
+
+  private void remove(String id, @Nullable String reason) {
+    holds.remove(id);
+    if (reason != null) {
+      ended.put(id, reason);
+      if (ended.size() > MAX_HOLDS) {
+        ended.remove(ended.keySet().iterator().next());
+      }
+    }
+    onEnd.run();
+  }
+
+  boolean isEmpty() {
+    return holds.isEmpty();
+  }
+
+  /** Rejects the waiters, and asks each holder to stop when it next renews. */
+  void stop() {
+    stopping = true;
+    for (TimedHold hold : List.copyOf(holds.values())) {
+      if (!hold.isGranted()) {
+        hold.answer(Responses.error(503, Agent.STOPPING));
+        var unused = hold.end(null);
+      }
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.holdfast.cli.agent;
+
+import io.holdfast.cli.support.Json;
+import io.holdfast.config.ConfigSnapshot;
+import io.holdfast.config.ConfigView;
+import io.holdfast.locks.Group;
+import io.holdfast.locks.HolderObserver;
+import io.holdfast.locks.LockStatus;
+import io.holdfast.locks.Locks;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The states that callers can read and watch, as JSON fields. */
+final class Topics {
+  private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(3);
+
+  private Topics() {}
+
+  static LongPoll.Topic holder(Locks client, String name) {
+    return new LongPoll.Topic(
+        () -> client.holderAsync(name).thenApply(holder -> holder(name, holder)),
+        changed ->
+            client.observe(
+                    name,
+                    new HolderObserver() {
+                      @Override
+                      public void onHolder(LockStatus.Holder holder) {
+                        changed.run();
+                      }
+
+                      @Override
+                      public void onFree() {
+                        changed.run();
+                      }
+                    })
+                ::close);
+  }
+
+  private static Map<String, Object> holder(String name, Optional<LockStatus.Holder> holder) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("name", name);
+    fields.put("held", holder.isPresent());
+    holder.ifPresent(
+        found -> {
+          fields.put("token", found.token().toString());
+          fields.put("owner", found.owner());
+          Json.putValue(fields, found.value());
+        });
+    return fields;
+  }
+
+  static LongPoll.Topic members(Group group) {
+    return new LongPoll.Topic(
+        () -> group.membersAsync().thenApply(members -> members(group.name(), members)),
+        changed ->
+            group.observe(
+                    new Group.Observer() {
+                      @Override
+                      public void onJoin(Group.Member member) {
+                        changed.run();
+                      }
+
+                      @Override
+                      public void onLeave(Group.Member member) {
+                        changed.run();
+                      }
+                    })
+                ::close);
+  }
+
+  private static Map<String, Object> members(String name, List<Group.Member> members) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("name", name);
+    fields.put(
+        "members",
+        members.stream()
+            .sorted(Comparator.comparing(Group.Member::id))
+            .map(Topics::member)
+            .toList());
+    return fields;
+  }
+
+  private static Map<String, Object> member(Group.Member member) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("member", member.id());
+    fields.put("owner", member.owner());
+    Json.putValue(fields, member.value());
+    return fields;
+  }
+
+  static LongPoll.Topic settings(ConfigView view, String bucket) {
+    return new LongPoll.Topic(
+        () ->
+            view.readyAsync(LOAD_TIMEOUT)
+                .thenApply(ready -> values(view, bucket))
+                .toCompletableFuture(),
+        changed -> view.onChange(">", difference -> changed.run())::close);
+  }
+
+  private static Map<String, Object> values(ConfigView view, String bucket) {
+    ConfigSnapshot snapshot = view.snapshot();
+    var values = new TreeMap<String, String>();
+    snapshot.keys().forEach(key -> values.put(key, snapshot.get(key).orElseThrow()));
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("name", bucket);
+    fields.put("current", view.state() == ConfigView.State.CURRENT);
+    fields.put("values", values);
+    return fields;
+  }
+}

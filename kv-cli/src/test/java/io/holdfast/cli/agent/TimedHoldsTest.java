@@ -1,0 +1,163 @@
+package io.holdfast.cli.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.cli.agent.RunningAgent.Reply;
+import io.holdfast.locks.Locks;
+import io.holdfast.testkit.Eventually;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class TimedHoldsTest {
+  private static final Duration LONG = Duration.ofSeconds(30);
+
+  @AutoClose private final RunningAgent agent = new RunningAgent();
+  private final Locks locks = agent.locks;
+
+  private Reply post(String path) throws Exception {
+    return agent.call("POST /v1/" + path);
+  }
+
+  private void release(String... ids) throws Exception {
+    for (String id : ids) {
+      assertEquals(Map.of("released", true), post("release/" + id).ok());
+    }
+  }
+
+  private void awaitWaiters(int count) throws Exception {
+    Eventually.until(LONG, count + " waiters", () -> locks.status("a").waiters().size() == count);
+  }
+
+  private static void assertGone(String reason, Reply reply) {
+    assertEquals(410, reply.status());
+    assertTrue(reply.fields().get("error").toString().contains(reason), reply.toString());
+  }
+
+  @Test
+  void shouldHoldALockBetweenRequests() throws Exception {
+    var grant = post("acquire/locks/a?owner=billing&value=v&ttl=1m").ok();
+    var holder = locks.holder("a").orElseThrow();
+    assertEquals(
+        List.of(grant.get("token"), "billing", "v"),
+        List.of(holder.token().toString(), holder.owner(), holder.value().utf8()));
+    assertEquals(409, post("acquire/locks/a?wait=0").status());
+
+    assertEquals(grant.get("token"), post("renew/" + grant.get("id")).ok().get("token"));
+    release((String) grant.get("id"), (String) grant.get("id"));
+
+    assertTrue(locks.holder("a").isEmpty());
+    assertGone("released", post("renew/" + grant.get("id")));
+  }
+
+  @Test
+  void shouldPassOnALockThatIsNotRenewedOnlyAfterItsDeadline() throws Exception {
+    long start = System.nanoTime();
+    int deadline = (int) post("acquire/locks/a?id=x&ttl=2s").ok().get("deadline_ms");
+
+    locks.mutex("a").acquire(LONG);
+
+    assertTrue(Duration.ofNanos(System.nanoTime() - start).toMillis() >= deadline);
+    assertGone("not renewed", post("renew/x"));
+    assertEquals(Map.of("released", false), post("release/x").ok());
+  }
+
+  @Test
+  void shouldKeepARenewedLockBeyondItsTtlUntilItsMaximumHoldTime() throws Exception {
+    long start = System.nanoTime();
+    post("acquire/locks/a?id=x&at_most=4s").ok();
+
+    Eventually.until(LONG, "the end", () -> post("renew/x").status() != 200);
+
+    assertTrue(Duration.ofNanos(System.nanoTime() - start).toSeconds() >= 4);
+    assertGone("maximum hold time", post("renew/x"));
+    locks.mutex("a").acquire(LONG);
+  }
+
+  @Test
+  void shouldGiveARetryTheSameHold() throws Exception {
+    String request = "acquire/semaphores/s?permits=3&id=x&ttl=1m";
+    assertEquals(post(request).ok().get("token"), post(request).ok().get("token"));
+    assertEquals(1, locks.semaphore("s", 3).status().holders().size());
+    assertEquals(400, post("acquire/locks/other?id=x").status());
+
+    release("x");
+
+    assertGone("released", post(request));
+  }
+
+  @Test
+  void shouldKeepThePlaceOfARetriedWaiter() throws Exception {
+    var held = locks.mutex("a").acquire(LONG);
+    assertEquals(409, post("acquire/locks/a?id=x&wait=0").status());
+    var first = agent.start("POST /v1/acquire/locks/a?id=x");
+    awaitWaiters(1);
+    var unused = locks.mutex("a").acquireAsync(LONG);
+    awaitWaiters(2);
+
+    var retry = agent.start("POST /v1/acquire/locks/a?id=x");
+    assertEquals(409, first.get().status());
+    held.close();
+
+    assertEquals("x", retry.get().ok().get("id"));
+    release("x");
+  }
+
+  @Test
+  void shouldWithdrawAnAcquireThatIsReleasedFirst() throws Exception {
+    locks.mutex("a").acquire(LONG);
+    var waiting = agent.start("POST /v1/acquire/locks/a?id=x");
+    awaitWaiters(1);
+
+    post("release/x").ok();
+    post("release/y").ok();
+
+    assertGone("before it was granted", waiting.get());
+    awaitWaiters(0);
+    assertGone("before it was granted", post("acquire/locks/b?id=y"));
+  }
+
+  @Test
+  void shouldReportAnEviction() throws Exception {
+    post("acquire/locks/a?id=x").ok();
+
+    locks.evict("a", locks.holder("a").orElseThrow());
+
+    Eventually.until(LONG, "the loss", () -> post("renew/x").status() != 200);
+    assertGone("evicted", post("renew/x"));
+  }
+
+  @Test
+  void shouldShareAReadWriteLockWithJavaClients() throws Exception {
+    post("acquire/read-locks/a?id=x&ttl=1m").ok();
+    post("acquire/read-locks/a?id=y&ttl=1m").ok();
+    assertEquals(409, post("acquire/write-locks/a?wait=0").status());
+    release("x", "y");
+
+    post("acquire/write-locks/a?id=z&ttl=1m").ok();
+
+    assertTrue(locks.readWriteLock("a").readLock().tryAcquire().isEmpty());
+    release("z");
+  }
+
+  @Test
+  void shouldAskHoldersToStopWhenShuttingDown() throws Exception {
+    post("acquire/locks/a?id=x&ttl=1m").ok();
+    var waiter = agent.start("POST /v1/acquire/locks/a");
+    awaitWaiters(1);
+
+    var closed = CompletableFuture.runAsync(agent.agent::close, agent.scheduler);
+
+    assertEquals(503, waiter.get().status());
+    assertGone(Agent.STOPPING, post("renew/x"));
+    closed.get();
+    assertFalse(locks.holder("a").isEmpty(), "the lock was released before its deadline");
+  }
+}

@@ -13,7 +13,8 @@ module io.holdfast.locks {
       io.holdfast.spring;
   exports io.holdfast.locks.internal.hold to
       io.holdfast.election,
-      io.holdfast.schedule;
+      io.holdfast.schedule,
+      io.holdfast.spring;
   exports io.holdfast.locks.internal.mutex to
       io.holdfast.cli,
       io.holdfast.console;

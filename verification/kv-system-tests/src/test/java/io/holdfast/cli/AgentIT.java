@@ -1,8 +1,5 @@
 package io.holdfast.cli;
 
-import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicReference;
-import io.holdfast.kv.FencingToken;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
@@ -10,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.cli.support.ExitCode;
+import io.holdfast.kv.FencingToken;
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.testkit.Eventually;
@@ -22,7 +20,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -69,7 +69,8 @@ class AgentIT {
       Files.writeString(directory.resolve("example.mjs"), example("js", address));
 
       String hold = "\\{\"id\":.*\"token\":\"" + TOKEN + "\",.*";
-      assertLinesMatch(List.of(hold, hold, "{\"released\":true}"), run("sh", "-c", example("sh", address)));
+      assertLinesMatch(
+          List.of(hold, hold, "{\"released\":true}"), run("sh", "-c", example("sh", address)));
       assertLinesMatch(List.of("deploying with token " + TOKEN), run("node", "example.mjs"));
       assertLinesMatch(
           List.of(
@@ -91,11 +92,25 @@ class AgentIT {
     var addresses = OwnAddress.choose().free(2);
     InetSocketAddress server = addresses.get(1);
     agent("nats://" + server.getHostString() + ":" + server.getPort(), addresses.get(0));
-    String health = "http://" + addresses.get(0).getHostString() + ":" + addresses.get(0).getPort() + "/v1/health";
-    Callable<List<String>> status = () -> run("curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", health);
+    String health =
+        "http://"
+            + addresses.get(0).getHostString()
+            + ":"
+            + addresses.get(0).getPort()
+            + "/v1/health";
+    Callable<List<String>> status =
+        () -> run("curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", health);
     assertEquals(List.of("503"), status.call());
 
-    start(ServerProcess.command("server", "--memory", "--host", server.getHostString(), "--port", Integer.toString(server.getPort())).toArray(String[]::new));
+    start(
+        ServerProcess.command(
+                "server",
+                "--memory",
+                "--host",
+                server.getHostString(),
+                "--port",
+                Integer.toString(server.getPort()))
+            .toArray(String[]::new));
 
     Eventually.until(LONG, "a healthy agent", () -> status.call().equals(List.of("200")));
   }
@@ -107,7 +122,8 @@ class AgentIT {
       var address = freeAddress();
       buildWorkers(address, address);
       Process agent = agent(node.url().orElseThrow(), address);
-      var callers = List.of(start("python3", "worker.py"), start(goWorker()), start("node", "worker.mjs"));
+      var callers =
+          List.of(start("python3", "worker.py"), start(goWorker()), start("node", "worker.mjs"));
       for (Process caller : callers) {
         assertEquals("held", caller.inputReader().readLine());
       }
@@ -180,20 +196,33 @@ class AgentIT {
       System.out.println(totals);
       assertEquals(totals.writes().values().stream().mapToInt(n -> n).sum(), totals.value());
       // Only the frozen caller can have missed its deadline, and the fence has then stopped it.
-      assertEquals(List.of(), totals.rejected().stream().filter(path -> !path.startsWith("/write/node/")).toList(), "a worker overlapped with the next holder");
+      assertEquals(
+          List.of(),
+          totals.rejected().stream().filter(path -> !path.startsWith("/write/node/")).toList(),
+          "a worker overlapped with the next holder");
     }
   }
 
   /** Injects a fault into a holder, and waits until another has the lock. */
-  private static void awaitHandOver(HttpCounter counter, String worker, Runnable fault) throws Exception {
+  private static void awaitHandOver(HttpCounter counter, String worker, Runnable fault)
+      throws Exception {
     var token = new AtomicReference<FencingToken>();
-    counter.whileHeldBy(worker, () -> {
-      token.set(counter.highestToken());
-      fault.run();
-    }).get();
+    counter
+        .whileHeldBy(
+            worker,
+            () -> {
+              token.set(counter.highestToken());
+              fault.run();
+            })
+        .get();
     long start = System.nanoTime();
     Eventually.until(LONG, "the next holder", () -> counter.highestToken().isAfter(token.get()));
-    System.out.println("After a fault in " + worker + ", the lock passed on in " + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms");
+    System.out.println(
+        "After a fault in "
+            + worker
+            + ", the lock passed on in "
+            + Duration.ofNanos(System.nanoTime() - start).toMillis()
+            + " ms");
   }
 
   private void signal(String name, Process process) {
@@ -221,7 +250,8 @@ class AgentIT {
     return example(language, "acquire/locks/", agent);
   }
 
-  private static String example(String language, String route, InetSocketAddress agent) throws IOException {
+  private static String example(String language, String route, InetSocketAddress agent)
+      throws IOException {
     return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
         .matcher(Files.readString(Path.of("../..", "docs", "agent.md")))
         .results()
@@ -241,7 +271,9 @@ class AgentIT {
     Files.writeString(
         directory.resolve("example.go"),
         example("go", goAgent).replace("func main()", "func example()"));
-    Files.writeString(directory.resolve("library.mjs"), example("js", pythonAgent).replaceAll("(?s)\nawait withLock.*", ""));
+    Files.writeString(
+        directory.resolve("library.mjs"),
+        example("js", pythonAgent).replaceAll("(?s)\nawait withLock.*", ""));
     run("go", "build", "-o", goWorker(), "worker.go", "example.go");
   }
 

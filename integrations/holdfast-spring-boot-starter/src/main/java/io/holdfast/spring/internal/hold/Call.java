@@ -172,23 +172,26 @@ public final class Call {
   public CompletableFuture<@Nullable Object> exitAfter(CompletionStage<?> work) {
     var result = new CompletableFuture<@Nullable Object>();
     var unused =
-        work.whenComplete(
-            (value, error) -> {
-              Throwable failure =
-                  error == null ? lossAfterSuccess() : explain(Waiting.causeOf(error));
-              // A rejected release is retried until the lease ends, and does not undo the work.
-              var unusedExit =
-                  grant()
-                      .exitAsync()
-                      .whenComplete(
-                          (released, rejection) -> {
-                            if (failure == null) {
-                              result.complete(value);
-                            } else {
-                              result.completeExceptionally(failure);
-                            }
-                          });
-            });
+        work.handle((value, error) -> grant().whenCertain())
+            .thenCompose(certain -> certain)
+            .thenCompose(certain -> work)
+            .whenComplete(
+                (value, error) -> {
+                  Throwable failure =
+                      error == null ? lossAfterSuccess() : explain(Waiting.causeOf(error));
+                  // A rejected release is retried until the lease ends, and does not undo the work.
+                  var unusedExit =
+                      grant()
+                          .exitAsync()
+                          .whenComplete(
+                              (released, rejection) -> {
+                                if (failure == null) {
+                                  result.complete(value);
+                                } else {
+                                  result.completeExceptionally(failure);
+                                }
+                              });
+                });
     return result;
   }
 

@@ -6,6 +6,7 @@ import io.holdfast.locks.Hold;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockLostException.Outcome;
+import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.schedule.internal.model.RunAuthority;
 import io.holdfast.spring.DistributedLock.Mode;
 import java.time.Duration;
@@ -123,6 +124,11 @@ public final class Grant {
 
   public boolean held() {
     return held.getAsBoolean();
+  }
+
+  /** After a long step of the wall clock, only a renewal can tell. The wait ends with the lease. */
+  public CompletableFuture<Void> whenCertain() {
+    return hold == null ? CompletableFuture.completedFuture(null) : HeldLock.whenCertain(hold);
   }
 
   /** Counts a hold in doubt as lost, but not one that its holder released. */

@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +92,12 @@ public final class GuardedTransaction {
   /** A rollback to a savepoint can unlock rows. */
   public synchronized void forgetFences() {
     fenced.clear();
+  }
+
+  /** Returns a future that completes once every grant is known to be held or not. */
+  public synchronized CompletableFuture<Void> whenCertain() {
+    return CompletableFuture.allOf(
+        grants.stream().map(Grant::whenCertain).toArray(CompletableFuture<?>[]::new));
   }
 
   /** Throws unless every grant is held. */

@@ -89,6 +89,7 @@ final class LockInterceptor implements MethodInterceptor {
           ? guarded
           : result;
     }
+    call.grant().whenCertain().join();
     call.checkAfterReturn();
     return result;
   }

@@ -103,7 +103,8 @@ final class ContextTransactions {
 
     @Override
     public Mono<Void> beforeCommit(boolean readOnly) {
-      return Mono.fromRunnable(transaction::beginCommit);
+      return Mono.fromFuture(transaction::whenCertain)
+          .then(Mono.fromRunnable(transaction::beginCommit));
     }
 
     @Override

@@ -56,6 +56,7 @@ public final class ThreadTransactions {
     /** {@link CommitCheck} checks again later, but reaches only managers that are beans. */
     @Override
     public void beforeCommit(boolean readOnly) {
+      transaction.whenCertain().join();
       transaction.beginCommit();
     }
 

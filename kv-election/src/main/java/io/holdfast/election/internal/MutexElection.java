@@ -98,7 +98,7 @@ final class MutexElection implements Election {
         elected.whenComplete(
             (leadership, error) -> {
               if (error != null && !granted.cancel(false)) {
-                var unusedRelease = granted.thenAccept(MutexHandle::releaseAsync);
+                var unusedRelease = granted.thenCompose(MutexHandle::releaseAsync);
               }
             });
     return elected;

@@ -5,12 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.kv.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G30")
 class ReaderAdmissionTest {
   private static final Duration ROUND_TRIP = Duration.ofMillis(10);
-  private static final Predicate<Transaction> GROUP = write -> write.operations().size() > 2;
 
   private final LockWorld world = new LockWorld(1);
   private final Hold writer =
@@ -63,7 +60,7 @@ class ReaderAdmissionTest {
   void shouldAdmitEachReaderOnceWhenTheWriteOrItsReplyIsLost(Link.Fault fault) {
     var client = client(0);
     var calls = read(List.of(client), 10);
-    client.link.plan(GROUP, fault);
+    client.link.plan(write -> write.operations().size() > 2, fault);
 
     world.get(writer.releaseAsync());
     calls.stream().map(world::get).toList().forEach(hold -> world.get(hold.releaseAsync()));

@@ -94,6 +94,13 @@ class ClientErrorSimulationTest {
       after(Duration.ofNanos(random.nextLong(LONGEST_SHORTAGE.toNanos())), step);
     }
 
+    void callMeanwhile(Supplier<CompletionStage<?>> call) {
+      meanwhile(
+          () -> {
+            var unused = call.get();
+          });
+    }
+
     void after(Duration delay, Runnable step) {
       simulation
           .time()
@@ -212,8 +219,8 @@ class ClientErrorSimulationTest {
                   .election("e")
                   .startCandidacy(Bytes.EMPTY, new Work(new AtomicBoolean()));
           if (world.random.nextBoolean()) {
-            world.meanwhile(candidacy::resignAsync);
-            world.meanwhile(rival::resignAsync);
+            world.callMeanwhile(candidacy::resignAsync);
+            world.callMeanwhile(rival::resignAsync);
           }
 
           world.sufferAndRecover();
@@ -248,8 +255,8 @@ class ClientErrorSimulationTest {
           group.observe(new Roster(known));
           var own = world.get(group.joinAsync(Bytes.EMPTY));
           var leaving = world.get(healthy.joinAsync(Bytes.EMPTY));
-          world.meanwhile(leaving::leaveAsync);
-          world.meanwhile(() -> healthy.joinAsync(Bytes.EMPTY));
+          world.callMeanwhile(leaving::leaveAsync);
+          world.callMeanwhile(() -> healthy.joinAsync(Bytes.EMPTY));
 
           world.sufferAndRecover();
 
@@ -284,12 +291,12 @@ class ClientErrorSimulationTest {
           view.onChange("n", diff -> notified.set(value.get()));
           world.get(view.readyAsync(WAIT));
           var written = new AtomicInteger();
-          Runnable write =
+          Supplier<CompletionStage<?>> write =
               () ->
                   bucket.putAsync(
                       "n", Bytes.utf8("" + written.incrementAndGet()), WriteOptions.DEFAULT);
           for (int i = 0; i < 20; i++) {
-            world.meanwhile(write);
+            world.callMeanwhile(write);
           }
 
           world.sufferAndRecover();
@@ -297,7 +304,7 @@ class ClientErrorSimulationTest {
           assertEquals(written.get(), value.get());
           assertEquals(ConfigView.State.CURRENT, view.state());
           assertTrue(view.age().orElseThrow().compareTo(WAIT) < 0, "it has stopped checking");
-          write.run();
+          world.get(write.get());
           world.pass(Duration.ofSeconds(1));
           assertEquals(written.get(), notified.get());
         });

@@ -49,6 +49,7 @@ final class AgentProbe {
     }
   }
 
+  @SuppressWarnings("try") // An open response keeps its hold.
   private void routes(Locks locks) throws Exception {
     try (var lock = request("POST", "/v1/locks/l?wait=30s");
         var unusedPermit = request("POST", "/v1/semaphores/s?permits=3");

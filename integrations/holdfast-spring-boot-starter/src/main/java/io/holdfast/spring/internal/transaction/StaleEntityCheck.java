@@ -125,6 +125,7 @@ final class StaleEntityCheck implements SessionEventListener {
   }
 
   /** A column may have rounded a time that this session wrote. */
+  @SuppressWarnings("JavaUtilDate") // An entity may use that type.
   private static boolean isSameTime(@Nullable Object stored, @Nullable Object loaded) {
     if (stored instanceof Date first && loaded instanceof Date second) {
       return Math.abs(first.getTime() - second.getTime()) < 1_000;

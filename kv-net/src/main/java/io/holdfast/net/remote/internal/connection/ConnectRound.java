@@ -7,8 +7,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
@@ -67,7 +68,9 @@ final class ConnectRound<C extends ServerConnection> {
   private final Set<ServerUrl> resolving = new HashSet<>();
   private final List<Endpoint> waiting = new ArrayList<>();
   private final Set<String> seen = new HashSet<>();
-  private final Set<C> attempts = new LinkedHashSet<>();
+
+  /** The attempts in progress, with their start times. */
+  private final Map<C, Long> attempts = new LinkedHashMap<>();
 
   /** The attempt that the next one waits for. */
   private @Nullable C newest;
@@ -135,7 +138,7 @@ final class ConnectRound<C extends ServerConnection> {
     }
     C connection = context.factory().create(next);
     newest = connection;
-    attempts.add(connection);
+    attempts.put(connection, context.scheduler().clock().nanos());
     afterUnproven = context.servers().isUnproven(next);
     boolean brief =
         context.servers().isUnreachable(next)
@@ -190,13 +193,13 @@ final class ConnectRound<C extends ServerConnection> {
   private void opened(C connection, @Nullable Health health, @Nullable Throwable failure) {
     if (failure != null) {
       failed(connection, failure);
-    } else if (health != null && attempts.contains(connection)) {
+    } else if (health != null && attempts.containsKey(connection)) {
       owner.connected(this, connection, health);
     }
   }
 
   private void failed(C connection, Throwable failure) {
-    if (attempts.contains(connection)) {
+    if (attempts.containsKey(connection)) {
       owner.failed(connection, failure);
       reject(connection);
     }
@@ -204,7 +207,13 @@ final class ConnectRound<C extends ServerConnection> {
 
   /** Returns whether the connection is still part of this round. */
   boolean contains(C connection) {
-    return attempts.contains(connection);
+    return attempts.containsKey(connection);
+  }
+
+  /** Returns the time since an attempt of this round began. */
+  Duration age(C connection) {
+    long now = context.scheduler().clock().nanos();
+    return Duration.ofNanos(now - attempts.getOrDefault(connection, now));
   }
 
   /** Removes a connection that the owner will use. The round continues unless it is cancelled. */
@@ -219,7 +228,7 @@ final class ConnectRound<C extends ServerConnection> {
 
   /** Aborts a connection that is of no use, and continues. */
   void reject(C connection) {
-    if (attempts.contains(connection)) {
+    if (attempts.containsKey(connection)) {
       context.servers().failed(connection.endpoint());
       connection.abort();
       take(connection);
@@ -228,7 +237,7 @@ final class ConnectRound<C extends ServerConnection> {
 
   /** Returns the number of attempts in progress that a server has greeted. */
   long logins() {
-    return attempts.stream().filter(connection -> connection.progress() > 0).count();
+    return attempts.keySet().stream().filter(connection -> connection.progress() > 0).count();
   }
 
   /** Returns whether a result is still to come. */
@@ -240,7 +249,7 @@ final class ConnectRound<C extends ServerConnection> {
   void cancel() {
     cancelled = true;
     newest = null;
-    attempts.forEach(ServerConnection::abort);
+    attempts.keySet().forEach(ServerConnection::abort);
     attempts.clear();
   }
 }

@@ -268,6 +268,10 @@ final class Failover<C extends ServerConnection>
 
   /** Starts moving to the leader if the options ask for that, and returns whether it did. */
   private boolean followLeader(C connection, Health health) {
+    if (!search.busyFor().isZero()) {
+      checkLeaderSoon();
+      return false;
+    }
     ServerUrl leader =
         options.followsLeader() && !health.leader().isEmpty()
             ? servers.urlOf(health.leader()).orElse(null)
@@ -283,7 +287,10 @@ final class Failover<C extends ServerConnection>
     if (!leaderCheckDue && (options.followsLeader() || !servers.knowsCluster())) {
       leaderCheckDue = true;
       long jitter = context.random().nextLong(LEADER_SWITCH_JITTER.toNanos());
-      context.after(Duration.ofNanos(jitter), this::checkLeader);
+      Duration busy = search.busyFor();
+      // Clients that were all slow to log in must not all move at once either.
+      long spread = context.random().nextLong(busy.toNanos() + 1);
+      context.after(busy.plusNanos(jitter + spread), this::checkLeader);
     }
   }
 

@@ -44,6 +44,29 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     boolean isOutage() {
       return compareTo(SILENT) >= 0;
     }
+
+    /** Returns whether every client can have this reason for long, so that searches back off. */
+    boolean isThrottled() {
+      return this == LATE || this == UNREADY;
+    }
+
+    /** Returns whether the search goes on until it succeeds. */
+    boolean repeats() {
+      return this == SILENT || this == CLOSED;
+    }
+  }
+
+  /** The search in progress. A timer does nothing once its search has been replaced. */
+  private final class Search {
+    Reason reason;
+    Overdue.@Nullable Renewal renewal;
+
+    /** The round after which the next one has yet to be scheduled. */
+    @Nullable ConnectRound<C> newest;
+
+    Search(Reason reason) {
+      this.reason = reason;
+    }
   }
 
   /** Receives the results. */
@@ -67,24 +90,22 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   /** Two slow logins mean overload rather than a failed server, so no further round starts. */
   private static final int MAX_LOGINS = 2;
 
+  /** After a slow login, optional ones wait this many times as long as it took. */
+  private static final int BUSY_FACTOR = 4;
+
   private final ConnectRound.Context<C> context;
   private final RemoteOptions options;
   private final Client<C> client;
   private final List<ConnectRound<C>> rounds = new ArrayList<>();
 
-  private @Nullable Reason reason;
-  private Overdue.@Nullable Renewal renewal;
-
-  /** The round after which the next one has yet to be scheduled. */
-  private @Nullable ConnectRound<C> newest;
-
+  private @Nullable Search search;
   private Duration limit = FailoverTiming.DEFAULT;
   private long limitNanos;
   private Backoff retries;
   private Backoff optionalRetries;
   private long optionalNotBeforeNanos;
   private long lastUseNanos;
-  private int generation;
+  private long busyUntilNanos;
   private boolean handshakeBroke;
   private boolean firstRepeated;
 
@@ -96,6 +117,7 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     this.optionalRetries = newOptionalRetries();
     this.optionalNotBeforeNanos = now();
     this.lastUseNanos = now();
+    this.busyUntilNanos = now();
     this.limitNanos = now() - MAX_OPTIONAL_PAUSE.toNanos();
   }
 
@@ -126,79 +148,89 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
 
   /** Starts a search among all known servers, unless one as urgent is running. */
   void start(Reason why) {
-    boolean wasSilent = reason == Reason.SILENT;
-    if (why == Reason.CLOSED && wasSilent) {
-      reason = why;
-    } else if (begin(why)) {
-      // A server that closes each connection at once must not cause a tight loop.
-      if (why == Reason.CLOSED && now() - lastUseNanos < FailoverTiming.DEFAULT.toNanos()) {
-        scheduleRound(retries.next());
-      } else {
-        retries = newRetries();
-        startRound(context.servers().all());
-      }
+    if (why == Reason.CLOSED && search != null && search.reason == Reason.SILENT) {
+      search.reason = why;
+      return;
+    }
+    Search begun = begin(why);
+    if (begun == null) {
+      return;
+    }
+    // A server that closes each connection at once must not cause a tight loop.
+    if (why == Reason.CLOSED && now() - lastUseNanos < FailoverTiming.DEFAULT.toNanos()) {
+      scheduleRound(begun, retries.next());
+    } else {
+      retries = newRetries();
+      startRound(begun, context.servers().all());
     }
   }
 
   /** Sends a late renewal over other connections, and moves to one that confirms it first. */
   void startForRenewal(Overdue.Renewal late) {
-    if (!late.isDone() && begin(Reason.LATE)) {
-      renewal = late;
-      startRound(context.servers().all());
+    Search begun = late.isDone() ? null : begin(Reason.LATE);
+    if (begun != null) {
+      begun.renewal = late;
+      startRound(begun, context.servers().all());
     }
   }
 
   /** Tries the leader once. Returns false if a more urgent search is running. */
   boolean startForLeader(ServerUrl leader) {
     resolve(Reason.LEADER);
-    boolean begun = begin(Reason.LEADER);
-    if (begun) {
-      startRound(List.of(leader));
+    Search begun = begin(Reason.LEADER);
+    if (begun != null) {
+      startRound(begun, List.of(leader));
     }
-    return begun;
+    return begun != null;
+  }
+
+  /**
+   * Returns for how long only an outage starts a search, because the servers were slow to log in.
+   */
+  Duration busyFor() {
+    return Duration.ofNanos(Math.max(0, busyUntilNanos - now()));
   }
 
   @Override
   public void cancelIfObsolete() {
-    Overdue.Renewal late = renewal;
-    if (late != null && late.isDone()) {
+    if (search != null && search.renewal != null && search.renewal.isDone()) {
       stop();
     }
   }
 
-  private boolean begin(Reason why) {
+  /** Returns the search in which to start a round, or null if none is to start. */
+  private @Nullable Search begin(Reason why) {
     cancelIfObsolete();
-    if (reason != null && reason.compareTo(why) > 0) {
-      return false;
+    if ((search != null && search.reason.compareTo(why) > 0)
+        || (!why.isOutage() && !busyFor().isZero())) {
+      return null;
     }
-    if (why == Reason.LATE || why == Reason.UNREADY) {
+    Search same = search != null && search.reason == why ? search : null;
+    if (why.isThrottled()) {
       // A round that only waits for a dead address must not hold up the next one.
-      if (now() - optionalNotBeforeNanos < 0 || (reason == why && newest != null)) {
-        return false;
+      if (now() - optionalNotBeforeNanos < 0 || (same != null && same.newest != null)) {
+        return null;
       }
       optionalNotBeforeNanos = now() + optionalRetries.next().toNanos();
-    } else if (reason == why) {
-      return false;
+    } else if (same != null) {
+      return null;
     }
-    if (reason != why) {
+    if (same == null) {
       stop();
+      search = new Search(why);
     }
-    reason = why;
-    return true;
+    return search;
   }
 
   /** Ends the search if it is for {@code why}, which no longer applies. */
   void resolve(Reason why) {
-    if (reason == why) {
+    if (search != null && search.reason == why) {
       stop();
     }
   }
 
   void stop() {
-    reason = null;
-    renewal = null;
-    newest = null;
-    generation++;
+    search = null;
     rounds.forEach(ConnectRound::cancel);
     rounds.clear();
   }
@@ -208,25 +240,24 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
     List.copyOf(rounds).forEach(round -> round.reject(connection));
   }
 
-  private void startRound(List<ServerUrl> urls) {
+  private void startRound(Search owner, List<ServerUrl> urls) {
     var round = new ConnectRound<>(context, this, FailoverTiming.interval(limit));
     rounds.add(round);
-    newest = round;
+    owner.newest = round;
     round.start(urls);
   }
 
-  private void scheduleRound(Duration pause) {
-    int expected = generation;
+  private void scheduleRound(Search owner, Duration pause) {
     context.after(
         pause,
         () -> {
-          if (generation != expected) {
+          if (search != owner) {
             return;
           }
           if (logins() < MAX_LOGINS) {
-            startRound(context.servers().all());
+            startRound(owner, context.servers().all());
           } else {
-            scheduleRound(FailoverTiming.interval(limit));
+            scheduleRound(owner, FailoverTiming.interval(limit));
           }
         });
   }
@@ -242,8 +273,8 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
 
   @Override
   public void connected(ConnectRound<C> round, C connection, Health health) {
-    Reason why = reason;
-    Overdue.Renewal late = renewal;
+    Reason why = search == null ? null : search.reason;
+    Overdue.Renewal late = search == null ? null : search.renewal;
     if (!context.servers().isTrusted(connection.endpoint(), health)) {
       log.debug("Ignoring {}, which belongs to another cluster", connection.endpoint().url());
       round.reject(connection);
@@ -282,16 +313,26 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   }
 
   private void use(ConnectRound<C> round, C connection, Health health, Reason why) {
+    Duration login = round.age(connection);
     round.take(connection);
     lastUseNanos = now();
-    if (health.ready() || why == Reason.FIRST) {
+    // All clients of a failed server log in at once. Further logins would keep some from renewing.
+    boolean busy =
+        why == Reason.CLOSED
+            && login.compareTo(FailoverTiming.probeAfter(FailoverTiming.DEFAULT)) > 0;
+    if (busy) {
+      busyUntilNanos =
+          now() + FailoverTiming.min(login.multipliedBy(BUSY_FACTOR), MAX_OPTIONAL_PAUSE).toNanos();
+    }
+    if (health.ready() || why == Reason.FIRST || busy) {
       context.servers().succeeded(connection.endpoint());
       stop();
     } else {
       // It holds writes until there is a leader, but the rest of the round may find one now.
       context.servers().failed(connection.endpoint());
-      reason = Reason.UNREADY;
-      generation++;
+      var rest = new Search(Reason.UNREADY);
+      rest.newest = search == null ? null : search.newest;
+      search = rest;
     }
     client.use(connection, health, why);
   }
@@ -307,20 +348,23 @@ final class ServerSearch<C extends ServerConnection> implements ConnectRound.Own
   @Override
   public void exhausted(ConnectRound<C> round) {
     rounds.removeIf(each -> !each.isPending());
-    boolean repeat = reason == Reason.SILENT || reason == Reason.CLOSED;
-    if (round == newest) {
-      newest = null;
-      if (repeat) {
-        scheduleRound(pause());
-      }
-    }
-    if (repeat || !rounds.isEmpty()) {
+    Search current = search;
+    if (current == null) {
       return;
     }
-    if (reason == Reason.FIRST && handshakeBroke && !firstRepeated) {
+    if (round == current.newest) {
+      current.newest = null;
+      if (current.reason.repeats()) {
+        scheduleRound(current, pause());
+      }
+    }
+    if (current.reason.repeats() || !rounds.isEmpty()) {
+      return;
+    }
+    if (current.reason == Reason.FIRST && handshakeBroke && !firstRepeated) {
       // A JVM that is starting on a busy machine can miss the server's handshake timeout.
       firstRepeated = true;
-      startRound(context.servers().all());
+      startRound(current, context.servers().all());
     } else {
       stop();
       client.searchFailed();

@@ -202,6 +202,33 @@ class FailoverSimulationTest {
   }
 
   @Test
+  @Tag("G35")
+  void shouldWaitForTheElectionAfterASlowLogin() {
+    simulate(
+        "n1 n2 n3",
+        world -> {
+          String failed = world.current().host;
+          int before = world.servers.links.size();
+          world.servers.loginTime = Duration.ofMillis(1200);
+          List.of("n1", "n2", "n3").forEach(host -> world.servers.set(host, State.ISOLATED));
+          world.servers.set(failed, State.DOWN);
+
+          world.scheduler.advance(Duration.ofSeconds(2));
+          List.of("n1", "n2", "n3").stream()
+              .filter(host -> !host.equals(failed))
+              .forEach(host -> world.servers.set(host, State.HEALTHY));
+
+          world.assertWithin(RESUMPTION, world.write());
+          assertEquals(
+              1,
+              world.servers.links.stream()
+                  .skip(before)
+                  .filter(link -> !link.host.equals(failed))
+                  .count());
+        });
+  }
+
+  @Test
   void shouldRetryALoadBalancerThatChoosesAHungNode() {
     simulate(
         "balancer",

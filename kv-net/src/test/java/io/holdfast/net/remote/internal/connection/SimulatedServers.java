@@ -146,7 +146,7 @@ final class SimulatedServers implements ServerConnection.Factory<SimulatedServer
     @Override
     public CompletionStage<Health> open(Events events) {
       onClosed = events::closed;
-      if (loginTime.isZero() || state() != State.HEALTHY) {
+      if (loginTime.isZero() || (state() != State.HEALTHY && state() != State.ISOLATED)) {
         return probe();
       }
       replies++;

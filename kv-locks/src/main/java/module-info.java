@@ -12,6 +12,7 @@ module io.holdfast.locks {
   exports io.holdfast.locks.internal.fence to
       io.holdfast.spring;
   exports io.holdfast.locks.internal.hold to
+      io.holdfast.cli,
       io.holdfast.election,
       io.holdfast.schedule,
       io.holdfast.spring;

@@ -118,7 +118,7 @@ final class Agent implements StreamService, AutoCloseable {
             false,
             (exchange, id, none) -> holds.release(exchange, id)));
     all.add(watch("elections", (exchange, name) -> Topics.holder(clients.elections, name)));
-    all.add(watch("groups", (exchange, name) -> Topics.members(clients.leases.group(name))));
+    all.add(watch("groups", this::members));
     all.add(watch("settings", this::settings));
     all.add(
         new Route(
@@ -200,6 +200,12 @@ final class Agent implements StreamService, AutoCloseable {
           polls.add(exchange);
           exchange.onClose(() -> polls.remove(exchange));
         });
+  }
+
+  private LongPoll.Topic members(Exchange exchange, String name) {
+    var group = clients.groups.borrow(name);
+    exchange.onClose(group::giveBack);
+    return Topics.members(group.client, name);
   }
 
   private LongPoll.Topic settings(Exchange exchange, String bucket) {

@@ -2,6 +2,7 @@ package io.holdfast.cli.agent;
 
 import io.holdfast.locks.Group;
 import io.holdfast.locks.Hold;
+import io.holdfast.locks.internal.hold.HeldLock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,11 @@ sealed interface Claim {
 
   /** Returns how long it lasts if the agent dies now, up to {@code limit}. */
   Duration safeFor(Duration limit);
+
+  /** Completes when a renewal has settled the doubt that a suspend or a clock step causes. */
+  default CompletableFuture<Void> whenCertain() {
+    return CompletableFuture.completedFuture(null);
+  }
 
   void onLost(Consumer<String> listener);
 
@@ -29,6 +35,11 @@ sealed interface Claim {
     public Duration safeFor(Duration limit) {
       Duration safe = hold.safeFor();
       return safe.compareTo(limit) < 0 ? safe : limit;
+    }
+
+    @Override
+    public CompletableFuture<Void> whenCertain() {
+      return HeldLock.whenCertain(hold);
     }
 
     @Override

@@ -45,11 +45,12 @@ final class Clients {
   /** An election is a mutex in another bucket. */
   final Locks elections;
 
-  final Leases leases;
+  final Pool<String, GroupView> groups;
   final Pool<String, ConfigView> views;
   final LocksOptions defaults;
 
   private final Loop loop;
+  private final Leases leases;
   private final Pool<Identity, Locks> lockClients;
   private final Pool<Identity, Leases> leaseClients;
 
@@ -59,6 +60,12 @@ final class Clients {
     this.locks = Locks.on(store, options);
     this.elections = Locks.on(store, options.bucket(Elections.BUCKET));
     this.leases = Leases.on(store, options.bucket(Leases.BUCKET));
+    this.groups =
+        new Pool<>(
+            loop,
+            "watched groups",
+            name -> new GroupView(leases.group(name), loop),
+            GroupView::close);
     String identities = "different owners and TTLs";
     this.lockClients =
         new Pool<>(
@@ -153,6 +160,7 @@ final class Clients {
   void close() {
     var locking = new ArrayList<>(lockClients.removeUnused());
     locking.addAll(List.of(locks, elections));
+    groups.removeUnused().forEach(GroupView::close);
     var leasing = new ArrayList<>(leaseClients.removeUnused());
     leasing.add(leases);
     var closed = new ArrayList<CompletableFuture<Void>>();

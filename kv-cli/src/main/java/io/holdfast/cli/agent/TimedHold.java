@@ -20,59 +20,95 @@ final class TimedHold {
   /** A caller's deadline ends this fraction of its time early, so that it can stop its work. */
   private static final int MARGIN_DIVISOR = 10;
 
+  private static final Duration MAX_DOUBT = Duration.ofSeconds(1);
+
   final Clients.Request request;
 
   private final String id;
   private final Duration atMost;
   private final Loop loop;
-  private final Clients.Attempt attempt;
+  private final Clients clients;
 
   /** Receives the reason for the end, or null if nothing was granted and the ID may be retried. */
   private final Consumer<@Nullable String> onEnd;
 
+  private Clients.Attempt attempt;
   private @Nullable Exchange waiter;
+
+  /** How long a retry wants to wait, or null if the attempt was made for the waiting request. */
+  private @Nullable Duration retryWait;
+
   private long waiterArrivalNanos;
   private @Nullable Claim claim;
   private long grantNanos;
   private long expiryNanos;
-  private long promisedNanos;
   private Scheduler.Cancellation timer = () -> {};
   private boolean ended;
 
+  /** Starts the acquisition. Call {@link #await} next. */
   TimedHold(
       String id,
       Clients.Request request,
+      Duration wait,
       Duration atMost,
-      Clients.Attempt attempt,
+      Clients clients,
       Loop loop,
       Consumer<@Nullable String> onEnd) {
     this.id = id;
     this.request = request;
     this.atMost = atMost;
-    this.attempt = attempt;
+    this.clients = clients;
     this.loop = loop;
     this.onEnd = onEnd;
+    this.attempt = start(wait);
+  }
+
+  private Clients.Attempt start(Duration wait) {
+    Clients.Attempt started = clients.acquire(request, wait);
     var unused =
-        attempt
+        started
             .result()
             .whenCompleteAsync(
                 (result, error) -> completed(error == null ? result.orElse(null) : null, error),
                 loop);
+    return started;
   }
 
   boolean isGranted() {
     return claim != null;
   }
 
-  /** Answers an acquire, now or when it is decided. A retry takes over the place in the queue. */
-  void await(Exchange exchange) {
+  /** Answers a retry with the same hold, or lets it take over the place in the queue. */
+  void retry(Exchange exchange, Duration wait) {
     if (claim != null) {
-      exchange.respond(renew());
+      renew(exchange);
       return;
     }
     answer(Responses.error(409, "a later request with the id '" + id + "' has replaced this one"));
+    await(exchange, wait);
+    if (request.kind() != Kind.GROUP) {
+      retryWait = wait;
+      timer.cancel();
+      timer =
+          loop.after(
+              wait,
+              () -> {
+                if (exchange.equals(waiter)) {
+                  answer(Responses.busy(request.name()));
+                  var unused = end(null);
+                }
+              });
+    }
+  }
+
+  /** Answers an acquire when it is decided. */
+  void await(Exchange exchange, Duration wait) {
     waiter = exchange;
     waiterArrivalNanos = loop.nanos();
+    if (!wait.isZero() && request.kind() != Kind.GROUP) {
+      // A grant to a caller that has left would block the lock for a whole TTL.
+      exchange.requireOpenInput();
+    }
     exchange.onClose(
         () -> {
           if (exchange.equals(waiter)) {
@@ -94,14 +130,18 @@ final class TimedHold {
     claim = granted;
     if (ended) {
       var unused = release();
+    } else if (granted == null && error == null && retryWait != null && !retryWait.isZero()) {
+      // The first request's wait has ended, but the retry's timer has yet to.
+      attempt.done().run();
+      attempt = start(retryWait);
     } else if (granted == null) {
+      timer.cancel();
       answer(error == null ? Responses.busy(request.name()) : Responses.error(error));
       ended = true;
       onEnd.accept(null);
       attempt.done().run();
     } else {
       grantNanos = loop.nanos();
-      promisedNanos = grantNanos;
       granted.onLost(
           reason ->
               loop.execute(
@@ -112,25 +152,36 @@ final class TimedHold {
     }
   }
 
-  /** Extends a granted hold. */
-  Answer renew() {
-    return extend(Objects.requireNonNull(claim), loop.nanos());
+  /** Extends a granted hold, unless it stays in doubt. */
+  void renew(Exchange exchange) {
+    Claim held = Objects.requireNonNull(claim);
+    long arrivalNanos = loop.nanos();
+    var certain =
+        held.whenCertain().completeOnTimeout(null, MAX_DOUBT.toMillis(), TimeUnit.MILLISECONDS);
+    var unused =
+        certain.thenRunAsync(
+            () ->
+                exchange.respond(
+                    ended || held.safeFor(MAX_DOUBT).isZero()
+                        ? Responses.error(
+                            410,
+                            "hold '"
+                                + id
+                                + "' has ended or cannot be confirmed: stop the work and release it")
+                        : extend(held, arrivalNanos)),
+            loop);
   }
 
   /**
    * The deadline counts from the request, so that it stays valid however late the caller reads it.
-   * The clock is read first, so a pause here can only make it earlier. It never falls.
+   * The clock is read first, so a pause here can only make it earlier.
    */
   private Answer extend(Claim held, long arrivalNanos) {
     long now = loop.nanos();
     long ttl = request.ttl().toNanos();
     long left = Math.min(ttl, atMost.toNanos() - (now - grantNanos));
     long margin = Math.min(ttl, atMost.toNanos()) / MARGIN_DIVISOR;
-    long safe =
-        Math.max(
-            promisedNanos - now,
-            held.safeFor(Duration.ofNanos(Math.max(0, left - margin))).toNanos());
-    promisedNanos = now + safe;
+    long safe = held.safeFor(Duration.ofNanos(Math.max(0, left - margin))).toNanos();
     expiryNanos = now + left;
     timer.cancel();
     timer = loop.after(Duration.ofNanos(left), this::expire);
@@ -140,7 +191,7 @@ final class TimedHold {
     fields.putAll(held.fields());
     fields.put("ttl_ms", request.ttl().toMillis());
     fields.put("safe_ms", TimeUnit.NANOSECONDS.toMillis(safe));
-    fields.put("deadline_ms", TimeUnit.NANOSECONDS.toMillis(promisedNanos - arrivalNanos));
+    fields.put("deadline_ms", TimeUnit.NANOSECONDS.toMillis(now + safe - arrivalNanos));
     return Responses.json(200, fields);
   }
 

@@ -51,20 +51,15 @@ final class TimedHolds {
         throw new OverloadedException(
             "the agent keeps at most " + MAX_HOLDS + " holds: release some and retry");
       }
-      hold =
-          new TimedHold(
-              id,
-              request,
-              atMost,
-              clients.acquire(request, wait),
-              loop,
-              reason -> remove(id, reason));
+      hold = new TimedHold(id, request, wait, atMost, clients, loop, reason -> remove(id, reason));
       holds.put(id, hold);
-    } else if (!hold.request.equals(request)) {
+      hold.await(exchange, wait);
+    } else if (hold.request.equals(request)) {
+      hold.retry(exchange, wait);
+    } else {
       throw new InvalidArgumentException(
           "the id '" + id + "' belongs to another request: use a new random id for each hold");
     }
-    hold.await(exchange);
   }
 
   void renew(Exchange exchange, String id) {
@@ -75,7 +70,7 @@ final class TimedHolds {
       exchange.respond(
           Responses.error(410, Agent.STOPPING + ": stop the work and release the hold"));
     } else if (hold.isGranted()) {
-      exchange.respond(hold.renew());
+      hold.renew(exchange);
     } else {
       exchange.respond(Responses.error(409, "hold '" + id + "' has not been granted yet"));
     }

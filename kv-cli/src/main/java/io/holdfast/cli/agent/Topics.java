@@ -8,7 +8,6 @@ import io.holdfast.locks.HolderObserver;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.Locks;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,34 +53,15 @@ final class Topics {
     return fields;
   }
 
-  static LongPoll.Topic members(Group group) {
+  static LongPoll.Topic members(GroupView group, String name) {
     return new LongPoll.Topic(
-        () -> group.membersAsync().thenApply(members -> members(group.name(), members)),
-        changed ->
-            group.observe(
-                    new Group.Observer() {
-                      @Override
-                      public void onJoin(Group.Member member) {
-                        changed.run();
-                      }
-
-                      @Override
-                      public void onLeave(Group.Member member) {
-                        changed.run();
-                      }
-                    })
-                ::close);
+        () -> group.members().thenApply(members -> members(name, members)), group::subscribe);
   }
 
   private static Map<String, Object> members(String name, List<Group.Member> members) {
     var fields = new LinkedHashMap<String, Object>();
     fields.put("name", name);
-    fields.put(
-        "members",
-        members.stream()
-            .sorted(Comparator.comparing(Group.Member::id))
-            .map(Topics::member)
-            .toList());
+    fields.put("members", members.stream().map(Topics::member).toList());
     return fields;
   }
 

@@ -185,6 +185,29 @@ class AgentTest {
   }
 
   @Test
+  void shouldRenewAfterASuspendOnlyIfTheStoreConfirmsIt() throws Exception {
+    call("POST /v1/acquire/locks/a?id=x&ttl=1m").granted();
+    agentTime.ahead = Duration.ofHours(1);
+    assertTrue((int) call("POST /v1/renew/x").granted().get("safe_ms") > 0);
+
+    store.close();
+    agentTime.ahead = Duration.ofHours(2);
+
+    assertEquals(410, call("POST /v1/renew/x").status());
+  }
+
+  @Test
+  void shouldNotGrantToCallersThatLeftAtOnce() throws Exception {
+    var held = locks.mutex("a").acquire(LONG);
+    Call left = call("POST /v1/acquire/locks/a?ttl=1h");
+    left.socket.shutdownOutput();
+    assertEquals(400, left.status());
+    held.close();
+
+    locks.mutex("a").acquire(LONG);
+  }
+
+  @Test
   void shouldLeaveTheQueueWhenTheCallerDisconnects() throws Exception {
     var held = locks.mutex("a").acquire(LONG);
     Call first = call("POST /v1/locks/a");

@@ -63,6 +63,19 @@ class LongPollTest {
   }
 
   @Test
+  void shouldKeepMembersThatTheStoreHasLostWhileTheyRejoin() throws Exception {
+    var joined = after("groups/g", () -> agent.call("POST /v1/acquire/groups/g?id=x&ttl=1m").ok());
+    assertEquals(
+        joined,
+        agent.call("GET /v1/watch/groups/g?wait=500ms&version=" + joined.get("version")).ok());
+
+    agent.store.deleteBucket(Leases.BUCKET);
+
+    assertEquals(joined, agent.call("GET /v1/watch/groups/g").ok());
+    agent.call("POST /v1/release/x").ok();
+  }
+
+  @Test
   void shouldReportChangedSettings() throws Exception {
     var bucket = agent.store.createBucket(BucketConfig.of("app"));
     bucket.put("size", "1");

@@ -111,6 +111,30 @@ class TimedHoldsTest {
   }
 
   @Test
+  void shouldApplyTheWaitOfARetry() throws Exception {
+    var held = locks.mutex("a").acquire(LONG);
+    var first = agent.start("POST /v1/acquire/locks/a?id=x");
+    awaitWaiters(1);
+    assertEquals(409, post("acquire/locks/a?id=x&wait=0").status());
+    assertEquals(409, first.get().status());
+    awaitWaiters(0);
+
+    var brief = agent.start("POST /v1/acquire/locks/a?id=y&wait=2s");
+    awaitWaiters(1);
+    var since = locks.status("a").waiters().get(0).since();
+    var patient = agent.start("POST /v1/acquire/locks/a?id=y&wait=1h");
+    assertEquals(409, brief.get().status());
+    Eventually.until(
+        LONG,
+        "a second ticket",
+        () -> locks.status("a").waiters().stream().anyMatch(each -> each.since().isAfter(since)));
+    held.close();
+
+    patient.get().ok();
+    release("y");
+  }
+
+  @Test
   void shouldWithdrawAnAcquireThatIsReleasedFirst() throws Exception {
     locks.mutex("a").acquire(LONG);
     var waiting = agent.start("POST /v1/acquire/locks/a?id=x");

@@ -14,8 +14,8 @@ public final class LockLostException extends HoldfastException {
   /** What became of the work that ran under the lock. */
   public enum Outcome {
     /**
-     * The work did not start, or its transaction was rolled back. Separate transactions that it had
-     * already committed remain.
+     * The work did not start, or its transaction was rolled back. For a leader or a job, this says
+     * nothing about earlier transactions.
      */
     NOT_COMMITTED,
     /**
@@ -23,7 +23,7 @@ public final class LockLostException extends HoldfastException {
      * overlapped with it. A retry would apply it twice.
      */
     COMMITTED,
-    /** The work failed or was cancelled, or Holdfast did not run it. */
+    /** The work failed, was cancelled or had committed only a part, or Holdfast did not run it. */
     UNKNOWN
   }
 

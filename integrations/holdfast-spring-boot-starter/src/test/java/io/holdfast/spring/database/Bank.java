@@ -103,7 +103,8 @@ final class Bank {
           statement.execute("DROP TABLE IF EXISTS " + table);
         }
         statement.execute(
-            "CREATE TABLE account (id VARCHAR(99) PRIMARY KEY, balance INT, opened TIMESTAMP(3) NULL)");
+            "CREATE TABLE account (id VARCHAR(99) PRIMARY KEY, balance INT, opened TIMESTAMP(3) NULL,"
+                + " fee DECIMAL(9, 2), city VARCHAR(20), parent VARCHAR(99))");
         statement.execute("CREATE TABLE ledger (account VARCHAR(99), caller INT)");
         statement.execute(FenceTable.createStatement(connection));
       }

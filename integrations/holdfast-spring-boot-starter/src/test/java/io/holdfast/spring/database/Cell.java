@@ -67,8 +67,11 @@ record Cell(Entry entry, Access access, Surrounding surrounding, Event event, bo
     return entry == Entry.LEADER || entry == Entry.JOB;
   }
 
-  /** Holdfast cannot see a transaction on another thread unless the work fences it. */
+  /** Without a fence, Holdfast sees neither an old snapshot nor a transaction on another thread. */
   boolean isSupported() {
+    if (!fenced && Bank.MARIADB && surrounding == Surrounding.TRANSACTION_THAT_HAS_READ) {
+      return false;
+    }
     return fenced
         || event != Event.EVICTION
         || !(entry == Entry.STAGE || (entry == Entry.MONO && access != Access.R2DBC));

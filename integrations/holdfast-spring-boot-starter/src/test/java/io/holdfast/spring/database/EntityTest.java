@@ -10,6 +10,7 @@ import io.holdfast.locks.LockLostException.Outcome;
 import io.holdfast.spring.CurrentToken;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -99,10 +102,10 @@ class EntityTest {
 
   @Test
   void shouldNotCommitAStaleEntityIfTheCallerCatchesTheFailure() {
+    Account loaded = account();
+    depositElsewhere();
     Runnable caller =
         () -> {
-          Account loaded = account();
-          depositElsewhere();
           try {
             METHODS.locked(name, () -> loaded.balance++);
           } catch (OptimisticLockingFailureException expected) {
@@ -136,10 +139,57 @@ class EntityTest {
   }
 
   @Test
-  void shouldAllowChangingACurrentEntityWithARoundedTime() {
-    METHODS.transaction(() -> account().opened = Instant.parse("2026-01-01T00:00:00.123456789Z"));
+  void shouldAllowChangingACurrentEntityWhoseValuesWereRounded() {
+    Bank.open("parent");
+    METHODS.transaction(
+        () -> {
+          account().opened = Instant.parse("2026-01-01T00:00:00.123456789Z");
+          account().fee = new BigDecimal("11.8881");
+          account().address = new Account.Address("Graz");
+          account().parent = entities.find(Account.class, "parent");
+        });
     METHODS.fencedTransaction(name, () -> account().balance++);
-    assertEquals(1, Bank.balance(name));
+    METHODS.fencedTransaction(name, () -> account().balance++);
+    assertEquals(2, Bank.balance(name));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"city = 'Graz'", "fee = 0.01", "parent = id"})
+  void shouldRefuseToOverwriteAnyNewerColumn(String change) {
+    Bank.SQL.update("UPDATE account SET fee = 0 WHERE id = ?", name);
+    Account loaded = account();
+    Bank.SQL.update("UPDATE account SET " + change + " WHERE id = ?", name);
+
+    assertThrows(
+        OptimisticLockingFailureException.class,
+        () -> METHODS.fencedTransaction(name, () -> loaded.balance++));
+  }
+
+  @Test
+  void shouldRefuseAStaleEntityInALaterCallUnderTheSameHold() {
+    Account loaded = account();
+    depositElsewhere();
+    Runnable caller =
+        () -> {
+          METHODS.fencedTransaction(name, () -> {});
+          METHODS.fencedTransaction(name, () -> loaded.balance++);
+        };
+
+    assertThrows(OptimisticLockingFailureException.class, () -> METHODS.transaction(caller));
+  }
+
+  @Test
+  void shouldNotDenyAnEarlierCommitUnderTheLock() {
+    Runnable work =
+        () -> {
+          METHODS.transaction(() -> account().balance++);
+          lose(CurrentToken.hold());
+          METHODS.transaction(() -> {});
+        };
+
+    assertEquals(
+        Outcome.UNKNOWN,
+        assertThrows(LockLostException.class, () -> METHODS.locked(name, work)).outcome());
   }
 
   @Test

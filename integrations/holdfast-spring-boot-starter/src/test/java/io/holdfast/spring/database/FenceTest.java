@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,6 +146,43 @@ class FenceTest {
   }
 
   @Test
+  void shouldNotRefuseAnUnfencedAtomicUpdateInAnOldTransaction() {
+    Bank.open("atomic");
+    Runnable add =
+        () ->
+            METHODS.lockedTransaction(
+                "atomic",
+                () ->
+                    Bank.SQL.update(
+                        "UPDATE account SET balance = balance + 1 WHERE id = 'atomic'"));
+    METHODS.transaction(
+        () -> {
+          assertEquals(0, Bank.balance("atomic"));
+          CompletableFuture.runAsync(add).join();
+          add.run();
+        });
+    assertEquals(2, Bank.balance("atomic"));
+  }
+
+  @Test
+  void shouldRunTheStagesOfOneTransactionOneAtATime() {
+    Bank.open("stages");
+    Mono<Void> increment =
+        Access.JDBC
+            .read("stages")
+            .delayElement(Duration.ofMillis(50), Schedulers.boundedElastic())
+            .flatMap(balance -> Access.JDBC.write("stages", balance + 1, 0));
+    Supplier<CompletableFuture<Void>> call =
+        () ->
+            METHODS.lockedStage(
+                "stages", increment.subscribeOn(Schedulers.boundedElastic())::toFuture);
+
+    METHODS.transaction(() -> CompletableFuture.allOf(call.get(), call.get()).join());
+
+    assertEquals(2, Bank.balance("stages"));
+  }
+
+  @Test
   void shouldSeeCurrentDataUnderASecondLock() {
     Bank.open("to");
     METHODS.fencedTransaction(
@@ -176,14 +214,13 @@ class FenceTest {
   void shouldLeaveTheSettingsOfPooledConnectionsUnchanged() {
     String settings =
         Bank.MARIADB
-            ? "SELECT CONCAT(@@innodb_lock_wait_timeout, @@innodb_snapshot_isolation)"
+            ? "SELECT CAST(@@innodb_lock_wait_timeout AS CHAR)"
             : Bank.H2 ? "SELECT CAST(LOCK_TIMEOUT() AS VARCHAR)" : "SHOW lock_timeout";
     String initial = Bank.SQL.queryForObject(settings, String.class);
     Mono<String> reactive =
         Bank.REACTIVE_SQL.sql(settings).map(row -> row.get(0, String.class)).one();
 
-    METHODS.transaction(() -> METHODS.lockedTransaction("settings", () -> {}));
-    Access.R2DBC.transaction(REACTIVE.lockedTransaction("settings", Mono.empty())).block();
+    METHODS.fencedTransaction("settings", () -> {});
     REACTIVE
         .fencedTransaction(
             "settings", reactive.doOnNext(inside -> assertEquals(initial, inside)).then())

@@ -28,7 +28,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.ConcurrencyFailureException;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -216,7 +215,8 @@ class LostUpdateTest {
     for (int caller = 0; caller < CALLERS; caller++) {
       Throwable failure = failures.get(caller);
       if (caller == 0 && cell.event() == Event.EVICTION) {
-        // Without a fence, the others have overtaken it, and the database may notice that first.
+        // Without a fence, the others have overtaken it, and the entity check may notice that
+        // first.
         if (cell.fenced() || !mayRefuse(cell, failure)) {
           var lost = assertInstanceOf(LockLostException.class, failure);
           assertEquals(LockLostException.Outcome.NOT_COMMITTED, lost.outcome());
@@ -237,9 +237,6 @@ class LostUpdateTest {
   private static boolean mayRefuse(Cell cell, Throwable failure) {
     return cell.surrounding() == Surrounding.TRANSACTION_THAT_HAS_READ
         && (Bank.MARIADB || cell.access() == Access.JPA)
-        && failure != null
-        && (failure instanceof ConcurrencyFailureException
-            || String.valueOf(NestedExceptionUtils.getMostSpecificCause(failure).getMessage())
-                .contains("Record has changed"));
+        && failure instanceof ConcurrencyFailureException;
   }
 }

@@ -32,6 +32,7 @@ public final class Call {
   private final Turns turns = new Turns();
   private volatile @Nullable GuardedTransaction transaction;
   private volatile boolean abandoned;
+  private volatile CompletableFuture<Void> workEnded = CompletableFuture.completedFuture(null);
 
   /**
    * Creates a call.
@@ -127,7 +128,7 @@ public final class Call {
   }
 
   /** Returns the queue of the concurrent calls that are nested in this one. */
-  public Turns turns() {
+  Turns turns() {
     return turns;
   }
 
@@ -171,12 +172,15 @@ public final class Call {
    */
   public CompletableFuture<@Nullable Object> exitAfter(CompletionStage<?> work) {
     var result = new CompletableFuture<@Nullable Object>();
+    var ended = new CompletableFuture<Void>();
+    workEnded = ended;
     var unused =
         work.handle((value, error) -> grant().whenCertain())
             .thenCompose(certain -> certain)
             .thenCompose(certain -> work)
             .whenComplete(
                 (value, error) -> {
+                  ended.complete(null);
                   Throwable failure =
                       error == null ? lossAfterSuccess() : explain(Waiting.causeOf(error));
                   // A rejected release is retried until the lease ends, and does not undo the work.
@@ -193,6 +197,11 @@ public final class Call {
                               });
                 });
     return result;
+  }
+
+  /** Returns a future that is complete unless the work of {@link #exitAfter} is running. */
+  public CompletableFuture<Void> workEnded() {
+    return workEnded;
   }
 
   /** Cancels work when its lock is lost. Work that may have committed reports its own result. */

@@ -54,6 +54,7 @@ public final class Grant {
   private final CompletableFuture<Void> idle = new CompletableFuture<>();
   private volatile boolean guardsTransaction;
   private volatile boolean reachedCommit;
+  private volatile boolean committedWrites;
 
   private Grant(
       String name,
@@ -144,7 +145,13 @@ public final class Grant {
   }
 
   LockLostException lost(Outcome outcome) {
-    return new LockLostException(name, token, state.get(), outcome);
+    // A term or a run commits all the time, but a lock stands for one piece of work.
+    boolean partly = outcome == Outcome.NOT_COMMITTED && key != null && committedWrites;
+    return new LockLostException(name, token, state.get(), partly ? Outcome.UNKNOWN : outcome);
+  }
+
+  void markCommittedWrites() {
+    committedWrites = true;
   }
 
   void markTransaction() {

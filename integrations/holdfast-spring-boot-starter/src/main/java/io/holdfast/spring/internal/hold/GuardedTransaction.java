@@ -113,6 +113,11 @@ public final class GuardedTransaction {
     check();
   }
 
+  /** Records a commit that was not read-only, so that a later loss does not deny it. */
+  public synchronized void committedWrites() {
+    grants.forEach(Grant::markCommittedWrites);
+  }
+
   public synchronized boolean isCommitting() {
     return committing;
   }

@@ -27,7 +27,7 @@ public final class OpenTransactions {
   }
 
   /** Returns the queue of the concurrent calls in these transactions. */
-  public Turns turns() {
+  Turns turns() {
     return turns;
   }
 

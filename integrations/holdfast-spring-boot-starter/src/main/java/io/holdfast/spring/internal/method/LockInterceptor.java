@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.method;
 
+import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.spring.DistributedLock;
 import io.holdfast.spring.internal.hold.Call;
@@ -8,9 +9,10 @@ import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.hold.Libraries;
 import io.holdfast.spring.internal.hold.OpenTransactions;
+import io.holdfast.spring.internal.hold.Turns;
 import io.holdfast.spring.internal.reactive.MonoCall;
 import io.holdfast.spring.internal.store.HoldfastProperties;
-import io.holdfast.spring.internal.transaction.JdbcSnapshots;
+import io.holdfast.spring.internal.transaction.JdbcTransactionFence;
 import io.holdfast.spring.internal.transaction.LoadedEntities;
 import io.holdfast.spring.internal.transaction.ThreadTransactions;
 import java.lang.reflect.Method;
@@ -20,6 +22,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +61,7 @@ final class LockInterceptor implements MethodInterceptor {
       return MonoCall.locked(
           target, key, declared.timeout(), () -> requests.acquireAsync(declared, key));
     }
-    Grant shared =
-        OpenTransactions.reenter(
-            key, CurrentCall.get(), Libraries.TRANSACTIONS ? ThreadTransactions.open() : null);
+    Grant shared = OpenTransactions.reenter(key, CurrentCall.get(), openTransactions());
     // A caller's transaction is bound to this thread.
     if (shared == null
         && declared.annotation().async()
@@ -69,15 +72,42 @@ final class LockInterceptor implements MethodInterceptor {
     if (grant == null) {
       return null;
     }
+    var ended = new CompletableFuture<Void>();
+    Call outer = CurrentCall.get();
+    GuardedTransaction callers = InsideAdvice.keepForCaller(grant);
+    var call = new Call(outer, grant, method, fenced, callers);
     try {
+      awaitTurn(Turns.take(key, outer, openTransactions(), ended), key, declared.timeout());
       grant.check();
-      GuardedTransaction callers = InsideAdvice.keepForCaller(grant);
-      var call = new Call(CurrentCall.get(), grant, method, fenced, callers);
-      return shared == null && key.isExclusive()
-          ? proceedUnderNewLock(call, invocation, callers != null)
-          : proceed(call, invocation);
+      if (!key.isExclusive() || Call.holding(outer, key) != null) {
+        return proceed(call, invocation);
+      }
+      // What the caller has read so far may predate the previous holder's commit.
+      if (shared == null && callers != null && !fenced && Libraries.JDBC) {
+        JdbcTransactionFence.warnOfSnapshot(grant.name());
+      }
+      return proceedWatchingEntities(call, invocation);
     } finally {
+      var unused = call.workEnded().thenAccept(ended::complete);
       grant.exit();
+    }
+  }
+
+  private static @Nullable OpenTransactions openTransactions() {
+    return Libraries.TRANSACTIONS ? ThreadTransactions.open() : null;
+  }
+
+  /** Waits for the stage of an earlier call that shares the hold. */
+  private static void awaitTurn(CompletableFuture<Void> turn, Grant.Key key, Duration timeout) {
+    try {
+      if (!turn.isDone()) {
+        turn.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      }
+    } catch (TimeoutException | ExecutionException e) {
+      throw Turns.timedOut(key, timeout);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UnavailableException("interrupted while waiting for lock '" + key.name() + "'", e);
     }
   }
 
@@ -94,17 +124,12 @@ final class LockInterceptor implements MethodInterceptor {
     return result;
   }
 
-  /** What the caller has read so far may predate the previous holder's commit. */
-  private static @Nullable Object proceedUnderNewLock(
-      Call call, MethodInvocation invocation, boolean inTransaction) throws Throwable {
-    String lock = call.grant().name();
-    if (inTransaction && !call.isFenced() && Libraries.JDBC) {
-      JdbcSnapshots.rejectOutdatedWrites(lock);
-    }
+  private static @Nullable Object proceedWatchingEntities(Call call, MethodInvocation invocation)
+      throws Throwable {
     if (!Libraries.HIBERNATE) {
       return proceed(call, invocation);
     }
-    LoadedEntities loaded = LoadedEntities.watch(lock);
+    LoadedEntities loaded = LoadedEntities.watch(call.grant().name());
     Object result;
     try {
       result = proceed(call, invocation);

@@ -49,7 +49,7 @@ final class ContextTransactions {
           return guard.transaction;
         }
       }
-      var guard = new Guard(open.begin());
+      var guard = new Guard(open.begin(), manager.isCurrentTransactionReadOnly());
       manager.registerSynchronization(guard);
       context.<Pipeline>getOrEmpty(Pipeline.class).ifPresent(pipeline -> pipeline.add(guard));
       return guard.transaction;
@@ -83,11 +83,13 @@ final class ContextTransactions {
 
   private static final class Guard implements TransactionSynchronization {
     private final GuardedTransaction transaction;
+    private final boolean readOnly;
     private volatile boolean suspended;
     private volatile boolean detached;
     private volatile boolean ended;
 
-    Guard(GuardedTransaction transaction) {
+    Guard(GuardedTransaction transaction, boolean readOnly) {
+      this.readOnly = readOnly;
       this.transaction = transaction;
     }
 
@@ -105,6 +107,11 @@ final class ContextTransactions {
     public Mono<Void> beforeCommit(boolean readOnly) {
       return Mono.fromFuture(transaction::whenCertain)
           .then(Mono.fromRunnable(transaction::beginCommit));
+    }
+
+    @Override
+    public Mono<Void> afterCommit() {
+      return readOnly ? Mono.empty() : Mono.fromRunnable(transaction::committedWrites);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.reactive;
 
-import io.holdfast.locks.LockTimeoutException;
 import io.holdfast.spring.internal.hold.Call;
 import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
@@ -84,14 +83,9 @@ public final class MonoCall {
         });
   }
 
-  /** Calls that would share an exclusive hold must still exclude each other. */
   private void awaitTurn(Grant.Key key, Duration timeout, Runnable next) {
-    Call holder = Call.holding(outer, key);
-    Turns turns =
-        holder != null ? holder.turns() : transactions == null ? null : transactions.turns();
-    CompletableFuture<Void> turn =
-        turns == null || !key.isExclusive() ? null : turns.take(key, ended);
-    if (turn == null || turn.isDone()) {
+    CompletableFuture<Void> turn = Turns.take(key, outer, transactions, ended);
+    if (turn.isDone()) {
       next.run();
       return;
     }
@@ -102,9 +96,7 @@ public final class MonoCall {
                   if (late == null) {
                     next.run();
                   } else {
-                    String busy =
-                        "lock '" + key.name() + "' is still used by another call in this pipeline";
-                    fail(new LockTimeoutException(busy, key.name(), timeout, null));
+                    fail(Turns.timedOut(key, timeout));
                   }
                 },
                 Schedulers.boundedElastic()::schedule);
@@ -153,13 +145,11 @@ public final class MonoCall {
     }
     var call = new Call(outer, grant, target.method, target.fenced, callers);
     MethodInvocation invocation = ((ProxyMethodInvocation) target.invocation).invocableClone();
-    Mono<Void> prepared =
-        newLock && callers != null && !target.fenced && Libraries.R2DBC
-            ? R2dbcTransactionFence.rejectOutdatedWrites(grant.name())
-            : Mono.empty();
+    if (newLock && callers != null && !target.fenced && Libraries.R2DBC) {
+      R2dbcTransactionFence.warnOfSnapshot(grant.name(), context);
+    }
     CompletableFuture<Object> work =
-        prepared
-            .then(Mono.fromRunnable(grant::check))
+        Mono.fromRunnable(grant::check)
             .then(Mono.defer(() -> Mono.fromDirect(ContextCalls.proceed(call, invocation))))
             .contextWrite(inner -> inner.putAll(context).put(Call.class, call))
             .toFuture();

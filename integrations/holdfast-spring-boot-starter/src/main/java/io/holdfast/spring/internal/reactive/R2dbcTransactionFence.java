@@ -8,7 +8,6 @@ import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import io.holdfast.spring.internal.transaction.MySql;
 import io.r2dbc.spi.ConnectionFactory;
-import io.r2dbc.spi.IsolationLevel;
 import io.r2dbc.spi.R2dbcException;
 import io.r2dbc.spi.R2dbcTimeoutException;
 import java.util.List;
@@ -22,7 +21,6 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
@@ -74,14 +72,16 @@ final class R2dbcTransactionFence {
         });
   }
 
-  /** For the rest of the transaction, fails a write to a row that the snapshot has outdated. */
-  static Mono<Void> rejectOutdatedWrites(String lock) {
-    return Mono.deferContextual(
-        context ->
-            Flux.fromIterable(databases(context))
-                .filter(database -> MySql.is(database.getMetadata().getName()))
-                .concatMap(database -> new R2dbcTransactionFence(database, context).isolate(lock))
-                .then());
+  /** Warns if an unfenced method may read from the old snapshot of the pipeline's transaction. */
+  static void warnOfSnapshot(String lock, ContextView context) {
+    TransactionContext spring = context.get(TransactionContext.class);
+    Integer isolation = spring.getCurrentTransactionIsolationLevel();
+    if ((isolation == null || isolation == TransactionDefinition.ISOLATION_REPEATABLE_READ)
+        && !spring.isCurrentTransactionReadOnly()
+        && databases(context).stream()
+            .anyMatch(database -> MySql.is(database.getMetadata().getName()))) {
+      MySql.warnOfSnapshot(lock);
+    }
   }
 
   private static List<ConnectionFactory> databases(ContextView context) {
@@ -123,7 +123,7 @@ final class R2dbcTransactionFence {
   private Mono<Void> lock(Grant grant) {
     long seconds = grant.fenceWait().toSeconds();
     if (MySql.is(product)) {
-      return text("SELECT CAST(@@innodb_lock_wait_timeout AS CHAR)", 0)
+      return text("SELECT CAST(@@innodb_lock_wait_timeout AS CHAR)")
           .flatMap(
               before -> {
                 Mono<Void> reset =
@@ -137,7 +137,7 @@ final class R2dbcTransactionFence {
     }
     if (product.equals("PostgreSQL")) {
       String limit = "SELECT set_config('lock_timeout', :time, true)";
-      return text("SHOW lock_timeout", 0)
+      return text("SHOW lock_timeout")
           .flatMap(
               before ->
                   client
@@ -153,30 +153,6 @@ final class R2dbcTransactionFence {
     }
     // H2 limits the wait of the locking read by itself.
     return Mono.empty();
-  }
-
-  private Mono<Void> isolate(String lock) {
-    Integer declared = transaction.getCurrentTransactionIsolationLevel();
-    Mono<Boolean> repeatable =
-        declared == null
-            ? client.inConnection(
-                connection ->
-                    Mono.just(
-                        connection.getTransactionIsolationLevel()
-                            == IsolationLevel.REPEATABLE_READ))
-            : Mono.just(declared == TransactionDefinition.ISOLATION_REPEATABLE_READ);
-    return repeatable
-        .filter(yes -> yes && !transaction.isCurrentTransactionReadOnly())
-        .flatMap(
-            yes ->
-                text(MySql.SHOW_SNAPSHOT_ISOLATION, 1)
-                    .switchIfEmpty(Mono.fromRunnable(() -> MySql.warnOfSnapshot(lock))))
-        .filter("OFF"::equals)
-        .flatMap(
-            off -> {
-              var unused = resetOnce(MySql.SNAPSHOT_ISOLATION_OFF);
-              return client.sql(MySql.SNAPSHOT_ISOLATION_ON).then();
-            });
   }
 
   /** Returns a statement that runs at most once, and at the latest when the transaction ends. */
@@ -214,8 +190,8 @@ final class R2dbcTransactionFence {
         .defaultIfEmpty(Optional.empty());
   }
 
-  private Mono<String> text(String sql, int column) {
-    return client.sql(sql).map(row -> String.valueOf(row.get(column, String.class))).one();
+  private Mono<String> text(String sql) {
+    return client.sql(sql).map(row -> String.valueOf(row.get(0, String.class))).one();
   }
 
   private static Throwable explain(String resource, Throwable failure) {

@@ -1,14 +1,17 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.locks.fencing.FenceTable;
+import io.holdfast.locks.internal.fence.FenceFailures;
 import io.holdfast.spring.internal.hold.Grant;
 import io.holdfast.spring.internal.hold.GuardedTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.HashMap;
 import java.util.Map;
 import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
@@ -45,13 +48,35 @@ public final class JdbcTransactionFence {
     } catch (SQLTimeoutException e) {
       throw new CannotAcquireLockException(String.valueOf(e.getMessage()), e);
     } catch (SQLException e) {
+      if (e instanceof SQLTransactionRollbackException
+          && FenceFailures.outdated(grant.name()).equals(e.getMessage())) {
+        throw new ConcurrencyFailureException(FenceFailures.outdated(grant.name()), e);
+      }
       throw translate("fencing '" + grant.name() + "'", e);
     }
     transaction.fenced(database, grant);
   }
 
+  /** Warns if an unfenced method may read from the old snapshot of this thread's transaction. */
+  public static void warnOfSnapshot(String lock) {
+    if (MySql.hasWarnedOfSnapshot()
+        || TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+      return;
+    }
+    try {
+      for (Connection connection : connections().values()) {
+        if (MySql.is(connection.getMetaData().getDatabaseProductName())
+            && connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ) {
+          MySql.warnOfSnapshot(lock);
+        }
+      }
+    } catch (SQLException e) {
+      throw translate("checking the transaction of lock '" + lock + "'", e);
+    }
+  }
+
   /** Returns the connections of this thread's transaction by data source. */
-  static Map<Object, Connection> connections() {
+  private static Map<Object, Connection> connections() {
     var connections = new HashMap<Object, Connection>();
     TransactionSynchronizationManager.getResourceMap()
         .forEach(
@@ -64,7 +89,7 @@ public final class JdbcTransactionFence {
     return connections;
   }
 
-  static RuntimeException translate(String task, SQLException e) {
+  private static RuntimeException translate(String task, SQLException e) {
     RuntimeException translated = new SQLExceptionSubclassTranslator().translate(task, null, e);
     return translated == null ? new UncategorizedSQLException(task, null, e) : translated;
   }

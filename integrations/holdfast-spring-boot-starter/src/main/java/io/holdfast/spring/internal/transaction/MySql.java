@@ -10,15 +10,6 @@ import org.slf4j.LoggerFactory;
  * taken inside a transaction does not refresh that transaction's snapshot.
  */
 public final class MySql {
-  /** Returns no row on MySQL and on MariaDB before 10.6.18 or 10.11.8. */
-  public static final String SHOW_SNAPSHOT_ISOLATION =
-      "SHOW VARIABLES LIKE 'innodb_snapshot_isolation'";
-
-  /** Makes a write fail if its row has changed since the snapshot, as PostgreSQL does. */
-  public static final String SNAPSHOT_ISOLATION_ON = "SET innodb_snapshot_isolation = ON";
-
-  public static final String SNAPSHOT_ISOLATION_OFF = "SET innodb_snapshot_isolation = OFF";
-
   public static final String SHOW_COLLATION =
       "SELECT COLLATION(MAX(resource)) FROM holdfast_fence WHERE 1 = 0";
 
@@ -44,7 +35,11 @@ public final class MySql {
     }
   }
 
-  /** Without a fence, this server cannot tell a safe call from one that reads stale rows. */
+  static boolean hasWarnedOfSnapshot() {
+    return warnedOfSnapshots.get();
+  }
+
+  /** Without a fence, a call that reads old rows looks like a correct one, so none is refused. */
   public static void warnOfSnapshot(String lock) {
     if (warnedOfSnapshots.compareAndSet(false, true)) {
       log.warn(

@@ -1,16 +1,17 @@
 package io.holdfast.spring.internal.transaction;
 
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
-import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import org.hibernate.CacheMode;
+import org.hibernate.FlushMode;
+import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
+import org.hibernate.Session;
 import org.hibernate.SessionEventListener;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.engine.spi.EntityEntry;
@@ -105,15 +106,16 @@ final class StaleEntityCheck implements SessionEventListener {
       if (changed == null) {
         return;
       }
-      Object[] row = persister.getDatabaseSnapshot(entry.getId(), session);
-      int[] differing = row == null ? null : persister.findModified(row, loaded, entity, session);
-      boolean writesAllColumns = !entity.getClass().isAnnotationPresent(DynamicUpdate.class);
-      if (differing != null
-          && Arrays.stream(differing)
-              .filter(
-                  column ->
-                      writesAllColumns || Arrays.stream(changed).anyMatch(each -> each == column))
-              .anyMatch(column -> !isSameTime(row[column], loaded[column]))) {
+      Object[] row = read(entry);
+      var values = new EntityValues(session.getSessionFactory().getPersistenceUnitUtil());
+      IntStream written =
+          entity.getClass().isAnnotationPresent(DynamicUpdate.class)
+              ? Arrays.stream(changed)
+              : IntStream.range(0, loaded.length);
+      if (row != null
+          && written
+              .filter(i -> persister.getPropertyUpdateability()[i])
+              .anyMatch(i -> values.differ(persister.getPropertyTypes()[i], row[i], loaded[i]))) {
         throw new OptimisticLockingFailureException(
             ("cannot change %s %s under lock '%s': it was loaded before the lock, and its row has"
                     + " changed since. Load or refresh it under the lock; with open-in-view, set"
@@ -124,15 +126,20 @@ final class StaleEntityCheck implements SessionEventListener {
     }
   }
 
-  /** A column may have rounded a time that this session wrote. */
-  @SuppressWarnings("JavaUtilDate") // An entity may use that type.
-  private static boolean isSameTime(@Nullable Object stored, @Nullable Object loaded) {
-    if (stored instanceof Date first && loaded instanceof Date second) {
-      return Math.abs(first.getTime() - second.getTime()) < 1_000;
+  /** Reads an entity's row through a second session in the same transaction. */
+  private Object @Nullable [] read(EntityEntry entry) {
+    try (Session other = ((Session) session).sessionWithOptions().connection().openSession()) {
+      other.setCacheMode(CacheMode.IGNORE);
+      other.setHibernateFlushMode(FlushMode.MANUAL);
+      Object stored = other.find(entry.getPersister().getMappedClass(), entry.getId());
+      EntityEntry fresh =
+          stored == null
+              ? null
+              : other
+                  .unwrap(SessionImplementor.class)
+                  .getPersistenceContext()
+                  .getEntry(Hibernate.unproxy(stored));
+      return fresh == null ? null : fresh.getLoadedState();
     }
-    return stored instanceof Temporal first
-        && loaded instanceof Temporal second
-        && first.isSupported(ChronoUnit.SECONDS)
-        && Duration.between(first, second).abs().toSeconds() == 0;
   }
 }

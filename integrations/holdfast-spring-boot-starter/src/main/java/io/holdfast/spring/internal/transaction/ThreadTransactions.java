@@ -61,6 +61,13 @@ public final class ThreadTransactions {
     }
 
     @Override
+    public void afterCommit() {
+      if (!TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+        transaction.committedWrites();
+      }
+    }
+
+    @Override
     public void savepointRollback(Object savepoint) {
       transaction.forgetFences();
     }

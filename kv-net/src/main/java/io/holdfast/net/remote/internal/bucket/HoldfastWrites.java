@@ -129,7 +129,9 @@ public final class HoldfastWrites implements Writes {
             messages.length(),
             messages);
     return requester
-        .send(call.renewing(renewedLease(call, transaction)))
+        .send(
+            call.changing(bucket, transaction.operations())
+                .renewing(renewedLease(call, transaction)))
         .handle(
             (reply, failure) -> {
               numbers.settle(number);
@@ -251,7 +253,7 @@ public final class HoldfastWrites implements Writes {
             put.value().length(),
             left -> timed(bucket, put, headers, left));
     return requester
-        .send(call)
+        .send(call.changing(bucket, List.of(put)))
         .whenComplete((reply, failure) -> numbers.settle(number))
         .thenApply(reply -> acknowledged(reply, target));
   }

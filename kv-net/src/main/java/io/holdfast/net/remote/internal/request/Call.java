@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param writeBytes the size of a write to a bucket, or -1 for any other request
  * @param lease the TTL of the lease that the call renews, zero if that is unknown, or null if it
  *     renews none
+ * @param keys what a write changes, so that its retry does not undo a later write
  */
 public record Call(
     Supplier<String> description,
@@ -30,14 +31,15 @@ public record Call(
     Attempt message,
     @Nullable ExistenceCheck existence,
     int writeBytes,
-    @Nullable Duration lease) {
+    @Nullable Duration lease,
+    List<String> keys) {
   public Call(
       Supplier<String> description,
       Lane lane,
       Effect effect,
       Attempt message,
       @Nullable ExistenceCheck existence) {
-    this(description, lane, effect, message, existence, -1, null);
+    this(description, lane, effect, message, existence, -1, null, List.of());
   }
 
   public Call(Supplier<String> description, Lane lane, Effect effect, Attempt message) {
@@ -50,12 +52,19 @@ public record Call(
 
   /** Returns this call marked as a write of {@code bytes}. */
   public Call writing(int bytes) {
-    return new Call(description, lane, effect, message, existence, bytes, lease);
+    return new Call(description, lane, effect, message, existence, bytes, lease, keys);
   }
 
   /** Returns this call marked as the renewal of a lease, unless {@code ttl} is null. */
   public Call renewing(@Nullable Duration ttl) {
-    return new Call(description, lane, effect, message, existence, writeBytes, ttl);
+    return new Call(description, lane, effect, message, existence, writeBytes, ttl, keys);
+  }
+
+  /** Returns this call marked as a write to the keys of some operations. */
+  public Call changing(String bucket, List<Operation> operations) {
+    List<String> changed =
+        operations.stream().map(operation -> bucket + " " + operation.key()).toList();
+    return new Call(description, lane, effect, message, existence, writeBytes, lease, changed);
   }
 
   /** Describes the operation and its target for error messages. */

@@ -55,6 +55,7 @@ final class PendingCall implements Overdue.Renewal {
   private long sentNanos;
   private volatile String subject = "";
   private volatile long dueNanos;
+  private volatile boolean superseded;
 
   /**
    * Prepares a call without sending it.
@@ -186,6 +187,11 @@ final class PendingCall implements Overdue.Renewal {
         });
   }
 
+  /** Records that a later write to the same key has been made. Thread-safe. */
+  void supersede() {
+    superseded = true;
+  }
+
   /** Fails the call unless it has completed. */
   void fail(HoldfastException failure) {
     mailbox.execute(() -> finish(failure));
@@ -201,6 +207,10 @@ final class PendingCall implements Overdue.Renewal {
     if (left <= 0) {
       var timeout = Duration.ofMillis(Math.round((deadlineNanos - startedNanos) / 1e6));
       finish(unanswered("no answer within " + DurationText.display(timeout)));
+      return;
+    }
+    if (superseded && undecided == 0 && lastError != null && WireErrors.isOverload(lastError)) {
+      finish(unanswered("refused, and not sent again after a later write to its key"));
       return;
     }
     if (!transport.connected()) {

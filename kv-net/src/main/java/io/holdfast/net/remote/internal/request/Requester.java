@@ -20,6 +20,8 @@ import io.holdfast.net.remote.internal.connection.FailoverTiming;
 import io.holdfast.net.remote.internal.connection.Overdue;
 import io.holdfast.net.remote.internal.connection.Transport;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -70,6 +72,10 @@ public final class Requester implements CallSender, Transport.Listener {
   private final CircuitBreaker breaker;
   private final RemoteListener events;
   private final Set<PendingCall> pendingCalls = ConcurrentHashMap.newKeySet();
+
+  /** The application's newest unfinished write to each key. */
+  private final Map<String, PendingCall> lastWrites = new ConcurrentHashMap<>();
+
   private final Share ordinary;
 
   /** Separate, so that an application that saturates the connection can still use its locks. */
@@ -165,6 +171,14 @@ public final class Requester implements CallSender, Transport.Listener {
             backoff,
             share.executor);
     share.inFlight.incrementAndGet();
+    // Recipes write conditionally, so their order does not matter.
+    List<String> keys = share.equals(ordinary) ? call.keys() : List.of();
+    for (String key : keys) {
+      PendingCall earlier = lastWrites.put(key, pending);
+      if (earlier != null && !earlier.equals(pending)) {
+        earlier.supersede();
+      }
+    }
     CompletionStage<Reply> outcome = pending.outcome();
     // Completed last, so that the caller's next call does not count this one as in flight.
     var result = new CompletableFuture<Reply>();
@@ -172,6 +186,7 @@ public final class Requester implements CallSender, Transport.Listener {
         (reply, failure) -> {
           try {
             pendingCalls.remove(pending);
+            keys.forEach(key -> lastWrites.remove(key, pending));
             share.inFlight.decrementAndGet();
             long took = scheduler.clock().nanos() - started;
             if (!reserved) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.Operation;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -406,6 +408,30 @@ class RequesterTest {
   }
 
   /** Sends a write that fills the connection's window. */
+  @Test
+  void shouldNotResendARefusedWriteAfterALaterOneToItsKey() {
+    var message = new Transport.Outgoing("subject", Bytes.EMPTY);
+    Function<String, CompletionStage<Reply>> put =
+        key ->
+            requester.send(
+                new Call("put", Lane.NORMAL, Effect.ALWAYS_ANSWERED, left -> message)
+                    .writing(1)
+                    .changing("b", List.of(Operation.Put.of(key, Bytes.EMPTY))));
+    var overtaken = put.apply("a");
+    var other = put.apply("b");
+    put.apply("a");
+
+    for (int refused = 0; refused < 2; refused++) {
+      link.answer(
+          refused, "{\"error\":{\"code\":429,\"err_code\":10167,\"description\":\"busy\"}}");
+    }
+    scheduler.advance(Duration.ofSeconds(1));
+
+    failure(OverloadedException.class, overtaken);
+    assertEquals(4, link.sent.size());
+    assertFalse(other.toCompletableFuture().isDone());
+  }
+
   private CompletionStage<Reply> write() {
     var message = new Transport.Outgoing("subject", Bytes.EMPTY);
     return requester.send(

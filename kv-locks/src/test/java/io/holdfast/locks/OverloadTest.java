@@ -211,6 +211,22 @@ class OverloadTest {
   }
 
   @Test
+  void shouldNotLeaveTheLockIdleWhilePassedOverCallersWait() {
+    var client = clients(1, ROUND_TRIP).get(0);
+    arrive(1_000, 1, i -> call(Recipe.MUTEX, client, Exit.TIMEOUT, i));
+    world.time.advance(PATIENCE.plusMillis(100));
+    var served = new ArrayList<Integer>();
+
+    for (int i = 0; i < 20; i++) {
+      whenGranted(Recipe.MUTEX.tryAcquire(client.locks, PATIENCE), served, i);
+    }
+    whenGranted(Recipe.MUTEX.tryAcquire(client.locks, LONG), served, 20);
+    world.time.advance(PATIENCE);
+
+    assertEquals(21, served.size());
+  }
+
+  @Test
   void shouldServeACallerThatStaysWhileCallersWithTheSameTimeoutCancel() {
     var client = clients(1, ROUND_TRIP).get(0);
     var served = new ArrayList<Integer>();

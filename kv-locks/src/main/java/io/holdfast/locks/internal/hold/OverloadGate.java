@@ -27,6 +27,9 @@ final class OverloadGate {
   /** A client with no more waiters than this does not thin them out. */
   private static final int SHORT_QUEUE = 8;
 
+  /** A caller with less time left would withdraw its new ticket at once. */
+  private static final int READMISSION_LATENCIES = 4;
+
   private static final long MIN_SWEEP_INTERVAL = Duration.ofMillis(5).toNanos();
   private static final long MIN_MEMORY = Duration.ofSeconds(1).toNanos();
 
@@ -53,6 +56,9 @@ final class OverloadGate {
   private final WindowBacklog backlog;
   private final Patience patience = new Patience();
   private final Set<Place> waiting = new LinkedHashSet<>();
+
+  /** They get the lock after all if nobody else in this client wants it. */
+  private final Set<Place> passedOver = new LinkedHashSet<>();
 
   /** The waiters without a place, such as those from before the overload. */
   private final Set<Caller> ungated = new LinkedHashSet<>();
@@ -197,6 +203,9 @@ final class OverloadGate {
           first.admit();
         }
       }
+      while (tickets == 0 && waiting.isEmpty() && !passedOver.isEmpty()) {
+        passedOver.iterator().next().readmit();
+      }
     } finally {
       admitting = false;
     }
@@ -274,7 +283,17 @@ final class OverloadGate {
       tickets++;
     }
 
+    /** The prediction was too cautious, or the lock has become faster. */
+    private void readmit() {
+      passedOver.remove(this);
+      if (remaining() > READMISSION_LATENCIES * backlog.latency()) {
+        timer.cancel();
+        admit();
+      }
+    }
+
     private void admit() {
+      passedOver.remove(this);
       waiting.remove(this);
       takeTicket();
       long margin = Math.min(2 * backlog.latency(), patience.of(timeout) / 4);
@@ -291,9 +310,12 @@ final class OverloadGate {
       caller.admit();
     }
 
-    /** Leaves the caller to time out. If it was only expected to cancel, it queues after all. */
+    /** Sets the caller aside. If it was only expected to cancel, it queues later in any case. */
     private void passOver() {
       waiting.remove(this);
+      if (!left) {
+        passedOver.add(this);
+      }
       long expected = patience.of(timeout);
       long outlived = expected + expected / 2;
       if (outlived < timeout) {
@@ -330,6 +352,7 @@ final class OverloadGate {
     void leave() {
       left = true;
       timer.cancel();
+      passedOver.remove(this);
       waiting.remove(this);
     }
 

@@ -61,8 +61,8 @@ final class WindowBacklog {
       backloggedSince = now;
       backloggedUntil = now;
       patience = new Patience();
-    } else if (now - backloggedSince > TOLERANCE) {
-      // The locks take turns.
+    } else if (now - backloggedSince > Math.max(TOLERANCE, patience.of(timeout) / 4)) {
+      // A burst inflates the latency, so only a lasting backlog is predicted. The locks take turns.
       double ahead = inMailbox + (window.waiting(lock) + 1.0) * locks;
       double wait = (ahead / RequestWindows.MAX_ACQUIRES + 1) * latency;
       if (wait > Math.max(TOLERANCE, patience.of(timeout) / 2)) {

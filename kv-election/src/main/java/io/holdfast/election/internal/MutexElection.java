@@ -86,8 +86,8 @@ final class MutexElection implements Election {
                 campaign.ended(held, error);
                 if (error != null) {
                   elected.completeExceptionally(error);
-                } else {
-                  elected.complete(term.apply(held));
+                } else if (!elected.complete(term.apply(held))) {
+                  var unusedRelease = held.releaseAsync();
                 }
               } catch (Error e) {
                 onError.accept(e);
@@ -97,8 +97,9 @@ final class MutexElection implements Election {
     var unusedWithdrawal =
         elected.whenComplete(
             (leadership, error) -> {
-              if (error != null && !granted.cancel(false)) {
-                var unusedRelease = granted.thenCompose(MutexHandle::releaseAsync);
+              // After an error in the callback above, nobody else has the grant.
+              if (!granted.cancel(false) && error != null) {
+                var unusedRelease = granted.thenCompose(held -> held.releaseAsync());
               }
             });
     return elected;

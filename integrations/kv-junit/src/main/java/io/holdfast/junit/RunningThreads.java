@@ -7,7 +7,7 @@ import java.util.Set;
 record RunningThreads(Set<Thread> before) {
   /**
    * Name prefixes of threads that start lazily or exit on their own: those of the JVM, JUnit,
-   * Netty, this extension and closed lock clients.
+   * Netty, this extension, the pool of a cluster node and closed lock clients.
    */
   private static final List<String> SHARED =
       List.of(
@@ -17,6 +17,7 @@ record RunningThreads(Set<Thread> before) {
           "globalEventExecutor",
           "holdfast-locks-pool",
           "holdfast-net",
+          "holdfast-raft-task",
           TestScheduler.THREADS);
 
   /** The thread groups of process reapers and virtual thread carriers. */

@@ -53,6 +53,7 @@ class ArchitectureTest {
       Map.of(
           "election", Set.of("locks"),
           "schedule", Set.of("locks"),
+          "spring", Set.of("config", "locks", "schedule"),
           "node", Set.of("net.access", "net.http"),
           "console", Set.of("config", "locks", "net.access", "net.http", "node", "schedule"),
           "cli",
@@ -100,7 +101,7 @@ class ArchitectureTest {
   static final ArchRule shedLockStaysInItsModule =
       noClasses()
           .that()
-          .resideOutsideOfPackage("io.holdfast.shedlock..")
+          .resideOutsideOfPackages("io.holdfast.shedlock..", "io.holdfast.spring.internal")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("net.javacrumbs..")

@@ -419,7 +419,7 @@ class RequesterTest {
                     .changing("b", List.of(Operation.Put.of(key, Bytes.EMPTY))));
     var overtaken = put.apply("a");
     var other = put.apply("b");
-    put.apply("a");
+    var unused = put.apply("a");
 
     for (int refused = 0; refused < 2; refused++) {
       link.answer(

@@ -13,6 +13,7 @@ import io.holdfast.config.PropertiesText;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
+import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.net.remote.RemoteOptions;
@@ -97,7 +98,7 @@ class SecuredClusterTest {
     Files.move(directory.resolve("orders.properties"), directory.resolve("app.properties"));
     String users = Files.readString(directory.resolve("n1/users.conf"));
     assertEquals(
-        6,
+        8,
         Pattern.compile("`([\\w-]+: (manage|write))`")
             .matcher(Files.readString(Path.of("../docs/security.md")))
             .results()
@@ -110,7 +111,10 @@ class SecuredClusterTest {
                 RemoteOptions.to(node.url().orElseThrow()).user("orders", password()).build());
         var locks = Locks.on(store);
         var elections = Elections.on(store);
+        var leases = Leases.on(store);
         var jobs = Jobs.on(store)) {
+      leases.group("web").join(Bytes.utf8("web-1"));
+      assertEquals(1, leases.group("web").members().size());
       assertTrue(locks.mutex("m").tryAcquire().isPresent());
       assertTrue(elections.election("e").campaign(Bytes.utf8(""), LONG).isPresent());
       var ran = new CountDownLatch(1);

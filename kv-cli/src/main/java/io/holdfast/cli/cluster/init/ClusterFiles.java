@@ -99,6 +99,7 @@ final class ClusterFiles {
               buckets {
                 locks: manage
                 elections: manage
+                leases: manage
                 jobs: manage
                 jobs-%s: manage
                 settings: write

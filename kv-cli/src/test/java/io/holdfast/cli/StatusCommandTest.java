@@ -9,7 +9,9 @@ import io.holdfast.config.Audience;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.config.Rollout;
+import io.holdfast.election.Elections;
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
 import io.holdfast.locks.Locks;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
@@ -81,6 +83,22 @@ class StatusCommandTest {
       var waiter = locks.semaphore("exports", 1).acquireAsync(LONG);
       repair(await(List.of("--lock-threshold=1ms"), "lock-long-wait"));
       assertTrue(waiter.get().held());
+    }
+  }
+
+  @Test
+  void shouldTellElectionsAndPartitionsFromLocksByTheirRecords() throws Exception {
+    try (var elections = Elections.on(status.store(), options -> options.bucket("leaders"));
+        var partitions = Locks.on(status.store(), options -> options.purpose("partition"));
+        var olderElections = Locks.on(status.store(), options -> options.bucket("elections"));
+        var locks = Locks.on(status.store(), options -> options.bucket("seat-selection"))) {
+      assertTrue(elections.election("scheduler").campaign(Bytes.EMPTY, LONG).isPresent());
+      partitions.mutex("orders/1").acquire(LONG).updateValue(Bytes.utf8("rewritten"));
+      olderElections.mutex("scheduler").acquire(LONG);
+      locks.mutex("row7").acquire(LONG);
+
+      var problems = await(List.of("--lock-threshold=0s"), "lock-long-hold");
+      assertEquals("row7", problems.get(0).get("name"));
     }
   }
 

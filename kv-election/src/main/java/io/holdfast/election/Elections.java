@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.election.internal.ElectionClient;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
@@ -43,7 +44,8 @@ public interface Elections extends AutoCloseable {
         Locks.on(
             store,
             defaults -> {
-              var ours = adjust.apply(defaults).bucketUnlessSet(BUCKET);
+              var ours =
+                  adjust.apply(defaults).bucketUnlessSet(BUCKET).purpose(Purpose.ELECTION.id());
               options.set(ours);
               return ours;
             });
@@ -60,7 +62,7 @@ public interface Elections extends AutoCloseable {
    * @return a client, which the caller must close
    */
   static Elections on(KeyValueStore store, LocksOptions options) {
-    var ours = options.bucketUnlessSet(BUCKET);
+    var ours = options.bucketUnlessSet(BUCKET).purpose(Purpose.ELECTION.id());
     return new ElectionClient(Locks.on(store, ours), ours);
   }
 

@@ -1,7 +1,9 @@
 package io.holdfast.locks;
 
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.internal.session.CallerContext;
@@ -175,6 +177,27 @@ public final class LocksOptions {
     return with(copy -> copy.replicas = count);
   }
 
+  /**
+   * Records in every hold and ticket which recipe it belongs to, so that {@code holdfast status}
+   * does not report a lasting hold as a stuck lock.
+   *
+   * @param id {@code lock}, which is the default, {@code election} or {@code partition}
+   * @return the updated options
+   */
+  @Internal
+  public LocksOptions purpose(String id) {
+    Purpose purpose =
+        Purpose.withId(id)
+            .orElseThrow(() -> new InvalidArgumentException("unknown lock purpose '" + id + "'"));
+    return with(copy -> copy.purpose = purpose);
+  }
+
+  /** {@return the purpose that holds and tickets record} */
+  @Internal
+  public String purpose() {
+    return values.purpose.id();
+  }
+
   /** {@return the number of replicas on a NATS server, or empty for the default} */
   public OptionalInt replicas() {
     return values.replicas == 0 ? OptionalInt.empty() : OptionalInt.of(values.replicas);
@@ -247,6 +270,8 @@ public final class LocksOptions {
     /** Zero if not set. */
     int replicas;
 
+    Purpose purpose = Purpose.LOCK;
+
     Values() {
       owner = "pid-" + ProcessHandle.current().pid();
       random = new SecureRandom();
@@ -262,6 +287,7 @@ public final class LocksOptions {
       meters = other.meters;
       context = other.context;
       replicas = other.replicas;
+      purpose = other.purpose;
     }
   }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.locks.internal.protocol.HostLabel;
 import io.holdfast.locks.internal.protocol.LeaseRecord;
 import java.time.Duration;
@@ -231,7 +232,8 @@ class LockLossTest {
     var held = alice.acquire("a");
     var bucket = world.bucket();
     var lease =
-        new LeaseRecord(world.get(bucket.keysAsync("lease.*")).items().get(0), "alice", TTL);
+        new LeaseRecord(
+            world.get(bucket.keysAsync("lease.*")).items().get(0), "alice", TTL, Purpose.LOCK);
     var waiting = bob.queue("a");
     alice.scheduler.suspend();
     var next = world.get(waiting);

@@ -6,6 +6,7 @@ import io.holdfast.kv.internal.backup.BackupFormat;
 import io.holdfast.kv.internal.backup.BackupInput;
 import io.holdfast.kv.state.SnapshotRestore;
 import io.holdfast.kv.state.StateMachine;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.raft.cluster.Birth;
 import io.holdfast.raft.engine.OfflineGroup;
 import io.holdfast.raft.internal.disk.NodeStorage;
@@ -24,10 +25,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates a new store from a backup or from one node's data directory. The result starts standalone
@@ -38,6 +42,8 @@ import java.util.function.Supplier;
  * {@link RecoveryOptions#tokenFloor}. All locks are released.
  */
 public final class Recovery {
+  private static final Logger log = LoggerFactory.getLogger(Recovery.class);
+
   /** The default lease TTL of lock clients. */
   private static final Duration MIN_LOCK_DELAY = Duration.ofSeconds(10);
 
@@ -72,8 +78,23 @@ public final class Recovery {
    * @throws IOException if a file cannot be read or written
    */
   public RecoveryReport restore(Path backup, Path directory) throws IOException {
+    return restore(backup, directory, report -> {});
+  }
+
+  /**
+   * Restores a backup as {@link #restore(Path, Path)} does, if the caller accepts the result.
+   *
+   * @param backup the backup file
+   * @param directory a new or empty data directory
+   * @param confirm called before anything is written; may throw to cancel
+   * @return a description of the new store
+   * @throws IOException if a file cannot be read or written
+   */
+  public RecoveryReport restore(Path backup, Path directory, Consumer<RecoveryReport> confirm)
+      throws IOException {
     DirectoryRebuild.requireEmpty(directory, disk);
     SnapshotRestore source = scan(backup);
+    confirm.accept(plan(source));
     RecoveryReport report = plan(source);
     try (var target = DirectoryRebuild.ofEmpty(directory, disk)) {
       target.begin();
@@ -151,13 +172,16 @@ public final class Recovery {
                   + "ever issued as --token-floor")
               .formatted(now));
     }
-    Duration delay = options.lockDelay();
+    Duration given = options.lockDelay();
+    Duration delay =
+        given == null ? Collections.max(List.of(MIN_LOCK_DELAY, source.longestSession())) : given;
     return new RecoveryReport(
         source.lastWrite(),
         source.buckets(),
         source.entries(),
         source.base(now, floor == null ? new FencingToken(0, 0) : floor),
-        delay == null ? Collections.max(List.of(MIN_LOCK_DELAY, source.longestLease())) : delay);
+        delay,
+        given == null ? source.bucketDelays(delay) : Map.of());
   }
 
   private void build(
@@ -167,11 +191,19 @@ public final class Recovery {
       String clusterId,
       DirectoryRebuild target)
       throws IOException {
+    Duration given = options.lockDelay();
+    if (given != null && !given.isZero() && given.compareTo(source.longestLease()) < 0) {
+      log.warn(
+          "The lock delay of {} is shorter than a lease of {} in the data; stop its holder before"
+              + " you start the server",
+          DurationText.display(given),
+          DurationText.display(source.longestLease()));
+    }
     var directory = DataDirectory.open(target.contents(), NodeIdentity.firstOf(clusterId), disk);
     try (var storage = NodeStorage.open(directory, Fsync.SYNC, fault -> {});
         var snapshot = OfflineGroup.create(storage.forGroup(), source.index());
         var in = open(backup, 1)) {
-      source.rewrite(in, plan.tokenFloor(), plan.lockDelay(), snapshot.sink());
+      source.rewrite(in, plan.tokenFloor(), plan.lockDelay(), plan.bucketDelays(), snapshot.sink());
       snapshot.commit();
       directory.born(new Birth.Begun(UUID.randomUUID().toString()).text());
     }

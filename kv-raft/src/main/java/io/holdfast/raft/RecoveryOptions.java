@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * The settings of a restore or recovery. Immutable.
  *
  * @param tokenFloor a token that all new tokens must exceed, or null to rely on the clock alone
- * @param lockDelay how long the new store runs before it grants locks, up to one day; null selects
- *     the longest lease TTL in the data, but at least 10 seconds
+ * @param lockDelay how long the new store runs before it accepts owned keys in any bucket, up to
+ *     one day. Null selects the longest TTL of a lock client in the data, but at least 10 seconds,
+ *     and in a bucket with granted leases their longest TTL.
  * @param progress receives the progress
  */
 public record RecoveryOptions(

@@ -14,10 +14,13 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -25,6 +28,9 @@ import picocli.CommandLine.Spec;
 
 /** The options and output that {@code restore} and {@code recover} share. */
 abstract class RebuildCommand implements Callable<Integer> {
+  /** A default delay above this is probably a surprise. */
+  private static final Duration LONG_DELAY = Duration.ofMinutes(1);
+
   @Spec CommandSpec spec;
 
   @Option(
@@ -48,8 +54,7 @@ abstract class RebuildCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description =
-          "How long the new store runs before it grants locks; use at least the longest lease"
-              + " TTL of any client (default: the longest in the data, at least 10s).")
+          "How long the new store runs before it grants locks and owned keys in any bucket; use at least the longest TTL of any lease (default: the longest of a lock client in the data, at least 10s; a granted lease delays only its own bucket).")
   private @Nullable Duration lockDelay;
 
   @Option(names = "--json", description = "Print JSON.")
@@ -86,14 +91,43 @@ abstract class RebuildCommand implements Callable<Integer> {
   private String text(RecoveryReport report) {
     return ("%s now holds %d buckets with %d entries, last written at %s%n"
             + "fencing tokens continue above %s%n"
-            + "locks are granted %s after the server starts")
+            + "%s")
         .formatted(
             data,
             report.buckets(),
             report.entries(),
             report.lastWrite(),
             report.tokenFloor(),
-            DurationText.of(report.lockDelay()));
+            String.join(System.lineSeparator(), delays(report)));
+  }
+
+  /** Describes each delay in a line. */
+  private static List<String> delays(RecoveryReport report) {
+    var lines = new ArrayList<String>();
+    lines.add(
+        "locks are granted %s after the server starts"
+            .formatted(DurationText.of(report.lockDelay())));
+    report
+        .bucketDelays()
+        .forEach(
+            (bucket, delay) ->
+                lines.add(
+                    "bucket '%s' accepts owned keys %s after the server starts, because a lease in it may last that long"
+                        .formatted(bucket, DurationText.of(delay))));
+    return lines;
+  }
+
+  /** Returns a warning if the data, not the operator, has chosen a long delay. */
+  Optional<String> longDelayWarning(RecoveryReport report) {
+    boolean isLong =
+        Stream.concat(Stream.of(report.lockDelay()), report.bucketDelays().values().stream())
+            .anyMatch(delay -> delay.compareTo(LONG_DELAY) > 0);
+    return lockDelay == null && isLong
+        ? Optional.of(
+            "The data has a long lease: "
+                + String.join("; ", delays(report))
+                + ". If its holder has stopped, pass a shorter --lock-delay.")
+        : Optional.empty();
   }
 
   private String json(Optional<RecoveryReport> result) {
@@ -106,6 +140,9 @@ abstract class RebuildCommand implements Callable<Integer> {
           fields.put("last_write", report.lastWrite().toString());
           fields.put("token_floor", report.tokenFloor().toString());
           fields.put("lock_delay_ms", report.lockDelay().toMillis());
+          var delays = new LinkedHashMap<String, Object>();
+          report.bucketDelays().forEach((bucket, delay) -> delays.put(bucket, delay.toMillis()));
+          fields.put("bucket_delays_ms", delays);
         });
     return Json.line(fields);
   }

@@ -33,6 +33,8 @@ public final class RecoverCommand extends RebuildCommand {
           data,
           report -> {
             progress.clear();
+            longDelayWarning(report)
+                .ifPresent(warning -> spec.commandLine().getErr().println("holdfast: " + warning));
             if (!yes) {
               confirm(report);
             }

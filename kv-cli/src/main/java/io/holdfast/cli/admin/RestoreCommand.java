@@ -1,11 +1,13 @@
 package io.holdfast.cli.admin;
 
+import io.holdfast.cli.support.Confirmation;
 import io.holdfast.raft.Recovery;
 import io.holdfast.raft.RecoveryReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Creates a data directory from a backup. */
@@ -21,8 +23,21 @@ public final class RestoreCommand extends RebuildCommand {
   @Parameters(paramLabel = "FILE", description = "File written by 'holdfast backup'.")
   private Path file;
 
+  @Mixin private Confirmation confirmation;
+
   @Override
   Optional<RecoveryReport> run(Recovery recovery, ProgressBar progress) throws IOException {
-    return Optional.of(recovery.restore(file, data));
+    return Optional.of(
+        recovery.restore(
+            file,
+            data,
+            report -> longDelayWarning(report).ifPresent(warning -> confirm(warning, progress))));
+  }
+
+  private void confirm(String warning, ProgressBar progress) {
+    progress.clear();
+    spec.commandLine().getErr().println("holdfast: " + warning);
+    spec.commandLine().getErr().flush();
+    confirmation.ask("Restore with this delay?");
   }
 }

@@ -10,7 +10,7 @@ import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Names;
-import io.holdfast.locks.internal.session.LockBucket;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.net.remote.BucketCopy;
 import java.util.LinkedHashMap;
 import java.util.concurrent.Callable;
@@ -74,7 +74,7 @@ final class CopyCommand implements Callable<Integer> {
     Bucket source = from.bucket(name);
     BucketStatus status = source.status();
     long total = status.entries();
-    if (status.config().description().equals(LockBucket.DESCRIPTION)) {
+    if (LockLayout.isCreatedByClient(status.config())) {
       warn(
           "bucket "
               + name

@@ -5,7 +5,7 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Limits;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.UnauthorisedException;
-import io.holdfast.locks.internal.session.LockBucket;
+import io.holdfast.kv.internal.LockLayout;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -57,8 +57,8 @@ abstract class RemoveCommand extends BucketCommand {
 
   private boolean holdsLocks(Bucket bucket) throws InterruptedException {
     try {
-      return bucketName().matches("locks|elections")
-          || bucket.status().config().description().equals(LockBucket.DESCRIPTION);
+      return LockLayout.isDefaultLockBucket(bucketName())
+          || LockLayout.isLockBucket(bucket.status().config());
     } catch (UnauthorisedException writeOnly) {
       return false;
     }

@@ -8,7 +8,6 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
 import io.holdfast.config.internal.rollout.InstanceReports;
-import io.holdfast.console.internal.inspect.Buckets;
 import io.holdfast.console.internal.inspect.Problem;
 import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.election.Elections;
@@ -19,7 +18,9 @@ import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.QuotaStatus;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.time.ThreadScheduler;
+import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.net.remote.RemoteCluster;
 import java.io.PrintWriter;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,7 +81,9 @@ public final class StatusCommand implements Callable<Integer> {
       } else {
         try (var store = client.connect(scheduler)) {
           checkQuota(cluster, problems);
-          checkBuckets(store, problems, mayMonitor);
+          StoreBuckets selected = select(store, problems, mayMonitor);
+          checkLockDelays(cluster, selected, problems);
+          problems.checkBuckets(selected, Instant.now(), threshold);
         } catch (UnavailableException e) {
           if (problems.list().isEmpty()) {
             throw e;
@@ -122,7 +126,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private void checkBuckets(KeyValueStore store, Problems problems, boolean mayMonitor)
+  private StoreBuckets select(KeyValueStore store, Problems problems, boolean mayMonitor)
       throws InterruptedException {
     StoreBuckets selected =
         buckets.isEmpty() ? StoreBuckets.all(store, usualBuckets()) : named(store, problems);
@@ -138,12 +142,35 @@ public final class StatusCommand implements Callable<Integer> {
           (checked.isEmpty() ? "buckets" : "buckets other than " + checked)
               + ": this user may not list them; name them with --bucket");
     }
-    problems.checkBuckets(selected, Instant.now(), threshold);
+    return selected;
+  }
+
+  private static void checkLockDelays(
+      RemoteCluster cluster, StoreBuckets selected, Problems problems) throws InterruptedException {
+    if (!selected.store().capabilities().ownedKeys()) {
+      return;
+    }
+    checkLockDelay("", cluster.lockDelay(), problems);
+    for (BucketConfig bucket : selected.list()) {
+      if (LockLayout.canHoldLocks(bucket)) {
+        checkLockDelay(bucket.name(), cluster.lockDelay(bucket.name()), problems);
+      }
+    }
+  }
+
+  private static void checkLockDelay(
+      String bucket, CompletableFuture<Duration> left, Problems problems)
+      throws InterruptedException {
+    try {
+      problems.checkLockDelay(bucket, Waiting.on(left));
+    } catch (UnauthorisedException | NotFoundException unreadable) {
+      // The check of the bucket's locks reports a missing right.
+    }
   }
 
   /** Returns the buckets that {@code cluster init} grants an application. */
   private List<String> usualBuckets() {
-    var names = new ArrayList<>(List.of(Locks.BUCKET, Elections.BUCKET));
+    var names = new ArrayList<>(List.of(Locks.BUCKET, Elections.BUCKET, Leases.BUCKET));
     names.addAll(StoreBuckets.usualJobBuckets(client));
     names.addAll(List.of("settings", InstanceReports.bucketName("settings")));
     return names;
@@ -162,7 +189,7 @@ public final class StatusCommand implements Callable<Integer> {
       found.put(name, config);
       String reports = InstanceReports.bucketName(name);
       try {
-        if (!config.description().startsWith(Buckets.LOCK_DESCRIPTION)) {
+        if (!LockLayout.isCreatedByClient(config)) {
           found.put(reports, store.bucket(reports).status().config());
         }
       } catch (UnauthorisedException denied) {

@@ -48,6 +48,7 @@ record ProblemsView(HttpExtension.Node node) {
 
   /** Adds the problems of the buckets, on the worker thread. */
   static Bytes finish(Problems problems, Query query) throws InterruptedException {
+    query.checkLockDelays(problems);
     problems.checkBuckets(query, Instant.now(), Problems.LOCK_THRESHOLD);
     return json(problems);
   }

@@ -1,6 +1,7 @@
 package io.holdfast.console.internal;
 
 import io.holdfast.console.internal.inspect.Buckets;
+import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketStatus;
@@ -90,6 +91,15 @@ final class Query implements Buckets {
   @Override
   public List<BucketConfig> list() throws InterruptedException {
     return buckets().stream().map(BucketStatus::config).toList();
+  }
+
+  /** Checks the lock delays of the store and of the buckets that the user may list. */
+  void checkLockDelays(Problems problems) throws InterruptedException {
+    long now = store.leaseNow().nanos();
+    problems.checkLockDelay("", store.view().lockDelay(now));
+    for (BucketConfig bucket : list()) {
+      problems.checkLockDelay(bucket.name(), store.view().lockDelay(bucket.name(), now));
+    }
   }
 
   /** Does not audit a denial, because the user did not name the bucket. */

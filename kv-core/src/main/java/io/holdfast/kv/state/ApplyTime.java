@@ -5,6 +5,6 @@ package io.holdfast.kv.state;
  *
  * @param wallNanos the wall-clock time in epoch nanoseconds
  * @param leaseNanos the lease time in nanoseconds
- * @param grantsFrom see {@link SnapshotHeader#grantsFrom}
+ * @param delays the delays after a restore
  */
-record ApplyTime(long wallNanos, long leaseNanos, long grantsFrom) {}
+record ApplyTime(long wallNanos, long leaseNanos, LockDelays delays) {}

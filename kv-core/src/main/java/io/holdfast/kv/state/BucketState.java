@@ -183,7 +183,7 @@ final class BucketState {
       perform(
           item.operation(),
           "",
-          new ApplyTime(created, now.leaseNanos() - (now.wallNanos() - created), now.grantsFrom()));
+          new ApplyTime(created, now.leaseNanos() - (now.wallNanos() - created), now.delays()));
     }
     lastRevision = entries.upTo();
     finishCommand(now);

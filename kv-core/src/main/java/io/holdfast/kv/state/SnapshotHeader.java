@@ -8,7 +8,6 @@ import io.holdfast.kv.watch.QuotaSource;
  * The part of a snapshot that belongs to no bucket.
  *
  * @param incarnations the highest bucket incarnation assigned so far
- * @param grantsFrom the lease time before which no key may be given an owner; 0 unless restored
  */
 record SnapshotHeader(
     long appliedIndex,
@@ -16,14 +15,17 @@ record SnapshotHeader(
     long leaseNanos,
     long incarnations,
     Quota.Setting quota,
-    long grantsFrom,
+    LockDelays delays,
     MemberList members) {
   /** Returns the oldest snapshot format that can represent this header, and at least 4. */
   int format() {
+    if (!delays.buckets().isEmpty()) {
+      return SnapshotWriter.WITH_BUCKET_DELAYS;
+    }
     if (quota.reserveUpgraded()) {
       return Command.UpgradeReserve.FORMAT;
     }
-    boolean extended = quota.source() != QuotaSource.LEGACY || grantsFrom != 0;
+    boolean extended = quota.source() != QuotaSource.LEGACY || delays.store() != 0;
     return extended ? SnapshotWriter.WITH_QUOTA_SOURCE : SnapshotWriter.WITH_MEMBERS;
   }
 }

@@ -105,18 +105,22 @@ final class SnapshotReader {
             ? MemberList.NONE
             : new MemberList(in.unsigned(), in.string());
     boolean extended = version > SnapshotWriter.WITH_MEMBERS;
-    var setting =
-        extended
-            ? new Quota.Setting(
-                quota,
-                SnapshotEnums.QUOTA_SOURCES.read(in),
-                in.unsigned(),
-                version > SnapshotWriter.WITH_QUOTA_SOURCE)
-            : new Quota.Setting(quota, QuotaSource.LEGACY, 0, false);
-    long grantsFrom = extended ? in.fixed64() : 0;
+    QuotaSource quotaSource = extended ? SnapshotEnums.QUOTA_SOURCES.read(in) : QuotaSource.LEGACY;
+    long reserveFrom = extended ? in.unsigned() : 0;
+    long storeDelay = extended ? in.fixed64() : 0;
+    boolean reserveUpgraded = version > SnapshotWriter.WITH_QUOTA_SOURCE;
+    var bucketDelays = new TreeMap<String, Long>();
+    if (version >= SnapshotWriter.WITH_BUCKET_DELAYS) {
+      reserveUpgraded = in.unsigned() != 0;
+      for (int left = in.unsignedInt(); left > 0; left--) {
+        bucketDelays.put(in.string(), in.fixed64());
+      }
+    }
+    var setting = new Quota.Setting(quota, quotaSource, reserveFrom, reserveUpgraded);
+    var delays = new LockDelays(storeDelay, bucketDelays);
     buckets = in.unsignedInt();
     return new SnapshotHeader(
-        appliedIndex, wallNanos, leaseNanos, incarnations, setting, grantsFrom, members);
+        appliedIndex, wallNanos, leaseNanos, incarnations, setting, delays, members);
   }
 
   /** Reads everything after the header, without retaining it. */

@@ -8,6 +8,8 @@ import io.holdfast.kv.StoredEntry;
 import io.holdfast.kv.command.LeaseTime;
 import io.holdfast.kv.command.WallTime;
 import io.holdfast.kv.internal.BucketMode;
+import io.holdfast.kv.internal.LockLayout;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.kv.log.MemberList;
 import io.holdfast.kv.watch.SourcePosition;
 import java.io.IOException;
@@ -25,24 +27,24 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /**
  * Rewrites a snapshot as the first state of a new store (guarantee G46). The old store may have run
- * on after the snapshot, so incarnations and revisions jump ahead, and the leases of lock clients
- * end. The snapshot is streamed twice; only leases and the keys they own are held in memory.
+ * on after the snapshot, so incarnations and revisions jump ahead, and the leases that clients
+ * renew end. The snapshot is streamed twice; only leases and the keys they own are held in memory.
  */
 public final class SnapshotRestore {
-  /** Marks the lease of a lock client; see {@code docs/contributing/lock-protocol.md}. */
-  private static final String LEASE_HEADER = "Lease-Renewal";
-
   private final SnapshotHeader header;
   private final Map<String, Scanned> buckets = new HashMap<>();
   private long entries;
   private long lastRevision;
-  private long longestLeaseNanos;
+  private long longestSessionNanos;
+  private final SortedMap<String, Duration> longestByBucket = new TreeMap<>();
 
   /**
    * What the first pass found in a bucket.
@@ -52,30 +54,42 @@ public final class SnapshotRestore {
   private record Scanned(int position, long incarnation, Set<Long> ended) {}
 
   /** An entry, and its identity as the owner of other keys. */
-  private record Leased(long revision, LeaseRef reference) {
+  private record Leased(long revision, LeaseRef reference, boolean isHoldOrTicket) {
     Leased(StoredEntry entry) {
-      this(entry.revision(), new LeaseRef(entry.key(), entry.birth()));
+      this(
+          entry.revision(),
+          new LeaseRef(entry.key(), entry.birth()),
+          LockLayout.isHoldOrTicket(entry.headers()));
     }
   }
+
+  /** A lease that a client renews, with the purpose that it records. */
+  private record Renewed(Leased entry, long ttlNanos, Optional<Purpose> purpose) {}
 
   /** Scans a snapshot. */
   public SnapshotRestore(InputStream snapshot) throws IOException {
     var reader = new SnapshotReader(snapshot);
     this.header = reader.readHeader();
+    longestSessionNanos = Math.max(0, header.delays().store() - header.leaseNanos());
+    header
+        .delays()
+        .buckets()
+        .forEach(
+            (name, end) -> longestByBucket.put(name, Duration.ofNanos(end - header.leaseNanos())));
     reader.stream(this::scan);
   }
 
   private void scan(CapturedBucket bucket) {
-    var ending = new ArrayDeque<Leased>();
+    var leases = new ArrayList<Renewed>();
     var owned = new HashMap<LeaseRef, List<Leased>>();
     for (StoredEntry entry : bucket.entries()) {
       entries++;
       if (entry.birth() == 0) {
         continue;
       }
-      if (entry.ttl().isFinite() && entry.headers().first(LEASE_HEADER).isPresent()) {
-        ending.add(new Leased(entry));
-        longestLeaseNanos = Math.max(longestLeaseNanos, entry.ttl().nanos());
+      if (entry.ttl().isFinite() && LockLayout.isLease(entry.headers())) {
+        leases.add(
+            new Renewed(new Leased(entry), entry.ttl().nanos(), Purpose.in(entry.headers())));
       }
       entry
           .owner()
@@ -86,6 +100,12 @@ public final class SnapshotRestore {
     // The reader is sequential, so these must be consumed too.
     bucket.foreign().forEach(skipped -> {});
     bucket.clients().forEach(skipped -> {});
+    var ending = new ArrayDeque<Leased>();
+    for (Renewed lease : leases) {
+      ending.add(lease.entry());
+      addDelay(
+          bucket.config().name(), lease, owned.getOrDefault(lease.entry().reference(), List.of()));
+    }
     var ended = new HashSet<Long>();
     for (Leased next = ending.poll(); next != null; next = ending.poll()) {
       if (ended.add(next.revision())) {
@@ -95,6 +115,29 @@ public final class SnapshotRestore {
     entries -= ended.size();
     lastRevision = Math.max(lastRevision, bucket.lastRevision());
     buckets.put(bucket.config().name(), new Scanned(buckets.size(), bucket.incarnation(), ended));
+  }
+
+  /**
+   * A lease can own keys only in its bucket. A lock client's TTL counts everywhere, because its
+   * application may have opened other buckets with the same options since the snapshot.
+   */
+  private void addDelay(String bucket, Renewed lease, List<Leased> keys) {
+    Purpose purpose = lease.purpose().orElseGet(() -> unrecordedPurpose(bucket, keys));
+    if (purpose == Purpose.LEASE) {
+      longestByBucket.merge(
+          bucket, Duration.ofNanos(lease.ttlNanos()), BinaryOperator.maxBy(Duration::compareTo));
+    } else if (purpose != Purpose.MEMBER) {
+      longestSessionNanos = Math.max(longestSessionNanos, lease.ttlNanos());
+    }
+  }
+
+  /** Classifies a session, or a lease of an older client. Both results cover its own bucket. */
+  private static Purpose unrecordedPurpose(String bucket, List<Leased> keys) {
+    boolean granted =
+        keys.isEmpty()
+            ? bucket.equals(LockLayout.LEASES_BUCKET)
+            : keys.stream().noneMatch(Leased::isHoldOrTicket);
+    return granted ? Purpose.LEASE : Purpose.LOCK;
   }
 
   /** Returns the time of the last write in the snapshot. */
@@ -124,11 +167,24 @@ public final class SnapshotRestore {
     return entries;
   }
 
+  /** Returns the one delay that covers {@link #longestSession} and all {@link #bucketDelays}. */
+  public Duration longestLease() {
+    return longestByBucket.values().stream()
+        .reduce(longestSession(), BinaryOperator.maxBy(Duration::compareTo));
+  }
+
   /**
    * Returns the longest TTL of a lock client, or the rest of an earlier restore's delay if longer.
    */
-  public Duration longestLease() {
-    return Duration.ofNanos(Math.max(longestLeaseNanos, header.grantsFrom() - header.leaseNanos()));
+  public Duration longestSession() {
+    return Duration.ofNanos(longestSessionNanos);
+  }
+
+  /** Returns the delays of the buckets whose granted leases need more than {@code lockDelay}. */
+  public SortedMap<String, Duration> bucketDelays(Duration lockDelay) {
+    var longer = new TreeMap<>(longestByBucket);
+    longer.values().removeIf(delay -> delay.compareTo(lockDelay) <= 0);
+    return longer;
   }
 
   /**
@@ -142,20 +198,34 @@ public final class SnapshotRestore {
         Math.max(Math.max(lastRevision, floor.revision()), now.toEpochMilli() * 1000));
   }
 
+  /** Writes the new state, with the same delay in all buckets. */
+  public void rewrite(
+      InputStream snapshot, FencingToken base, Duration lockDelay, OutputStream sink)
+      throws IOException {
+    rewrite(snapshot, base, lockDelay, Map.of(), sink);
+  }
+
   /**
    * Writes the new state.
    *
    * @param snapshot the scanned snapshot, from its start
    * @param base the result of {@link #base}; new incarnations and revisions are greater
    * @param lockDelay how long the new store runs before it grants locks
+   * @param bucketDelays the longer delays of single buckets
    */
   public void rewrite(
-      InputStream snapshot, FencingToken base, Duration lockDelay, OutputStream sink)
+      InputStream snapshot,
+      FencingToken base,
+      Duration lockDelay,
+      Map<String, Duration> bucketDelays,
+      OutputStream sink)
       throws IOException {
     var reader = new SnapshotReader(snapshot);
     if (!reader.readHeader().equals(header)) {
       throw new DamagedException("the backup changed while it was being restored: try again");
     }
+    var ends = new TreeMap<String, Long>();
+    bucketDelays.forEach((bucket, delay) -> ends.put(bucket, endOf(delay)));
     var restored =
         new SnapshotHeader(
             index(),
@@ -163,13 +233,17 @@ public final class SnapshotRestore {
             header.leaseNanos(),
             base.incarnation() + buckets.size(),
             header.quota(),
-            new LeaseTime(header.leaseNanos()).plusNanos(lockDelay.toNanos()).nanos(),
+            new LockDelays(endOf(lockDelay), ends),
             MemberList.NONE);
     var writer = new SnapshotWriter(sink);
     writer.begin(
         restored, Math.max(restored.format(), SnapshotWriter.WITH_QUOTA_SOURCE), buckets.size());
     reader.stream(bucket -> writer.write(rewritten(bucket, base)));
     writer.end(restored);
+  }
+
+  private long endOf(Duration delay) {
+    return new LeaseTime(header.leaseNanos()).plusNanos(delay.toNanos()).nanos();
   }
 
   private CapturedBucket rewritten(CapturedBucket bucket, FencingToken base) {

@@ -25,9 +25,13 @@ final class SnapshotWriter {
   /**
    * Version 2 added the quota, version 3 source positions, version 4 the member list, and version 5
    * the quota's source and reserve and the lock delay after a restore. Version 6 has the layout of
-   * version 5 and records that {@link Command.UpgradeReserve} was applied.
+   * version 5 and records that {@link Command.UpgradeReserve} was applied. Version 7 records that
+   * in a flag, and adds the lock delays of single buckets.
    */
-  static final int VERSION = Command.UpgradeReserve.FORMAT;
+  static final int VERSION = 7;
+
+  /** Used only while a bucket has its own lock delay, which an older release would not enforce. */
+  static final int WITH_BUCKET_DELAYS = 7;
 
   /** The first version with the quota's source and with consumers. */
   static final int WITH_QUOTA_SOURCE = 5;
@@ -86,7 +90,16 @@ final class SnapshotWriter {
     if (version > WITH_MEMBERS) {
       SnapshotEnums.QUOTA_SOURCES.write(out, header.quota().source());
       out.varint(header.quota().reserveFrom());
-      out.fixed64(header.grantsFrom());
+      out.fixed64(header.delays().store());
+    }
+    if (version >= WITH_BUCKET_DELAYS) {
+      out.varint(header.quota().reserveUpgraded() ? 1 : 0);
+      out.list(
+          header.delays().buckets().entrySet(),
+          each -> {
+            out.string(each.getKey());
+            out.fixed64(each.getValue());
+          });
     }
     out.varint(buckets);
     endBlock();

@@ -40,7 +40,7 @@ public final class StateMachine implements AppliedState {
   private long appliedIndex;
   private long wallNanos;
   private long leaseNanos;
-  private long grantsFrom;
+  private LockDelays delays = LockDelays.NONE;
   private MemberList members = MemberList.NONE;
 
   /** Creates an empty state machine. */
@@ -115,7 +115,8 @@ public final class StateMachine implements AppliedState {
     appliedIndex = header.index();
     wallNanos = Math.max(wallNanos, header.wall().epochNanos());
     leaseNanos = Math.max(leaseNanos, header.lease().nanos());
-    var now = new ApplyTime(wallNanos, leaseNanos, grantsFrom);
+    setDelays(delays.at(leaseNanos));
+    var now = new ApplyTime(wallNanos, leaseNanos, delays);
     var outcomes = new ArrayList<Outcome>(commands.size());
     for (Command command : commands) {
       outcomes.add(apply(command, header.term(), now));
@@ -134,7 +135,7 @@ public final class StateMachine implements AppliedState {
 
   @Override
   public @Nullable List<Outcome> refusals(LeaseTime lease, List<Command> commands) {
-    var now = new ApplyTime(wallNanos, Math.max(leaseNanos, lease.nanos()), grantsFrom);
+    var now = new ApplyTime(wallNanos, Math.max(leaseNanos, lease.nanos()), delays);
     var refusals = new ArrayList<Outcome>(commands.size());
     for (Command command : commands) {
       BucketState bucket =
@@ -161,7 +162,8 @@ public final class StateMachine implements AppliedState {
 
   @Override
   public LeaseTime nextDeadline() {
-    long next = Long.MAX_VALUE;
+    // A delay counts, so that an idle store logs the time that has passed.
+    long next = delays.nextEnd(leaseNanos);
     for (BucketState bucket : buckets.all()) {
       next = Math.min(next, bucket.expiry.nextDeadline());
     }
@@ -192,7 +194,7 @@ public final class StateMachine implements AppliedState {
             leaseNanos,
             buckets.incarnations(),
             buckets.quota.setting(),
-            grantsFrom,
+            delays,
             members),
         buckets.capture());
   }
@@ -213,9 +215,14 @@ public final class StateMachine implements AppliedState {
     appliedIndex = header.appliedIndex();
     wallNanos = header.wallNanos();
     leaseNanos = header.leaseNanos();
-    grantsFrom = header.grantsFrom();
+    setDelays(header.delays());
     members = header.members();
     buckets.restore(captured);
+  }
+
+  private void setDelays(LockDelays next) {
+    delays = next;
+    buckets.tables.showDelays(next.nextEnd(leaseNanos) == Long.MAX_VALUE ? LockDelays.NONE : next);
   }
 
   private Outcome apply(Command command, long term, ApplyTime now) {

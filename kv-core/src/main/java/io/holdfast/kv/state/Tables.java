@@ -7,6 +7,7 @@ import io.holdfast.kv.watch.RepublishListener;
 import io.holdfast.kv.watch.Republishing;
 import io.holdfast.kv.watch.StateUsage;
 import io.holdfast.kv.watch.StoreView;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,6 +23,7 @@ final class Tables implements StoreView {
   private final List<Runnable> bucketsListeners = new CopyOnWriteArrayList<>();
   private volatile QuotaSource quotaSource = QuotaSource.LEGACY;
   private volatile boolean reserveUpgraded;
+  private volatile LockDelays delays = LockDelays.NONE;
   private volatile @Nullable Throwable failure;
 
   @Override
@@ -47,6 +49,27 @@ final class Tables implements StoreView {
   @Override
   public boolean isReserveUpgraded() {
     return reserveUpgraded;
+  }
+
+  @Override
+  public Duration lockDelay(long leaseNanos) {
+    return until(delays.store(), leaseNanos);
+  }
+
+  @Override
+  public Duration lockDelay(String bucket, long leaseNanos) {
+    return until(delays.buckets().getOrDefault(bucket, 0L), leaseNanos);
+  }
+
+  private static Duration until(long end, long leaseNanos) {
+    return Duration.ofNanos(Math.max(0, end - leaseNanos));
+  }
+
+  /** Publishes the delays if they have changed. */
+  void showDelays(LockDelays running) {
+    if (!delays.equals(running)) {
+      delays = running;
+    }
   }
 
   @Override

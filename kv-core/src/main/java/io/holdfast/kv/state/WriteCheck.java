@@ -83,9 +83,12 @@ final class WriteCheck {
   /**
    * After a restore, a lock may still have a holder that the store does not know (guarantee G46).
    */
-  private static @Nullable Refusal ownerAllowed(Operation operation, ApplyTime now) {
-    long left = now.grantsFrom() - now.leaseNanos();
-    return left > 0 && operation instanceof Operation.Put put && put.owner() != null
+  private @Nullable Refusal ownerAllowed(Operation operation, ApplyTime now) {
+    if (!(operation instanceof Operation.Put put) || put.owner() == null) {
+      return null;
+    }
+    long left = now.delays().endFor(bucket.id.name(), put) - now.leaseNanos();
+    return left > 0
         ? new Refusal(
             Refusal.Code.RESTORING, put.key(), -1, TimeUnit.NANOSECONDS.toMillis(left) + 1, 0)
         : null;

@@ -1,5 +1,6 @@
 package io.holdfast.kv.watch;
 
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,16 @@ public interface StoreView {
   /** Returns whether the reserve for locks ignores short-lived markers and request outcomes. */
   default boolean isReserveUpgraded() {
     return false;
+  }
+
+  /** Returns how long after a lease time a restored store rejects owned keys in all buckets. */
+  default Duration lockDelay(long leaseNanos) {
+    return Duration.ZERO;
+  }
+
+  /** Returns the rest of a bucket's own, longer lock delay, or zero if it has none. */
+  default Duration lockDelay(String bucket, long leaseNanos) {
+    return Duration.ZERO;
   }
 
   /** Registers a listener for entries republished from now on. */

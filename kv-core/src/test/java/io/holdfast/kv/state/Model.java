@@ -53,7 +53,7 @@ final class Model {
   Outcome apply(EntryHeader header, Command command) {
     wallNanos = Math.max(wallNanos, header.wall().epochNanos());
     leaseNanos = Math.max(leaseNanos, header.lease().nanos());
-    var now = new ApplyTime(wallNanos, leaseNanos, 0);
+    var now = new ApplyTime(wallNanos, leaseNanos, LockDelays.NONE);
     if (command instanceof Command.CreateBucket create) {
       return create(create.config());
     }

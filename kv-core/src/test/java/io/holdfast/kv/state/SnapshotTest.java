@@ -78,7 +78,7 @@ class SnapshotTest {
     newer[8] = 9;
     var error = assertThrows(DamagedException.class, () -> restored(newer));
     assertTrue(
-        Objects.requireNonNull(error.getMessage()).contains("found version 9, expected 1 to 6"),
+        Objects.requireNonNull(error.getMessage()).contains("found version 9, expected 1 to 7"),
         error::getMessage);
   }
 

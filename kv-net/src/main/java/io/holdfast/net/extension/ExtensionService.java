@@ -155,7 +155,8 @@ public final class ExtensionService implements RequestService {
             given.description(),
             ready,
             leader.get(),
-            cluster.get())
+            cluster.get(),
+            store.view().lockDelay(store.leaseNow().nanos()).toMillis())
         .toReply();
   }
 

@@ -16,6 +16,7 @@ import java.util.Locale;
  * @param leader the leader's client address as {@code HOST:PORT}, or empty if this node is the
  *     leader or knows none
  * @param cluster the cluster's ID, {@value #STANDALONE} for a single server, or empty if unknown
+ * @param lockDelayMillis how much longer a restored store rejects owned keys in all buckets
  */
 public record InfoReply(
     int version,
@@ -23,9 +24,21 @@ public record InfoReply(
     String description,
     boolean ready,
     String leader,
-    String cluster) {
+    String cluster,
+    long lockDelayMillis) {
   /** The {@link #cluster} of a server that is not part of one. */
   public static final String STANDALONE = "standalone";
+
+  /** Creates the reply of a store without a lock delay. */
+  public InfoReply(
+      int version,
+      Durability durability,
+      String description,
+      boolean ready,
+      String leader,
+      String cluster) {
+    this(version, durability, description, ready, leader, cluster, 0);
+  }
 
   /** Creates a reply that names no cluster. */
   public InfoReply(
@@ -42,7 +55,8 @@ public record InfoReply(
                 .text("description", description)
                 .optionalFlag("unready", !ready)
                 .optionalText("leader", leader)
-                .optionalText("cluster", cluster));
+                .optionalText("cluster", cluster)
+                .optionalNumber("lock_delay_ms", lockDelayMillis, 0));
   }
 
   /** Decodes a successful reply. An unrecognized durability becomes {@code UNKNOWN}. */
@@ -58,6 +72,7 @@ public record InfoReply(
         fields.optionalText("description").orElse(""),
         !fields.flag("unready"),
         fields.optionalText("leader").orElse(""),
-        fields.optionalText("cluster").orElse(""));
+        fields.optionalText("cluster").orElse(""),
+        fields.number("lock_delay_ms", 0));
   }
 }

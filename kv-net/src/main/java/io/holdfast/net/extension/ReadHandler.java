@@ -52,7 +52,8 @@ final class ReadHandler {
                       status.incarnation(),
                       status.lastRevision(),
                       status.traceFloor(),
-                      leaseNowMillis)
+                      leaseNowMillis,
+                      store.view().lockDelay(bucket, store.leaseNow().nanos()).toMillis())
                   .toReply();
             },
             readers);

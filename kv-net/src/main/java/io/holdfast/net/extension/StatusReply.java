@@ -11,9 +11,19 @@ import io.holdfast.net.json.JsonFields;
  * @param lastRevision the highest revision assigned so far
  * @param traceFloor the revision below which a watch cannot resume and must resync
  * @param leaseNowMillis an estimate of the store's lease clock
+ * @param lockDelayMillis the rest of the bucket's own lock delay after a restore, or 0
  */
 public record StatusReply(
-    long incarnation, long lastRevision, long traceFloor, long leaseNowMillis) {
+    long incarnation,
+    long lastRevision,
+    long traceFloor,
+    long leaseNowMillis,
+    long lockDelayMillis) {
+  /** Creates the reply for a bucket without its own lock delay. */
+  public StatusReply(long incarnation, long lastRevision, long traceFloor, long leaseNowMillis) {
+    this(incarnation, lastRevision, traceFloor, leaseNowMillis, 0);
+  }
+
   /** Encodes this reply as JSON. */
   public Bytes toReply() {
     return JsonBody.of(
@@ -21,7 +31,8 @@ public record StatusReply(
             body.number("incarnation", incarnation)
                 .number("last_revision", lastRevision)
                 .number("trace_floor", traceFloor)
-                .number("lease_now_ms", leaseNowMillis));
+                .number("lease_now_ms", leaseNowMillis)
+                .optionalNumber("lock_delay_ms", lockDelayMillis, 0));
   }
 
   /** Decodes a successful reply. */
@@ -30,6 +41,7 @@ public record StatusReply(
         fields.number("incarnation"),
         fields.number("last_revision"),
         fields.number("trace_floor"),
-        fields.number("lease_now_ms", 0));
+        fields.number("lease_now_ms", 0),
+        fields.number("lock_delay_ms", 0));
   }
 }

@@ -4,6 +4,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.Names;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnauthorisedException;
@@ -19,6 +20,9 @@ import io.holdfast.kv.time.Scheduler;
 import io.holdfast.net.extension.ClusterReply;
 import io.holdfast.net.extension.ClusterVerb;
 import io.holdfast.net.extension.ErrorCode;
+import io.holdfast.net.extension.ExtensionSubject;
+import io.holdfast.net.extension.InfoReply;
+import io.holdfast.net.extension.StatusReply;
 import io.holdfast.net.extension.Version;
 import io.holdfast.net.extension.WireError;
 import io.holdfast.net.extension.internal.AdminProtocol;
@@ -37,6 +41,7 @@ import io.holdfast.net.remote.internal.request.WireErrors;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -117,6 +122,28 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
   @Override
   public CompletableFuture<QuotaStatus> resetQuota() {
     return quota(Effect.ONCE, fields -> fields.flag("default", true));
+  }
+
+  /**
+   * Reads how much longer a restored store rejects owned keys, such as locks, in all buckets.
+   *
+   * @return the rest of the lock delay, or zero if it has ended or the server does not report it
+   */
+  public CompletableFuture<Duration> lockDelay() {
+    return admin(ExtensionSubject.info(), "get the lock delay", Effect.READ, fields -> {})
+        .thenApply(reply -> Duration.ofMillis(InfoReply.read(reply).lockDelayMillis()));
+  }
+
+  /**
+   * Reads the longer lock delay that a granted lease in the restored data gave to its bucket.
+   *
+   * @param bucket the name of an existing bucket
+   * @return the rest of that delay, or zero if there is none
+   */
+  public CompletableFuture<Duration> lockDelay(String bucket) {
+    String subject = ExtensionSubject.of(ExtensionSubject.Verb.STATUS, Names.checkBucket(bucket));
+    return admin(subject, "get the lock delay", Effect.READ, fields -> {})
+        .thenApply(reply -> Duration.ofMillis(StatusReply.read(reply).lockDelayMillis()));
   }
 
   private CompletableFuture<QuotaStatus> quota(Effect effect, Consumer<JsonBody> content) {
@@ -215,6 +242,9 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
     String detail = error.description();
     if (error.errCode() == ErrorCode.FORBIDDEN.number()) {
       return new UnauthorisedException(detail);
+    }
+    if (error.errCode() == ErrorCode.BUCKET_NOT_FOUND.number()) {
+      return new NotFoundException(detail);
     }
     if (WireErrors.isOverload(error)) {
       return new OverloadedException(detail);

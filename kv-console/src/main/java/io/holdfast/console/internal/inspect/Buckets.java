@@ -4,6 +4,7 @@ import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.schedule.internal.model.JobReport;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,9 +12,6 @@ import java.util.List;
 
 /** Read access to buckets with one user's rights. It never creates a bucket. */
 public interface Buckets {
-  /** How the description of a bucket starts if a lock client created it. */
-  String LOCK_DESCRIPTION = "leases, tickets and locks";
-
   /** Returns the buckets to examine, by name. */
   List<BucketConfig> list() throws InterruptedException;
 
@@ -29,7 +27,7 @@ public interface Buckets {
   default List<JobReport> jobs(Instant now) throws InterruptedException {
     var jobs = new ArrayList<JobReport>();
     for (BucketConfig bucket : list()) {
-      if (canHoldLocks(bucket)) {
+      if (LockLayout.canHoldLocks(bucket)) {
         try {
           jobs.addAll(JobReport.of(bucket.name(), entries(bucket.name(), JobReport.FILTERS), now));
         } catch (UnauthorisedException | NotFoundException unreadable) {
@@ -38,15 +36,5 @@ public interface Buckets {
       }
     }
     return jobs;
-  }
-
-  /**
-   * Returns whether lock clients and schedulers accept the bucket. On plain NATS, the description
-   * identifies it.
-   */
-  static boolean canHoldLocks(BucketConfig bucket) {
-    return bucket.history() == 1
-        && ((bucket.flags().perKeyTtl() && bucket.ttl().isZero())
-            || bucket.description().startsWith(LOCK_DESCRIPTION));
   }
 }

@@ -4,6 +4,8 @@ import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.kv.cluster.ClusterStatus.Role;
+import io.holdfast.kv.time.DurationText;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +100,20 @@ final class ClusterProblems {
                 + "% of its quota",
             "Delete keys or, if the nodes have the heap for it, raise the quota",
             "holdfast quota " + (2 * used / MIB + 1) + "m"));
+  }
+
+  static Problem ofLockDelay(String bucket, Duration left) {
+    return new Problem(
+        Kind.LOCK_DELAY,
+        bucket,
+        "",
+        "The store was restored, and %s for another %s, so that earlier holders stop first"
+            .formatted(
+                bucket.isEmpty() ? "grants no locks" : "rejects owned keys in this bucket",
+                DurationText.display(left)),
+        "If they have all stopped, 'recover --lock-delay' can shorten it; otherwise wait, and check",
+        "holdfast status",
+        Map.of("view", "cluster"));
   }
 
   static Problem ofRefusal(String node, String reason) {

@@ -2,6 +2,7 @@ package io.holdfast.console.internal.inspect;
 
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.console.internal.inspect.WaitGraph.Edge;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.LockStatus.Grip;
@@ -28,9 +29,8 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
   void check(LockTable table, boolean hasJobs) {
     var graph = new WaitGraph(table);
     graph.deadlocks().forEach(this::deadlock);
-    // An election is stored as a mutex, so only the bucket's name tells them apart.
-    boolean elections = bucket.contains("election");
     for (LockState lock : table.locks()) {
+      Purpose purpose = lock.purposeIn(bucket);
       if (!lock.waiters().isEmpty() && isForeign(lock)) {
         report(
             Kind.LOCK_FOREIGN,
@@ -38,9 +38,10 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
             title(lock) + " is blocked by a key that no lock client wrote",
             "Remove the key",
             evict(lock, lock.holders().get(0)));
-      } else if (elections || (hasJobs && lock.name().equals(JobReport.ELECTION))) {
+      } else if (purpose == Purpose.ELECTION
+          || (hasJobs && lock.name().equals(JobReport.ELECTION))) {
         checkElection(lock);
-      } else if (!hasJobs && !graph.isDeadlocked(lock)) {
+      } else if (purpose == Purpose.LOCK && !hasJobs && !graph.isDeadlocked(lock)) {
         checkTimes(lock);
       }
     }

@@ -1,6 +1,9 @@
 package io.holdfast.console.internal.inspect;
 
+import io.holdfast.kv.internal.LockLayout;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A lock of any kind at one revision. Immutable.
@@ -12,6 +15,18 @@ public record LockState(String name, Kind kind, List<LockEntry> holders, List<Lo
   public LockState {
     holders = List.copyOf(holders);
     waiters = List.copyOf(waiters);
+  }
+
+  /**
+   * Returns the purpose that a holder or waiter records. Older clients record none, so a mutex in
+   * the default bucket of elections counts as an election.
+   */
+  public Purpose purposeIn(String bucket) {
+    boolean election = kind == Kind.MUTEX && bucket.equals(LockLayout.ELECTIONS_BUCKET);
+    return Stream.concat(holders.stream(), waiters.stream())
+        .flatMap(party -> Purpose.in(party.entry().headers()).stream())
+        .findFirst()
+        .orElse(election ? Purpose.ELECTION : Purpose.LOCK);
   }
 
   /** The kinds of lock. Each has its own namespace. */

@@ -38,6 +38,7 @@ public record Problem(
     JOB_FAILING(true),
     SETTING_REJECTED(true),
     LOCK_FOREIGN(true),
+    LOCK_DELAY(false),
     NODE_SLOW_DISK(false),
     NODE_LAGGING(false),
     NODE_CHANGING(false),

@@ -6,6 +6,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.schedule.internal.model.JobReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +47,13 @@ public final class Problems {
     ClusterProblems.ofQuota(used, quota).forEach(this::add);
   }
 
+  /** Checks the rest of the lock delay of a bucket, or of the store if the name is empty. */
+  public void checkLockDelay(String bucket, Duration left) {
+    if (!left.isZero()) {
+      add(ClusterProblems.ofLockDelay(bucket, left));
+    }
+  }
+
   /** Reports that a standalone server refuses writes. */
   public void addRefusal(String node, String reason) {
     add(ClusterProblems.ofRefusal(node, reason));
@@ -63,7 +71,7 @@ public final class Problems {
       String name = bucket.name();
       String config = ConfigReport.configOf(name).orElse(null);
       try {
-        if (Buckets.canHoldLocks(bucket)) {
+        if (LockLayout.canHoldLocks(bucket)) {
           List<Entry> entries = buckets.entries(name, FILTERS);
           List<JobReport> jobs = JobReport.of(name, entries, now);
           jobs.forEach(job -> JobProblems.of(job).ifPresent(this::add));

@@ -14,6 +14,7 @@ import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.kv.cluster.ClusterStatus.Role;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.node.HoldfastNode;
@@ -131,7 +132,9 @@ class ProblemsTest {
               leaseKey,
               target.put(leaseKey, Bytes.EMPTY, WriteOptions.DEFAULT.ttl(Duration.ofHours(1))));
       Headers headers =
-          new LockRecord(parts[1].repeat(32), lease, parts[1], Bytes.EMPTY).put(parts[0]).headers();
+          new LockRecord(parts[1].repeat(32), lease, parts[1], Bytes.EMPTY, Purpose.LOCK)
+              .put(parts[0])
+              .headers();
       target.put(
           parts[0],
           Bytes.EMPTY,

@@ -81,8 +81,7 @@ final class Participant implements LeaseListener {
     this.lease = lease;
     this.barrier = barrier;
     this.listener = listener;
-    this.record =
-        new LockRecord(session.newId(), lease.ref(), session.options.owner(), Bytes.EMPTY);
+    this.record = LockRecord.of(session.newId(), lease.ref(), session.options, Bytes.EMPTY);
     this.key = barrier.waiting(record.attempt());
     this.requests = new AttemptRequests(session, lease, this::onRetry, this::failed);
     this.conflicts = new ConflictBackoff(session.options.random());

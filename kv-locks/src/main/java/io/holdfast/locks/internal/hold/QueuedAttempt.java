@@ -47,8 +47,7 @@ public abstract class QueuedAttempt implements AcquireAttempt, Granted, LeaseLis
     this.session = session;
     this.lease = lease;
     this.listener = listener;
-    this.record =
-        new LockRecord(session.newId(requester), lease.ref(), session.options.owner(), value);
+    this.record = LockRecord.of(session.newId(requester), lease.ref(), session.options, value);
     this.requests = new AttemptRequests(session, lease, listener::retrying, this::failed);
   }
 

@@ -100,7 +100,7 @@ final class ValueUpdater {
   }
 
   private void commit(Step step) {
-    var next = new LockRecord(record.attempt(), record.lease(), record.owner(), step.value);
+    var next = record.withValue(step.value);
     var rewrite =
         Transaction.when(new Condition.KeyAt(keys.lock(), revision))
             .then(next.rewrite(keys.lock(), grant()))
@@ -140,7 +140,7 @@ final class ValueUpdater {
 
   private void written(long at, Step step) {
     revision = at;
-    record = new LockRecord(record.attempt(), record.lease(), record.owner(), step.value);
+    record = record.withValue(step.value);
     finish(step.done);
   }
 

@@ -4,6 +4,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.LeaseGoneException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.LossReason;
@@ -90,7 +91,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
         plain
             ? new PlainRecord(
                 key(), session.newId(), member.value(), session.options, session.marksExpiry())
-            : client.newRecord(session.options.leaseTtl());
+            : client.newRecord(session.options.leaseTtl(), Purpose.MEMBER);
     SessionLease lease = session.lease(record);
     current = lease;
     lease.whenReady(

@@ -4,6 +4,7 @@ import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.Group;
 import io.holdfast.locks.Lease;
@@ -95,7 +96,7 @@ public final class LeaseClient implements Leases {
       fail(result, closedError());
       return;
     }
-    var lease = session.lease(newRecord(ttl));
+    var lease = session.lease(newRecord(ttl, Purpose.LEASE));
     lease.whenReady(
         () -> {
           var granted = new GrantedLease(this, lease);
@@ -111,8 +112,8 @@ public final class LeaseClient implements Leases {
         error -> fail(result, error));
   }
 
-  LeaseRecord newRecord(Duration ttl) {
-    return new LeaseRecord(LockKeys.lease(session.newId()), session.options.owner(), ttl);
+  LeaseRecord newRecord(Duration ttl, Purpose purpose) {
+    return new LeaseRecord(LockKeys.lease(session.newId()), session.options.owner(), ttl, purpose);
   }
 
   @Override

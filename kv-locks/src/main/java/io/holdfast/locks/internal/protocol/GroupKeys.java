@@ -4,6 +4,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.locks.Group;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.List;
  * @param prefix the prefix of its members' keys
  */
 public record GroupKeys(String name, String prefix) {
-  private static final String MEMBER_PREFIX = "member.";
+  private static final String MEMBER_PREFIX = LockLayout.MEMBER_PREFIX;
 
   public static GroupKeys of(String name) {
     return new GroupKeys(name, MEMBER_PREFIX + LockKeys.token("group", name) + '.');

@@ -10,6 +10,8 @@ import io.holdfast.kv.MarkerReason;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.kv.internal.LockLayout;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.locks.LossReason;
 import java.time.Duration;
 import java.util.List;
@@ -20,10 +22,12 @@ import java.util.concurrent.CompletionStage;
  *
  * @param owner the display name of the client
  * @param ttl the lifetime of the key after each renewal
+ * @param purpose tells a restore what the lease could have protected
  */
-public record LeaseRecord(String key, String owner, Duration ttl) implements LeasedKey {
-  static final String RENEWAL = "Lease-Renewal";
-  static final String OWNER = "Lock-Owner";
+public record LeaseRecord(String key, String owner, Duration ttl, Purpose purpose)
+    implements LeasedKey {
+  static final String RENEWAL = LockLayout.RENEWAL;
+  static final String OWNER = LockLayout.OWNER;
 
   @Override
   public Bytes value() {
@@ -33,7 +37,7 @@ public record LeaseRecord(String key, String owner, Duration ttl) implements Lea
   @Override
   public WriteOptions options(long number, long created) {
     var headers = Headers.of(OWNER, LockKeys.encode(owner), RENEWAL, Long.toString(number));
-    return WriteOptions.DEFAULT.ttl(ttl).headers(headers);
+    return WriteOptions.DEFAULT.ttl(ttl).headers(purpose.addTo(headers));
   }
 
   /** Returns the sequence number of the renewal that wrote {@code entry}. */

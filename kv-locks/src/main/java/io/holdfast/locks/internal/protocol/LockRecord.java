@@ -8,7 +8,10 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.WriteOptions;
+import io.holdfast.kv.internal.LockLayout;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.locks.LockStatus;
+import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -22,16 +25,32 @@ import org.jspecify.annotations.Nullable;
  * @param lease the lease that owns the key
  * @param owner the display name of the client
  * @param value the application's value
+ * @param purpose what the lock is for
  */
-public record LockRecord(String attempt, LeaseRef lease, String owner, Bytes value) {
-  private static final String ATTEMPT = "Lock-Attempt";
+public record LockRecord(
+    String attempt, LeaseRef lease, String owner, Bytes value, Purpose purpose) {
+  private static final String ATTEMPT = LockLayout.ATTEMPT;
   private static final String LEASE = "Lock-Lease";
-  private static final String OWNER = "Lock-Owner";
+  private static final String OWNER = LockLayout.OWNER;
   private static final String HOST = "Lock-Host";
   private static final String GRANT = "Lock-Grant";
   private static final String SINCE = "Lock-Since";
   private static final String RESTING = "Lock-Resting";
   private static final String GRANTED = "Lock-Granted";
+
+  /** Creates the record of a client with these options. */
+  public static LockRecord of(String attempt, LeaseRef lease, LocksOptions options, Bytes value) {
+    return new LockRecord(attempt, lease, options.owner(), value, purposeOf(options));
+  }
+
+  static Purpose purposeOf(LocksOptions options) {
+    return Purpose.withId(options.purpose()).orElseThrow();
+  }
+
+  /** Returns this record with another value. */
+  public LockRecord withValue(Bytes next) {
+    return new LockRecord(attempt, lease, owner, next, purpose);
+  }
 
   /** Decodes an entry. Returns null for a marker or an entry that no lock client wrote. */
   public static @Nullable LockRecord of(Entry entry) {
@@ -49,7 +68,8 @@ public record LockRecord(String attempt, LeaseRef lease, String owner, Bytes val
               ? new LeaseRef(entry.key(), grantRevision(entry))
               : LeaseRef.parse(headers.first(LEASE).orElse(""));
       String owner = LockKeys.decode(headers.first(OWNER).orElse(""));
-      return new LockRecord(attempt, lease, owner, entry.value());
+      return new LockRecord(
+          attempt, lease, owner, entry.value(), Purpose.in(headers).orElse(Purpose.LOCK));
     } catch (HoldfastException foreign) {
       return null;
     }
@@ -62,7 +82,7 @@ public record LockRecord(String attempt, LeaseRef lease, String owner, Bytes val
 
   /** Returns whether the entry is renewed directly, as on plain NATS. */
   private static boolean isOwnLease(Entry entry) {
-    return entry.headers().first(LeaseRecord.RENEWAL).isPresent();
+    return LockLayout.isLease(entry.headers());
   }
 
   /**
@@ -226,14 +246,15 @@ public record LockRecord(String attempt, LeaseRef lease, String owner, Bytes val
   }
 
   private Headers headers() {
-    return Headers.of(
-        ATTEMPT,
-        attempt,
-        LEASE,
-        lease.toString(),
-        OWNER,
-        LockKeys.encode(owner),
-        HOST,
-        LockKeys.encode(HostLabel.HERE));
+    return purpose.addTo(
+        Headers.of(
+            ATTEMPT,
+            attempt,
+            LEASE,
+            lease.toString(),
+            OWNER,
+            LockKeys.encode(owner),
+            HOST,
+            LockKeys.encode(HostLabel.HERE)));
   }
 }

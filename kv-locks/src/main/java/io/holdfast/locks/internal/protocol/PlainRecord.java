@@ -7,6 +7,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.WrongRevisionException;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.locks.LocksOptions;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,6 +24,7 @@ public final class PlainRecord implements LeasedKey {
   private final String key;
   private final String id;
   private final String owner;
+  private final Purpose purpose;
   private final Duration ttl;
   private final boolean purge;
   private Bytes value;
@@ -55,6 +57,7 @@ public final class PlainRecord implements LeasedKey {
     this.key = key;
     this.id = id;
     this.owner = options.owner();
+    this.purpose = LockRecord.purposeOf(options);
     this.ttl = options.leaseTtl();
     this.value = value;
     this.accepted = value;
@@ -154,7 +157,8 @@ public final class PlainRecord implements LeasedKey {
 
   @Override
   public WriteOptions options(long number, long created) {
-    return WriteOptions.DEFAULT.headers(LockRecord.ownLease(id, owner, number, created));
+    return WriteOptions.DEFAULT.headers(
+        purpose.addTo(LockRecord.ownLease(id, owner, number, created)));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.StorageKind;
 import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.internal.protocol.MarkerTimes;
@@ -24,10 +25,6 @@ import org.slf4j.LoggerFactory;
  * which would break mutual exclusion.
  */
 public final class LockBucket {
-  /** Identifies a bucket that a lock client has created. */
-  public static final String DESCRIPTION =
-      "leases, tickets and locks; see docs/contributing/lock-protocol.md";
-
   /**
    * An upper bound for the headers of any record. An escaped owner label alone can take 1,800
    * bytes.
@@ -102,7 +99,7 @@ public final class LockBucket {
     // Servers without per-key TTL do not support expiry markers either.
     boolean marking = store.perKeyTtl() != Capabilities.TtlPrecision.NONE;
     return BucketConfig.builder(name)
-        .description(DESCRIPTION)
+        .description(LockLayout.DESCRIPTION)
         .ttl(ttl)
         .replicas(replicas)
         .limitMarkerTtl(marking ? MarkerTimes.EXPIRED : Duration.ZERO)

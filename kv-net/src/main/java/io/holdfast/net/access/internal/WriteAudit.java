@@ -3,15 +3,13 @@ package io.holdfast.net.access.internal;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Ttl;
 import io.holdfast.kv.command.Command;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.kv.watch.BucketView;
 import org.jspecify.annotations.Nullable;
 
 /** Audits single writes that destroy history or can take a lock from its holder. */
 public final class WriteAudit {
-  /** The start of the description that lock clients give their buckets. */
-  private static final String LOCK_BUCKET = "leases, tickets and locks";
-
   private WriteAudit() {}
 
   /** Logs the write unless it is routine. Lock clients release with markers that expire. */
@@ -39,9 +37,6 @@ public final class WriteAudit {
   }
 
   private static boolean holdsLocks(@Nullable BucketView bucket) {
-    return bucket != null
-        && (bucket.config().description().startsWith(LOCK_BUCKET)
-            || bucket.config().name().equals("locks")
-            || bucket.config().name().equals("elections"));
+    return bucket != null && LockLayout.isLockBucket(bucket.config());
   }
 }

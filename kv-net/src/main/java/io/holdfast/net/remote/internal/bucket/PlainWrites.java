@@ -11,6 +11,7 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.kv.command.MessageId;
+import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.net.remote.internal.connection.ServerFeatures;
 import io.holdfast.net.remote.internal.connection.ServerFeatures.Feature;
 import io.holdfast.net.remote.internal.connection.Transport.Outgoing;
@@ -40,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlainWrites implements Writes {
   private static final String MESSAGE_ID = "Nats-Msg-Id";
-  private static final String LEASE_RENEWAL = "Lease-Renewal";
   private static final int CREATE_ROUNDS = 8;
 
   private final CallSender requester;
@@ -169,11 +169,7 @@ public final class PlainWrites implements Writes {
    * header defined in {@code docs/contributing/lock-protocol.md} identifies a renewal.
    */
   private static boolean renewsALock(Operation operation) {
-    return operation
-        .headers()
-        .first(LEASE_RENEWAL)
-        .filter(number -> !number.equals("0"))
-        .isPresent();
+    return LockLayout.isRenewal(operation.headers());
   }
 
   /** Determines whether a retry failed its condition because an earlier attempt succeeded. */

@@ -22,6 +22,7 @@ module io.holdfast.locks {
   exports io.holdfast.locks.internal.protocol to
       io.holdfast.cli,
       io.holdfast.console,
+      io.holdfast.election,
       io.holdfast.schedule,
       io.holdfast.spring;
 }

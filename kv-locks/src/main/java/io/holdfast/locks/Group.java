@@ -14,9 +14,9 @@ public interface Group {
   /**
    * A member of a group.
    *
-   * @param id the unique ID of the membership
+   * @param id the ID that it chose, or else a random one
    * @param owner the {@linkplain LocksOptions#owner(String) label} of its client
-   * @param value the value with which it joined, such as an address
+   * @param value its current value, such as an address
    */
   record Member(String id, String owner, Bytes value) {}
 
@@ -24,6 +24,29 @@ public interface Group {
   interface Membership extends AutoCloseable {
     /** {@return the member as others see it} */
     Member member();
+
+    /**
+     * Changes the value that others see. If updates overlap, only the last may be stored.
+     *
+     * @param value the new value
+     * @return a future that completes when this value or a later one is stored. It fails if the
+     *     store rejects the value, and the member keeps its former one. It also fails after about
+     *     one lease TTL without a reply, and the update then continues in the background.
+     * @throws io.holdfast.kv.InvalidArgumentException if the store is plain NATS
+     */
+    default CompletableFuture<Void> updateValueAsync(Bytes value) {
+      throw new UnsupportedOperationException("this membership cannot change its value");
+    }
+
+    /**
+     * Calls {@link #updateValueAsync} and waits for the result.
+     *
+     * @param value the new value
+     * @throws InterruptedException if interrupted while waiting
+     */
+    default void updateValue(Bytes value) throws InterruptedException {
+      Waiting.on(updateValueAsync(value));
+    }
 
     /**
      * Leaves the group permanently. Idempotent.
@@ -59,13 +82,32 @@ public interface Group {
      * @param member the member
      */
     void onLeave(Member member);
+
+    /**
+     * Receives a member whose value or owner has changed. The default reports a leave and a join.
+     *
+     * @param before the member as it was last reported
+     * @param after the member as it is now
+     */
+    default void onUpdate(Member before, Member after) {
+      try {
+        onLeave(before);
+      } finally {
+        onJoin(after);
+      }
+    }
+
+    /**
+     * Signals that the initial members have been delivered. Called once, even if there are none.
+     */
+    default void onSynced() {}
   }
 
   /** {@return the name of the group} */
   String name();
 
   /**
-   * Adds a new member. Cancelling the future withdraws it.
+   * Adds a member with a random ID. Cancelling the future withdraws it.
    *
    * @param value what others see of the member, such as its address
    * @return a future that completes once {@link #members} includes the member; fails if the store
@@ -74,13 +116,40 @@ public interface Group {
   CompletableFuture<Membership> joinAsync(Bytes value);
 
   /**
-   * Calls {@link #joinAsync} and waits for the result.
+   * Calls {@link #joinAsync(Bytes)} and waits for the result.
    *
    * @param value what others see of the member
    * @return the membership, which the caller closes to leave
    * @throws InterruptedException if interrupted while waiting; the member is withdrawn
    */
   Membership join(Bytes value) throws InterruptedException;
+
+  /**
+   * Adds a member with a chosen ID, such as the name of a pod. It replaces a member with the same
+   * ID, so a restarted process does not wait for its former lease. If the replaced process is still
+   * alive, it returns within one lease TTL after this member has left.
+   *
+   * @param id the ID, in the form of a {@linkplain Locks#mutex lock name}
+   * @param value what others see of the member, such as its address
+   * @return a future as for {@link #joinAsync(Bytes)}
+   * @throws io.holdfast.kv.InvalidArgumentException if the ID is empty or too long, or the store is
+   *     plain NATS
+   */
+  default CompletableFuture<Membership> joinAsync(String id, Bytes value) {
+    throw new UnsupportedOperationException("this group chooses its members' IDs");
+  }
+
+  /**
+   * Calls {@link #joinAsync(String, Bytes)} and waits for the result.
+   *
+   * @param id the member's ID
+   * @param value what others see of the member
+   * @return the membership, which the caller closes to leave
+   * @throws InterruptedException if interrupted while waiting; the member is withdrawn
+   */
+  default Membership join(String id, Bytes value) throws InterruptedException {
+    return Waiting.on(joinAsync(id, value));
+  }
 
   /**
    * Reads the current members from the store.

@@ -4,9 +4,11 @@ import static io.holdfast.locks.LockWorld.TTL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.LimitExceededException;
 import io.holdfast.kv.UnavailableException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -70,6 +72,101 @@ class GroupTest {
     join("c");
 
     assertEquals(List.of("+a", "+b", "-a"), events);
+  }
+
+  private void observeUpdates() {
+    observed.observe(
+        new Group.Observer() {
+          @Override
+          public void onJoin(Group.Member member) {
+            events.add("+" + member.id());
+          }
+
+          @Override
+          public void onLeave(Group.Member member) {
+            events.add("-" + member.id());
+          }
+
+          @Override
+          public void onUpdate(Group.Member before, Group.Member after) {
+            events.add(before.value().utf8() + ">" + after.value().utf8());
+          }
+
+          @Override
+          public void onSynced() {
+            events.add("synced");
+          }
+        });
+    world.settle();
+  }
+
+  @Test
+  void shouldSignalTheEndOfTheInitialMembersOnce() {
+    world.get(group.joinAsync("web-0.eu é", Bytes.EMPTY));
+    observeUpdates();
+    world.get(group.joinAsync("web-1", Bytes.EMPTY));
+    bob.link.cut();
+    world.time.advance(TTL.multipliedBy(2));
+    bob.link.heal();
+    world.time.advance(TTL);
+
+    assertEquals(List.of("+web-0.eu é", "synced", "+web-1"), events);
+  }
+
+  @Test
+  void shouldReplaceAMemberWithTheSameIdUntilTheNewOneLeaves() {
+    world.get(group.joinAsync("web-0", Bytes.utf8("old")));
+    observeUpdates();
+
+    var successor = world.get(observed.joinAsync("web-0", Bytes.utf8("new")));
+    world.time.advance(TTL.multipliedBy(3));
+    world.get(successor.leaveAsync());
+    world.time.advance(TTL.multipliedBy(2));
+
+    assertEquals(List.of("+web-0", "synced", "old>new", "-web-0", "+web-0"), events);
+    assertThrows(InvalidArgumentException.class, () -> group.joinAsync("", Bytes.EMPTY));
+  }
+
+  @Test
+  void shouldReportAChangedValueAsALeaveAndAJoinByDefault() {
+    var membership = join("a");
+    observe();
+
+    world.get(membership.updateValueAsync(Bytes.utf8("b")));
+    world.settle();
+
+    assertEquals(List.of("+a", "-a", "+b"), events);
+    assertEquals(List.of(membership.member()), world.get(observed.membersAsync()));
+    assertEquals(0, meters.get("holdfast.group.rejoins").counter().count());
+  }
+
+  @Test
+  void shouldRejoinWithTheLastValue() {
+    var membership = join("a");
+    alice.link.cut();
+    var first = membership.updateValueAsync(Bytes.utf8("b"));
+    var second = membership.updateValueAsync(Bytes.utf8("c"));
+
+    world.time.advance(TTL.multipliedBy(20));
+    alice.link.heal();
+    world.time.advance(TTL);
+
+    assertTrue(first.isCompletedExceptionally() && second.isCompletedExceptionally());
+    assertEquals(Bytes.utf8("c"), world.get(observed.membersAsync()).get(0).value());
+  }
+
+  @Test
+  void shouldKeepItsValueIfTheStoreRejectsANewOne() {
+    world.get(
+        world.store.createBucketAsync(
+            BucketConfig.builder(Leases.BUCKET).limitMarkerTtl(TTL).maxValueBytes(8192).build()));
+    var membership = join("a");
+
+    var tooLarge = membership.updateValueAsync(Bytes.wrap(new byte[10_000]));
+
+    assertThrows(CompletionException.class, () -> world.get(tooLarge));
+    assertEquals(Bytes.utf8("a"), membership.member().value());
+    assertEquals(List.of(membership.member()), world.get(observed.membersAsync()));
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.holdfast.locks.internal.lease;
 
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Entry;
+import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.LeaseGoneException;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
@@ -16,8 +18,10 @@ import io.holdfast.locks.internal.session.SessionLease;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +44,27 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
   private final LeaseClient client;
   private final Session session;
   private final GroupKeys keys;
-  private final Group.Member member;
+  private final String key;
   private final CompletableFuture<Group.Membership> result;
+  private volatile Group.Member member;
   private Backoff backoff;
+
+  /** The member as the store last confirmed it. */
+  private Group.Member stored;
+
+  /** The callers who wait until the member's value is stored. */
+  private final Set<CompletableFuture<Void>> updates = new LinkedHashSet<>(0);
+
+  /** The lease with which the key is being written, so that values arrive in order. */
+  private @Nullable SessionLease registering;
+
+  /** The lease that exists and may own the key. */
+  private @Nullable SessionLease ready;
+
+  /** The lease that is known to own the key. */
+  private @Nullable SessionLease registered;
+
+  private int keyChecks;
 
   /** The latest lease that may own the member's key. */
   private @Nullable SessionLease current;
@@ -53,12 +75,13 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
   private boolean joinedBefore;
   private boolean stopped;
 
-  GroupMember(LeaseClient client, GroupKeys keys, Bytes value) {
+  GroupMember(LeaseClient client, GroupKeys keys, String id, Bytes value) {
     this.client = client;
     this.session = client.session;
     this.keys = keys;
-    this.member =
-        new Group.Member(session.newId(), session.options.owner(), Objects.requireNonNull(value));
+    this.key = keys.key(id);
+    this.member = new Group.Member(id, session.options.owner(), Objects.requireNonNull(value));
+    this.stored = member;
     this.result = session.futures.track(new CompletableFuture<>());
     this.backoff = session.backoff();
   }
@@ -90,7 +113,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     LeasedKey record =
         plain
             ? new PlainRecord(
-                key(), session.newId(), member.value(), session.options, session.marksExpiry())
+                key, session.newId(), member.value(), session.options, session.marksExpiry())
             : client.newRecord(session.options.leaseTtl(), Purpose.MEMBER);
     SessionLease lease = session.lease(record);
     current = lease;
@@ -101,6 +124,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
             joined();
           } else {
             lease.keepAfterLoss();
+            ready = lease;
             register(lease);
           }
         },
@@ -128,32 +152,95 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
     }
   }
 
-  private String key() {
-    return keys.key(member.id());
-  }
-
   private void register(SessionLease lease) {
-    if (lease.term().ended() != null) {
+    if (lease.term().ended() != null || lease == registering) {
       return;
     }
-    var options = GroupKeys.options(lease.ref(), member.owner());
+    Group.Member sent = member;
+    var waiting = List.copyOf(updates);
+    var options = GroupKeys.options(lease.ref(), sent.owner());
+    registering = lease;
     session.request(
-        bucket -> bucket.putAsync(key(), member.value(), options),
+        bucket -> bucket.putAsync(key, sent.value(), options),
         revision -> {
+          replied(lease);
+          stored = sent;
+          finish(waiting, null);
           if (lease.term().ended() == null) {
-            joined();
+            if (lease != registered) {
+              registered = lease;
+              joined();
+            }
             deleteFormerLeases(lease);
+            registerUpdates(lease);
           }
         },
         error -> {
+          replied(lease);
           if (error instanceof LeaseGoneException) {
             lease.verify();
+          } else if (!Session.isRetryable(error) && !sent.equals(stored)) {
+            finish(waiting, error);
+            member = updates.isEmpty() ? stored : member;
+            retry(lease, () -> register(lease), error);
           } else if (joinedBefore || Session.isRetryable(error)) {
             retry(lease, () -> register(lease), error);
           } else {
             client.fail(result, error);
           }
         });
+  }
+
+  private void replied(SessionLease lease) {
+    if (registering == lease) {
+      registering = null;
+    }
+  }
+
+  private void registerUpdates(SessionLease lease) {
+    if (!updates.isEmpty() || !member.equals(stored)) {
+      register(lease);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Void> updateValueAsync(Bytes value) {
+    session.requireTransactions("changing member values");
+    var changed = new Group.Member(member.id(), member.owner(), Objects.requireNonNull(value));
+    var updated = session.futures.track(new CompletableFuture<Void>());
+    session.post(() -> update(changed, updated));
+    return session.context.around(updated);
+  }
+
+  private void update(Group.Member changed, CompletableFuture<Void> updated) {
+    if (stopped) {
+      client.fail(updated, leftError());
+      return;
+    }
+    member = changed;
+    updates.add(updated);
+    var timeout = session.after(session.options.leaseTtl(), () -> timedOut(updated));
+    var unused = updated.whenComplete((done, error) -> timeout.cancel());
+    if (ready != null) {
+      register(ready);
+    }
+  }
+
+  private void timedOut(CompletableFuture<Void> updated) {
+    finish(
+        List.of(updated),
+        new IndeterminateException(
+            "the store has not confirmed the new value in group '%s'; the update continues"
+                .formatted(keys.name())));
+  }
+
+  private UnavailableException leftError() {
+    return new UnavailableException(
+        "cannot update a member that has left group '%s'; join again".formatted(keys.name()));
+  }
+
+  private void finish(List<CompletableFuture<Void>> waiting, @Nullable Throwable error) {
+    waiting.stream().filter(updates::remove).forEach(updated -> client.finish(updated, error));
   }
 
   /** Checks the key afterwards, because a delayed write may have attached it to one of them. */
@@ -173,22 +260,38 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
 
   /** Renewals do not touch the member's key, so they would not notice that it was deleted. */
   private void scheduleKeyCheck(SessionLease lease) {
-    session.afterUnlessClosed(session.options.leaseTtl(), () -> checkKey(lease));
+    int number = ++keyChecks;
+    session.afterUnlessClosed(
+        session.options.leaseTtl(),
+        () -> {
+          if (number == keyChecks) {
+            checkKey(lease);
+          }
+        });
   }
 
   private void checkKey(SessionLease lease) {
     if (lease.term().ended() == null) {
       session.request(
-          bucket -> bucket.getAsync(key()),
+          bucket -> bucket.getAsync(key),
           found -> {
-            if (found.isPresent()) {
-              scheduleKeyCheck(lease);
-            } else {
+            if (found.isEmpty()) {
+              registered = null;
               register(lease);
+            } else if (isOutdated(found.get(), lease)) {
+              register(lease);
+            } else {
+              scheduleKeyCheck(lease);
             }
           },
           error -> scheduleKeyCheck(lease));
     }
+  }
+
+  /** A delayed write can bring back an old value. Another process with this ID keeps the key. */
+  private boolean isOutdated(Entry entry, SessionLease lease) {
+    return entry.owner().filter(lease.ref()::equals).isPresent()
+        && !entry.value().equals(member.value());
   }
 
   private void joined() {
@@ -274,6 +377,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
   @Override
   public void stop() {
     stopped = true;
+    finish(List.copyOf(updates), leftError());
     if (!joinedBefore) {
       client.fail(result, LeaseClient.closedError());
     }

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -35,7 +36,7 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
   /** Members need one TTL to notice a loss, and after a restore the lock delay takes another. */
   private static final int TTLS_TO_RETURN = 2;
 
-  private record Change(Member member, boolean joined) {}
+  private record Change(@Nullable Member before, @Nullable Member after) {}
 
   private final LeaseClient client;
   private final Session session;
@@ -44,11 +45,11 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
   private final ListenerCall calls;
   private final Map<String, Member> members = new LinkedHashMap<>();
 
-  /** Undelivered changes. Opposite ones cancel out, so a slow observer needs bounded memory. */
-  private final Set<Change> pending = new LinkedHashSet<>();
+  /** The net undelivered change of each member, so a slow observer needs bounded memory. */
+  private final Map<String, Change> pending = new LinkedHashMap<>();
 
-  /** The changes that the observer is receiving. Its mailbox removes them. */
-  private final Queue<Change> batch = new ConcurrentLinkedQueue<>();
+  /** The calls that the observer is receiving. Its mailbox removes them. */
+  private final Queue<Runnable> batch = new ConcurrentLinkedQueue<>();
 
   private final Mailbox callbacks;
 
@@ -71,6 +72,7 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
   private int starts;
   private boolean delivering;
   private boolean failing;
+  private boolean synced;
   private volatile boolean closed;
 
   GroupWatch(LeaseClient client, GroupKeys keys, Group.Observer observer) {
@@ -203,7 +205,14 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
     }
     absent.stream().filter(id -> !missing.contains(id)).forEach(id -> update(id, null));
     current.forEach(this::update);
-    deliver();
+    if (synced) {
+      deliver();
+    } else {
+      enqueuePending();
+      batch.add(() -> calls.tell("the end of the initial members", observer::onSynced));
+      synced = true;
+      dispatch();
+    }
   }
 
   private void awaitMissing() {
@@ -220,35 +229,33 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
   private void update(String id, @Nullable Member now) {
     missing.remove(id);
     Member before = now == null ? members.remove(id) : members.put(id, now);
-    if (before != null && !before.equals(now)) {
-      enqueue(before, false);
-    }
-    if (now != null && !now.equals(before)) {
-      enqueue(now, true);
-    }
-  }
-
-  private void enqueue(Member member, boolean joined) {
-    if (!pending.remove(new Change(member, !joined))) {
-      pending.add(new Change(member, joined));
+    Change earlier = pending.remove(id);
+    Member reported = earlier == null ? before : earlier.before;
+    if (!Objects.equals(reported, now)) {
+      pending.put(id, new Change(reported, now));
     }
   }
 
   private void deliver() {
-    if (delivering || pending.isEmpty()) {
-      return;
+    if (!delivering && !pending.isEmpty()) {
+      enqueuePending();
+      dispatch();
     }
-    batch.addAll(pending);
+  }
+
+  private void enqueuePending() {
+    pending.values().forEach(change -> batch.add(() -> report(change.before, change.after)));
     pending.clear();
-    dispatch();
   }
 
   private void dispatch() {
     delivering = true;
     callbacks.execute(
         () -> {
-          for (Change next = batch.peek(); next != null; next = batch.peek()) {
-            notifyObserver(next);
+          for (Runnable next = batch.peek(); next != null; next = batch.peek()) {
+            if (!closed) {
+              next.run();
+            }
             batch.remove();
           }
           session.run(
@@ -259,14 +266,13 @@ final class GroupWatch implements Observation, LeaseClient.Activity {
         });
   }
 
-  private void notifyObserver(Change change) {
-    if (closed) {
-      return;
-    }
-    if (change.joined) {
-      calls.tell("a join", () -> observer.onJoin(change.member));
-    } else {
-      calls.tell("a leave", () -> observer.onLeave(change.member));
+  private void report(@Nullable Member before, @Nullable Member after) {
+    if (before != null && after != null) {
+      calls.tell("an update", () -> observer.onUpdate(before, after));
+    } else if (after != null) {
+      calls.tell("a join", () -> observer.onJoin(after));
+    } else if (before != null) {
+      calls.tell("a leave", () -> observer.onLeave(before));
     }
   }
 

@@ -17,13 +17,29 @@ record LeasedGroup(LeaseClient client, GroupKeys keys) implements Group {
 
   @Override
   public CompletableFuture<Membership> joinAsync(Bytes value) {
-    return new GroupMember(client, keys, value).join();
+    return new GroupMember(client, keys, client.session.newId(), value).join();
+  }
+
+  @Override
+  public CompletableFuture<Membership> joinAsync(String id, Bytes value) {
+    client.session.requireTransactions("chosen member IDs");
+    return new GroupMember(client, keys, id, value).join();
   }
 
   @Override
   public Membership join(Bytes value) throws InterruptedException {
+    return await(joinAsync(value));
+  }
+
+  @Override
+  public Membership join(String id, Bytes value) throws InterruptedException {
+    return await(joinAsync(id, value));
+  }
+
+  private static Membership await(CompletableFuture<Membership> joined)
+      throws InterruptedException {
     return Acquirer.await(
-        joinAsync(value),
+        joined,
         unclaimed -> {
           var unused = unclaimed.leaveAsync();
         });

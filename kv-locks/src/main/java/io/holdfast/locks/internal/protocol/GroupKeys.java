@@ -2,7 +2,9 @@ package io.holdfast.locks.internal.protocol;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.Headers;
+import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.LeaseRef;
+import io.holdfast.kv.Names;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.locks.Group;
@@ -26,8 +28,19 @@ public record GroupKeys(String name, String prefix) {
     return key.startsWith(MEMBER_PREFIX);
   }
 
+  /**
+   * Returns the key of a member.
+   *
+   * @throws InvalidArgumentException if the ID is empty or too long
+   */
   public String key(String id) {
-    return prefix + id;
+    String key = prefix + LockKeys.token("member", id);
+    if (key.length() > Names.MAX_KEY_BYTES) {
+      throw new InvalidArgumentException(
+          "cannot join group '%s' as '%s': the two names are too long together; shorten one"
+              .formatted(name, id));
+    }
+    return key;
   }
 
   /** Returns a filter for all members. */
@@ -43,7 +56,9 @@ public record GroupKeys(String name, String prefix) {
 
   public Group.Member member(Entry entry) {
     return new Group.Member(
-        entry.key().substring(prefix.length()), LeaseRecord.ownerOf(entry), entry.value());
+        LockKeys.decode(entry.key().substring(prefix.length())),
+        LeaseRecord.ownerOf(entry),
+        entry.value());
   }
 
   /** Converts live entries to members, sorted by ID. */

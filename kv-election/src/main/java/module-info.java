@@ -5,4 +5,10 @@ module io.holdfast.election {
   requires org.slf4j;
 
   exports io.holdfast.election;
+  exports io.holdfast.election.internal to
+      io.holdfast.schedule;
+  exports io.holdfast.election.internal.partition to
+      io.holdfast.cli,
+      io.holdfast.console,
+      io.holdfast.schedule;
 }

@@ -6,6 +6,7 @@ import io.holdfast.election.RunPolicy;
 import io.holdfast.election.TermListener;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,12 +16,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * The open candidacies of one client. Thread-safe: a candidacy is added before the closed flag is
  * read, and closing sets the flag before it reads the set.
  */
-final class Candidacies {
+public final class Candidacies {
   private final LocksOptions options;
   private final Set<CandidacyHandle> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  Candidacies(LocksOptions options) {
+  public Candidacies(LocksOptions options) {
     this.options = options;
   }
 
@@ -31,6 +32,11 @@ final class Candidacies {
 
   Candidacy start(MutexElection election, Bytes value, LeaderTask task, RunPolicy policy) {
     return start(election, value, new TermTask(task, policy, options));
+  }
+
+  /** Starts a candidacy that has no meters of its own. */
+  public Candidacy start(Locks locks, Role role, Bytes value, TermHandler terms) {
+    return start(new MutexElection(locks, role, ElectionListener.NONE, this), value, terms);
   }
 
   private Candidacy start(MutexElection election, Bytes value, TermHandler terms) {
@@ -49,7 +55,7 @@ final class Candidacies {
    * Closes all candidacies, and completes when each has released its leadership, except one whose
    * work the calling thread does. Idempotent.
    */
-  CompletableFuture<Void> closeAsync() {
+  public CompletableFuture<Void> closeAsync() {
     closed = true;
     return CompletableFuture.allOf(
         open.stream().map(CandidacyHandle::closeForCaller).toArray(CompletableFuture<?>[]::new));

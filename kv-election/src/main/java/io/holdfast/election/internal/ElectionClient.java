@@ -8,6 +8,7 @@ import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.DrainReport;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
+import io.holdfast.locks.internal.protocol.LockKeys;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,9 +43,9 @@ public final class ElectionClient implements Elections {
 
   @Override
   public Election election(String name) {
-    var leadership = locks.mutex(name);
+    var unused = LockKeys.token(name); // An invalid name must not register meters.
     var events = listeners.computeIfAbsent(name, listening);
-    return new MutexElection(locks, leadership, events, candidacies);
+    return new MutexElection(locks, Role.leader(name), events, candidacies);
   }
 
   @Override

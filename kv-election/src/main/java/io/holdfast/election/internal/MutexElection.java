@@ -27,15 +27,21 @@ final class MutexElection implements Election {
   private static final Duration UNTIL_ELECTED = Duration.ofDays(36_500);
 
   private final Locks locks;
+  private final Role role;
   private final Mutex mutex;
   private final ElectionListener events;
   private final Candidacies candidacies;
 
-  MutexElection(Locks locks, Mutex mutex, ElectionListener events, Candidacies candidacies) {
+  MutexElection(Locks locks, Role role, ElectionListener events, Candidacies candidacies) {
     this.locks = locks;
-    this.mutex = mutex;
+    this.role = role;
+    this.mutex = locks.mutex(role.lock());
     this.events = events;
     this.candidacies = candidacies;
+  }
+
+  Role role() {
+    return role;
   }
 
   ElectionListener events() {

@@ -17,13 +17,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A leadership term backed by a mutex hold. Thread-safe. */
-final class MutexLeadership implements Leadership {
+public final class MutexLeadership implements Leadership {
   private final MutexHandle held;
   private volatile boolean steppingDown;
   private volatile LockStatus.@Nullable Waiter successor;
 
   MutexLeadership(MutexHandle held) {
     this.held = held;
+  }
+
+  /** Returns the hold behind a term that a {@link TermHandler} has received. */
+  public static MutexHandle holdOf(Leadership term) {
+    return ((MutexLeadership) term).held;
   }
 
   @Override

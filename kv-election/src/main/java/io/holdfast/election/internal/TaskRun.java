@@ -79,8 +79,7 @@ final class TaskRun {
 
   private void logFailure(@Nullable Throwable failure) {
     if (failure != null && !(failure instanceof InterruptedException)) {
-      log.warn(
-          "The leader's task in election '{}' failed while stopping", term.election(), failure);
+      log.warn("{} failed while stopping", description(), failure);
     }
   }
 
@@ -96,11 +95,7 @@ final class TaskRun {
     var next = failure == null ? policy.whenReturned() : policy.whenFailed();
     if (failure != null) {
       log.error(
-          "The leader's task in election '{}' failed in epoch {}; next action: {}",
-          term.election(),
-          term.epoch(),
-          next,
-          failure);
+          "{} failed in epoch {}; next action: {}", description(), term.epoch(), next, failure);
     }
     if (next == RunPolicy.Then.RUN_AGAIN) {
       scheduler.schedule(backoff.end(), this::begin);
@@ -119,11 +114,15 @@ final class TaskRun {
 
   private void logOverrun(Throwable stack) {
     log.error(
-        "The leader's task in election '{}' is still running {} after being interrupted; only epoch {} protects its writes",
-        term.election(),
+        "{} is still running {} after being interrupted; only epoch {} protects its writes",
+        description(),
         DurationText.display(grace),
         term.epoch(),
         stack);
+  }
+
+  private String description() {
+    return loop.role().task() + " in " + loop.role().place();
   }
 
   boolean isWorker() {

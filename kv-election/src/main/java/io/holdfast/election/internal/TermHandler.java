@@ -4,7 +4,7 @@ import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
 
 /** Starts and stops the work of each term. Called in the loop's mailbox, so it must not block. */
-interface TermHandler {
+public interface TermHandler {
   /** Starts the work of a term. */
   void elected(TermLoop loop, Leadership term);
 

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe: all but the volatile fields are confined to its mailbox.
  */
-final class TermLoop implements Supervisor.Client {
+public final class TermLoop implements Supervisor.Client {
   private static final Logger log = LoggerFactory.getLogger(TermLoop.class);
 
   /** The state that the application requested. */
@@ -65,8 +65,7 @@ final class TermLoop implements Supervisor.Client {
     this.value = value;
     this.terms = terms;
     this.whenClosed = whenClosed;
-    this.supervisor =
-        new Supervisor("the candidacy in election '" + election.name() + "'", options.scheduler());
+    this.supervisor = new Supervisor("the candidacy in " + role().place(), options.scheduler());
     this.scheduler = supervisor.scheduler();
     this.mailbox = supervisor.mailbox();
     this.backoff = new CampaignBackoff(options);
@@ -86,6 +85,10 @@ final class TermLoop implements Supervisor.Client {
             .<CandidacyState>map(error -> new CandidacyState.Hindered(error, 0))
             .orElse(now)
         : now;
+  }
+
+  Role role() {
+    return election.role();
   }
 
   /** Returns the current term, or null. */
@@ -178,8 +181,8 @@ final class TermLoop implements Supervisor.Client {
     // Log only at powers of two, so that a long outage does not flood the log.
     if (Integer.bitCount(backoff.consecutive()) <= 1) {
       log.warn(
-          "A campaign in election '{}' failed; retrying in {}",
-          election.name(),
+          "A campaign in {} failed; retrying in {}",
+          role().place(),
           DurationText.display(pause),
           error);
     }
@@ -201,7 +204,8 @@ final class TermLoop implements Supervisor.Client {
     backoff.begin();
     leadership.keepUntilResigned();
     state = new CandidacyState.Leading(leadership.epoch());
-    log.info("This process leads '{}' in epoch {}", leadership.election(), leadership.epoch());
+    log.atLevel(role().level())
+        .log("This process leads '{}' in epoch {}", leadership.election(), leadership.epoch());
     terms.elected(this, leadership);
     leadership.onState(now -> mailbox.run(() -> follow(leadership, now)));
   }

@@ -8,6 +8,7 @@ import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,18 +23,29 @@ class ElectionSimulationTest {
 
   @Test
   void shouldKeepElectionsCorrectUnderRandomFaults() throws IOException {
+    check(ElectionSimulation::run, SCHEDULES);
+  }
+
+  @Test
+  @Tag("G50")
+  void shouldKeepPartitionsExclusiveAndEvenUnderRandomFaults() throws IOException {
+    check(PartitionSimulation::run, SCHEDULES / 2);
+  }
+
+  private static void check(Function<SimulatedWorld, ElectionSimulation.Report> play, int schedules)
+      throws IOException {
     Long single = Long.getLong("holdfast.seed");
     long first = single == null ? 1 : single;
-    long last = single == null ? Integer.getInteger("holdfast.schedules", SCHEDULES) : single;
+    long last = single == null ? Integer.getInteger("holdfast.schedules", schedules) : single;
 
     var totals =
         LongStream.rangeClosed(first, last)
             .parallel()
-            .mapToObj(seed -> Totals.of(seed, ElectionSimulation.run(SimulatedWorld.of(seed))))
+            .mapToObj(seed -> Totals.of(seed, play.apply(SimulatedWorld.of(seed))))
             .reduce(Totals.NONE, Totals::plus);
 
     if (totals.failingSeed() != Long.MAX_VALUE) {
-      fail(explain(totals.failingSeed()));
+      fail(explain(play, totals.failingSeed()));
     }
     if (single == null) {
       assertTrue(totals.terms() > 5 * last && totals.losses() > last / 2, totals::toString);
@@ -66,8 +78,9 @@ class ElectionSimulationTest {
     return ElectionSimulation.run(SimulatedWorld.recording(seed));
   }
 
-  private static String explain(long seed) throws IOException {
-    var report = replay(seed);
+  private static String explain(Function<SimulatedWorld, ElectionSimulation.Report> play, long seed)
+      throws IOException {
+    var report = play.apply(SimulatedWorld.recording(seed));
     var file = Path.of("target", "simulation", "election-seed-" + seed + ".trace");
     Files.createDirectories(file.getParent());
     Files.write(file, report.trace());

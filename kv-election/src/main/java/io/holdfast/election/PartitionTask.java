@@ -1,0 +1,21 @@
+package io.holdfast.election;
+
+import io.holdfast.locks.Hold;
+
+/** The work on one partition; see {@link PartitionSet#run}. */
+@FunctionalInterface
+public interface PartitionTask {
+  /**
+   * Works on a partition until the thread is interrupted. If the partition is moving or the worker
+   * is closing, the hold stays valid until this method returns, so the task can save its progress.
+   * If the hold is lost, the thread is interrupted too.
+   *
+   * <p>A task that returns or throws without an interrupt runs again under the same hold, after a
+   * pause that grows from 1% of the lease TTL to the full TTL.
+   *
+   * @param partition the partition's name
+   * @param hold the ownership; fence writes with its {@linkplain Hold#token token}
+   * @throws Exception if the task fails
+   */
+  void run(String partition, Hold hold) throws Exception;
+}

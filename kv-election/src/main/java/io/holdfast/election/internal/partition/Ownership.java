@@ -1,0 +1,46 @@
+package io.holdfast.election.internal.partition;
+
+import io.holdfast.election.Leadership;
+import io.holdfast.election.Revocation;
+import io.holdfast.election.internal.TermHandler;
+import io.holdfast.election.internal.TermLoop;
+import org.jspecify.annotations.Nullable;
+
+/** Passes the terms of one partition to its work, and records whether it is owned. Thread-safe. */
+final class Ownership implements TermHandler {
+  private final TermHandler work;
+  private final WorkerListener events;
+  private volatile @Nullable Leadership term;
+
+  Ownership(TermHandler work, WorkerListener events) {
+    this.work = work;
+    this.events = events;
+  }
+
+  boolean isOwned() {
+    Leadership current = term;
+    return current != null && current.isExclusive();
+  }
+
+  @Override
+  public void elected(TermLoop loop, Leadership begun) {
+    term = begun;
+    work.elected(loop, begun);
+    events.acquired();
+    begun.onLost(events::lost);
+  }
+
+  @Override
+  public void revoked(Leadership ending, Revocation reason, Runnable afterwards) {
+    work.revoked(ending, reason, afterwards);
+    if (reason instanceof Revocation.Closed) {
+      // Work that is saving its progress before a move must still learn of a loss.
+      ending.onLost(loss -> work.revoked(ending, new Revocation.Lost(loss), afterwards));
+    }
+  }
+
+  @Override
+  public boolean isWorker() {
+    return work.isWorker();
+  }
+}

@@ -1,0 +1,190 @@
+package io.holdfast.election.internal.partition;
+
+import io.holdfast.election.Candidacy;
+import io.holdfast.election.PartitionSet;
+import io.holdfast.election.Partitions;
+import io.holdfast.election.internal.Candidacies;
+import io.holdfast.election.internal.Role;
+import io.holdfast.election.internal.TermHandler;
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.NotFoundException;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.kv.time.DurationText;
+import io.holdfast.locks.Leases;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.LocksOptions;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates workers and manages their shutdown. Thread-safe: a worker is added before the closed flag
+ * is read, and closing sets the flag before it reads the set.
+ */
+public final class PartitionClient implements Partitions {
+  private static final Logger log = LoggerFactory.getLogger(PartitionClient.class);
+
+  private final KeyValueStore store;
+  private final LocksOptions options;
+  private final Runnable afterClose;
+  private final Locks locks;
+  private final Leases leases;
+  private final Candidacies candidacies;
+  private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
+  private final Map<String, WorkerListener> listeners = new ConcurrentHashMap<>();
+  private volatile boolean closed;
+
+  /**
+   * Creates a client.
+   *
+   * @param afterClose releases resources that the client owns
+   */
+  public PartitionClient(KeyValueStore store, LocksOptions options, Runnable afterClose) {
+    store.capabilities().requireOwnedKeysAndTransactions("partitions");
+    this.store = store;
+    this.options = options.bucketUnlessSet(BUCKET);
+    this.afterClose = afterClose;
+    this.locks = Locks.on(store, this.options);
+    this.leases = Leases.on(store, this.options);
+    this.candidacies = new Candidacies(this.options);
+  }
+
+  LocksOptions options() {
+    return options;
+  }
+
+  @Override
+  public PartitionSet of(String set, Collection<String> partitions) {
+    var keys = PartitionKeys.of(set);
+    return new TaskSet(
+        this, keys, new KnownPartitions(keys, partitions).snapshot(), null, Duration.ZERO);
+  }
+
+  public String newId() {
+    return HexFormat.of().toHexDigits(options.random().nextLong());
+  }
+
+  /** Creates a worker without starting it. */
+  public Worker newWorker(PartitionKeys keys, WorkerSpec spec) {
+    var supervisor = new Supervisor("the worker of '" + keys.set() + "'", options.scheduler());
+    var context =
+        new WorkerContext(
+            keys, options, leases.group(keys.set()), () -> openBucket(keys), supervisor);
+    return new Worker(this, context, spec, events(keys));
+  }
+
+  /** Reading a lock first creates the bucket with the settings that locks need. */
+  private CompletableFuture<Bucket> openBucket(PartitionKeys keys) {
+    return locks.holderAsync(keys.set()).thenCompose(holder -> store.bucketAsync(options.bucket()));
+  }
+
+  WorkerListener events(PartitionKeys keys) {
+    return listeners.computeIfAbsent(
+        keys.set(),
+        set -> options.meters().isEmpty() ? WorkerListener.NONE : PartitionMeters.of(options, set));
+  }
+
+  void register(Worker worker) {
+    workers.add(worker);
+    if (closed) {
+      var unused = worker.closeAsync();
+      throw new UnavailableException("cannot start a worker: the partition client is closed");
+    }
+  }
+
+  void unregister(Worker worker) {
+    workers.remove(worker);
+  }
+
+  Candidacy campaignToPlan(PartitionKeys keys, Bytes value, TermHandler terms) {
+    return candidacies.start(locks, Role.planner(keys.set()), value, terms);
+  }
+
+  Candidacy campaignToOwn(PartitionKeys keys, String partition, Bytes value, TermHandler terms) {
+    return candidacies.start(locks, Role.owner(keys.lock(partition)), value, terms);
+  }
+
+  @Override
+  public CompletableFuture<Optional<Owner>> ownerAsync(String set, String partition) {
+    return locks
+        .holderAsync(PartitionKeys.of(set).lock(partition))
+        .thenApply(holder -> holder.flatMap(PartitionReport::owner));
+  }
+
+  @Override
+  public CompletableFuture<Map<String, Owner>> ownersAsync(String set) {
+    var keys = PartitionKeys.of(set);
+    return store
+        .bucketAsync(options.bucket())
+        .thenCompose(bucket -> bucket.entriesAsync(PartitionReport.LOCKS))
+        .thenApply(found -> PartitionReport.owners(keys, found.items()))
+        .exceptionallyCompose(
+            error ->
+                Waiting.causeOf(error) instanceof NotFoundException
+                    ? CompletableFuture.completedStage(Map.of())
+                    : CompletableFuture.failedStage(error))
+        .toCompletableFuture();
+  }
+
+  private CompletableFuture<Void> closeWorkers(Function<Worker, CompletableFuture<Void>> close) {
+    closed = true;
+    return CompletableFuture.allOf(
+        workers.stream().map(close).toArray(CompletableFuture<?>[]::new));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> drainAsync(Duration timeout) {
+    if (timeout.isNegative()) {
+      throw new InvalidArgumentException(
+          "drain timeout must be zero or more, got " + DurationText.of(timeout));
+    }
+    var unusedWorkers = closeWorkers(Worker::closeAsync);
+    var unusedCandidacies = candidacies.closeAsync();
+    var left = leases.closeAsync();
+    return locks
+        .drainAsync(timeout)
+        .thenCombine(
+            left,
+            (report, nothing) -> {
+              ended();
+              return report.isComplete();
+            });
+  }
+
+  @Override
+  public void close() {
+    try {
+      Closing.await(() -> closeWorkers(Worker::closeForCaller), options.closeTimeout());
+    } catch (ExecutionException | TimeoutException e) {
+      log.warn(
+          "Not all partitions were released within the close timeout of {}; each moves when its"
+              + " task returns or its lease expires",
+          DurationText.display(options.closeTimeout()));
+    }
+    var unused = leases.closeAsync();
+    locks.close();
+    leases.close();
+    ended();
+  }
+
+  private void ended() {
+    listeners.values().forEach(WorkerListener::close);
+    afterClose.run();
+  }
+}

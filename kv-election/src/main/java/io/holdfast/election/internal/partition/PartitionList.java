@@ -1,0 +1,75 @@
+package io.holdfast.election.internal.partition;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.holdfast.kv.Bytes;
+import io.holdfast.locks.internal.protocol.LockKeys;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored form of what a member knows, and of its share. Immutable.
+ *
+ * @param restartDelay how long the member's share is kept after it has left
+ * @param reservedUntil when the share of a member that has left is given to others, or null
+ */
+record PartitionList(
+    Set<String> partitions, Duration restartDelay, @Nullable Instant reservedUntil) {
+  static final PartitionList EMPTY = new PartitionList(Set.of(), Duration.ZERO, null);
+
+  /** Bounds the escaped names, so that a list fits in one message. */
+  static final int MAX_BYTES = 512 << 10;
+
+  static final Duration MAX_RESTART_DELAY = Duration.ofDays(1);
+
+  private static final String VERSION = "partitions/1";
+  private static final int MAX_HEADER_BYTES = 256;
+
+  Bytes write() {
+    var text = new StringBuilder(VERSION);
+    text.append(' ').append(restartDelay.toMillis());
+    text.append(' ').append(reservedUntil == null ? 0 : reservedUntil.toEpochMilli()).append('\n');
+    new TreeSet<>(partitions).forEach(name -> text.append(LockKeys.encode(name)).append('\n'));
+    var bytes = new ByteArrayOutputStream();
+    try (var out = new GZIPOutputStream(bytes)) {
+      out.write(text.toString().getBytes(US_ASCII));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return Bytes.wrap(bytes.toByteArray());
+  }
+
+  /** Parses a list, or returns null for any other value. Ignores further fields in the header. */
+  static @Nullable PartitionList read(Bytes value) {
+    try (var in = new GZIPInputStream(new ByteArrayInputStream(value.toArray()))) {
+      var lines =
+          new String(in.readNBytes(MAX_BYTES + MAX_HEADER_BYTES), US_ASCII).lines().toList();
+      String[] header = lines.isEmpty() ? new String[0] : lines.get(0).split(" ", -1);
+      if (in.read() >= 0 || header.length < 3 || !header[0].equals(VERSION)) {
+        return null;
+      }
+      long delay = Math.max(0, Math.min(Long.parseLong(header[1]), MAX_RESTART_DELAY.toMillis()));
+      long until = Long.parseLong(header[2]);
+      return new PartitionList(
+          lines.stream()
+              .skip(1)
+              .filter(line -> !line.isEmpty())
+              .map(LockKeys::decode)
+              .collect(Collectors.toUnmodifiableSet()),
+          Duration.ofMillis(delay),
+          until == 0 ? null : Instant.ofEpochMilli(until));
+    } catch (IOException | NumberFormatException foreign) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package io.holdfast.election.internal.partition;
+
+import io.holdfast.election.Leadership;
+import io.holdfast.kv.Headers;
+import io.holdfast.kv.Operation;
+import io.holdfast.kv.Transaction;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.Group;
+import io.holdfast.locks.Observation;
+import io.holdfast.locks.internal.protocol.MarkerTimes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the stored shares in step with the group, during one term of the elected planner. Only the
+ * planner observes the group, so the traffic of a change grows with the members and not with their
+ * square. Confined to a worker's mailbox.
+ */
+final class Planner implements Group.Observer {
+  private static final int MAX_OPERATIONS = 1000;
+
+  private final WorkerContext context;
+  private final Leadership term;
+  private final Map<String, PartitionList> members = new HashMap<>();
+  private final PlanWatch plan;
+  private final Retry retry;
+  private @Nullable Observation observation;
+  private Scheduler.Cancellation timer = () -> {};
+  private boolean synced;
+  private boolean queued;
+  private boolean writing;
+  private boolean closed;
+
+  /** The revision of the last write, which the watch must deliver before the next plan. */
+  private long written;
+
+  /** Whether a member has joined or changed since the last balancing, and when. */
+  private boolean unsettled;
+
+  private long firstChangeNanos;
+  private long lastChangeNanos;
+
+  Planner(WorkerContext context, Leadership term) {
+    this.context = context;
+    this.term = term;
+    this.plan = new PlanWatch(context, context.keys().plans(), this::changed);
+    this.retry = new Retry(context, "store the assignment", this::changed);
+  }
+
+  Leadership term() {
+    return term;
+  }
+
+  void start() {
+    observation = context.group().observe(this);
+    plan.open();
+  }
+
+  void close() {
+    closed = true;
+    timer.cancel();
+    plan.close();
+    if (observation != null) {
+      observation.close();
+    }
+  }
+
+  @Override
+  public void onJoin(Group.Member member) {
+    Runnable update = () -> update(member.id(), PartitionList.read(member.value()));
+    context.supervisor().guard(() -> context.run(update)).run();
+  }
+
+  @Override
+  public void onUpdate(Group.Member before, Group.Member after) {
+    onJoin(after);
+  }
+
+  @Override
+  public void onLeave(Group.Member member) {
+    context.supervisor().guard(() -> context.run(() -> update(member.id(), null))).run();
+  }
+
+  @Override
+  public void onSynced() {
+    context.run(
+        () -> {
+          synced = true;
+          changed();
+        });
+  }
+
+  private void update(String id, @Nullable PartitionList known) {
+    if (known == null) {
+      members.remove(id);
+    } else {
+      // Members usually know the same partitions, so they share one copy.
+      members.put(id, members.values().stream().filter(known::equals).findAny().orElse(known));
+      lastChangeNanos = context.nanos();
+      firstChangeNanos = unsettled ? firstChangeNanos : lastChangeNanos;
+      unsettled = true;
+    }
+    changed();
+  }
+
+  /** Plans once after the events that are already queued. */
+  private void changed() {
+    if (!queued) {
+      queued = true;
+      context.run(this::plan);
+    }
+  }
+
+  private void plan() {
+    queued = false;
+    PlanWatch.View view = plan.view();
+    if (closed
+        || !synced
+        || writing
+        || !retry.isDue()
+        || view == null
+        || view.revision() < written) {
+      return;
+    }
+    var now = new Plan(view.shares(), members, context.options().scheduler().clock().wallTime());
+    Duration wait = unsettled && now.mayWait() ? untilSettled() : Duration.ZERO;
+    timer.cancel();
+    if (wait.isZero()) {
+      unsettled = false;
+      now.nextExpiry()
+          .ifPresent(end -> timer = context.after(Duration.between(now.now(), end), this::changed));
+      write(view, now.balanced());
+    } else {
+      timer = context.after(wait, this::changed);
+      write(view, now.unchanged());
+    }
+  }
+
+  /** Waits for a pause in the changes, but for at most one lease TTL in all. */
+  private Duration untilSettled() {
+    long ttl = context.options().leaseTtl().toNanos();
+    long now = context.nanos();
+    long left = Math.min(ttl / 10 * 3 - (now - lastChangeNanos), ttl - (now - firstChangeNanos));
+    return Duration.ofNanos(Math.max(0, left));
+  }
+
+  private void write(PlanWatch.View view, Map<String, PartitionList> next) {
+    var operations = changes(view.shares(), next);
+    if (operations.isEmpty()) {
+      return;
+    }
+    writing = true;
+    var unused =
+        term.guard(view.bucket())
+            .commitAsync(new Transaction(List.of(), operations))
+            .whenComplete((result, error) -> context.run(() -> wrote(result, error)));
+  }
+
+  /** Returns as many changes as fit in one message. The next plan finds the rest. */
+  private List<Operation> changes(Map<String, PartitionList> from, Map<String, PartitionList> to) {
+    var operations = new ArrayList<Operation>();
+    int bytes = 0;
+    for (var share : to.entrySet()) {
+      if (!share.getValue().equals(from.get(share.getKey()))) {
+        var put = Operation.Put.of(context.keys().plan(share.getKey()), share.getValue().write());
+        bytes += put.key().length() + put.value().length();
+        if (!operations.isEmpty()
+            && (bytes > PartitionList.MAX_BYTES || operations.size() == MAX_OPERATIONS)) {
+          return operations;
+        }
+        operations.add(put);
+      }
+    }
+    new TreeSet<>(from.keySet())
+        .stream()
+            .filter(member -> !to.containsKey(member))
+            .limit(MAX_OPERATIONS)
+            .map(context.keys()::plan)
+            .forEach(
+                key ->
+                    operations.add(new Operation.Purge(key, Headers.NONE, MarkerTimes.SETTLING)));
+    return operations;
+  }
+
+  private void wrote(Transaction.Result result, @Nullable Throwable error) {
+    writing = false;
+    if (closed) {
+      return;
+    }
+    if (error != null) {
+      // If the write was applied after all, the watch reports it.
+      retry.failed(error);
+      return;
+    }
+    if (result instanceof Transaction.Result.Committed committed) {
+      written = committed.firstRevision() + committed.revisions() - 1;
+    }
+    retry.succeeded();
+    changed();
+  }
+}

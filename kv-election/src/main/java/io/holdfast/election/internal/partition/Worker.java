@@ -1,0 +1,275 @@
+package io.holdfast.election.internal.partition;
+
+import io.holdfast.election.Candidacy;
+import io.holdfast.election.Leadership;
+import io.holdfast.election.PartitionWorker;
+import io.holdfast.election.Revocation;
+import io.holdfast.election.internal.TermHandler;
+import io.holdfast.election.internal.TermLoop;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.Supervisor;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows its stored share: it campaigns for the mutex of each partition in it, and closes the
+ * candidacy of each other one. Every event leads to {@link #advance}, which compares the two.
+ *
+ * <p>Thread-safe: state changes only in the mailbox.
+ */
+public final class Worker implements PartitionWorker, Supervisor.Client {
+  private static final Logger log = LoggerFactory.getLogger(Worker.class);
+
+  private static final class Claim {
+    final Ownership ownership;
+    final Candidacy candidacy;
+    @Nullable CompletableFuture<Void> released;
+
+    Claim(Ownership ownership, Candidacy candidacy) {
+      this.ownership = ownership;
+      this.candidacy = candidacy;
+    }
+  }
+
+  private final PartitionClient client;
+  private final WorkerContext context;
+  private final WorkerSpec spec;
+  private final WorkerListener events;
+  private final KnownPartitions known;
+  private final Membership membership;
+  private final PlanWatch share;
+  private final Map<String, Claim> claims = new ConcurrentSkipListMap<>();
+  private final AtomicBoolean queued = new AtomicBoolean();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private @Nullable Candidacy planning;
+  private @Nullable Planner planner;
+  private @Nullable CompletableFuture<?> left;
+
+  /** The last share that was read. It stays in force while the store is unreachable. */
+  private volatile Set<String> assigned = Set.of();
+
+  private volatile boolean suspended;
+  private volatile boolean closing;
+
+  Worker(PartitionClient client, WorkerContext context, WorkerSpec spec, WorkerListener events) {
+    this.client = client;
+    this.context = context;
+    this.spec = spec;
+    this.events = events;
+    this.known = new KnownPartitions(context.keys(), spec.partitions());
+    this.membership = new Membership(context, spec.id(), spec.restartDelay(), known);
+    this.share = new PlanWatch(context, context.keys().plan(spec.id()), this::changed);
+  }
+
+  /** Starts the worker. Call once. */
+  public void start() {
+    client.register(this);
+    events.started(this);
+    context.supervisor().start(this);
+    changed();
+  }
+
+  /** Gives up all partitions without leaving the group, or takes them again. */
+  public void suspend(boolean on) {
+    suspended = on;
+    changed();
+  }
+
+  private void changed() {
+    if (queued.compareAndSet(false, true)) {
+      context.supervisor().mailbox().execute(this::advance);
+    }
+  }
+
+  private void advance() {
+    queued.set(false);
+    if (closed.isDone()) {
+      return;
+    }
+    if (!closing) {
+      try {
+        participate();
+      } catch (UnavailableException clientClosed) {
+        closing = true;
+      }
+    }
+    if (closing) {
+      leave();
+    }
+  }
+
+  private void participate() {
+    if (planning == null) {
+      planning = client.campaignToPlan(context.keys(), spec.plannerValue(), new PlannerTerms());
+    }
+    membership.advance();
+    share.open();
+    PlanWatch.View view = share.view();
+    if (view != null) {
+      assigned = view.shares().getOrDefault(id(), PartitionList.EMPTY).partitions();
+    }
+    var wanted = new TreeSet<>(suspended ? Set.of() : assigned);
+    wanted.retainAll(known.snapshot());
+    releaseAllBut(wanted);
+    wanted.stream().filter(partition -> !claims.containsKey(partition)).forEach(this::claim);
+  }
+
+  private void claim(String partition) {
+    var ownership = new Ownership(spec.work().apply(partition), events);
+    var candidacy = client.campaignToOwn(context.keys(), partition, Bytes.utf8(id()), ownership);
+    claims.put(partition, new Claim(ownership, candidacy));
+  }
+
+  /** A claim stays until its task has returned, so this worker never runs a partition twice. */
+  private void releaseAllBut(Set<String> wanted) {
+    claims.forEach(
+        (partition, claim) -> {
+          if (claim.released == null && !wanted.contains(partition)) {
+            claim.released = claim.candidacy.closeAsync();
+            context.when(claim.released, this::changed);
+          } else if (claim.released != null && claim.released.isDone()) {
+            claims.remove(partition);
+          }
+        });
+  }
+
+  private void leave() {
+    if (left == null) {
+      share.close();
+      assigned = Set.of();
+      var resigned =
+          planning == null ? CompletableFuture.completedFuture(null) : planning.closeAsync();
+      left = CompletableFuture.allOf(resigned, membership.leave());
+      context.when(left, this::changed);
+    }
+    releaseAllBut(Set.of());
+    if (left.isDone() && claims.isEmpty()) {
+      context.supervisor().close();
+      events.closed(this);
+      client.unregister(this);
+      // On another thread, because dependent stages may block.
+      context.options().scheduler().execute(() -> closed.complete(null));
+    }
+  }
+
+  @Override
+  public void recover(Error cause) {
+    queued.set(false);
+    share.reopen();
+    if (planner != null) {
+      plan(planner.term());
+    }
+  }
+
+  @Override
+  public void check() {
+    advance();
+  }
+
+  /** Replaces the planner; null ends it. */
+  private void plan(@Nullable Leadership term) {
+    if (planner != null) {
+      planner.close();
+    }
+    planner = term == null ? null : new Planner(context, term);
+    if (planner != null) {
+      planner.start();
+    }
+  }
+
+  /** The store rejects the writes of a former planner, so its term ends without waiting. */
+  private final class PlannerTerms implements TermHandler {
+    @Override
+    public void elected(TermLoop loop, Leadership term) {
+      context.run(() -> plan(term));
+    }
+
+    @Override
+    public void revoked(Leadership term, Revocation reason, Runnable afterwards) {
+      context.run(() -> plan(null));
+      afterwards.run();
+    }
+
+    @Override
+    public boolean isWorker() {
+      return false;
+    }
+  }
+
+  @Override
+  public String id() {
+    return spec.id();
+  }
+
+  int assigned() {
+    return assigned.size();
+  }
+
+  @Override
+  public Set<String> owned() {
+    var owned = new TreeSet<String>();
+    claims.forEach(
+        (partition, claim) -> {
+          if (claim.ownership.isOwned()) {
+            owned.add(partition);
+          }
+        });
+    return Collections.unmodifiableSet(owned);
+  }
+
+  @Override
+  public void add(String partition) {
+    known.add(partition);
+    changed();
+  }
+
+  @Override
+  public void remove(String partition) {
+    known.remove(partition);
+    changed();
+  }
+
+  @Override
+  public void update(Collection<String> partitions) {
+    known.replace(partitions);
+    changed();
+  }
+
+  @Override
+  public CompletableFuture<Void> closeAsync() {
+    if (!closing) {
+      closing = true;
+      changed();
+    }
+    return closed.copy();
+  }
+
+  /** Starts closing, and returns what the calling thread can wait for: not its own task. */
+  CompletableFuture<Void> closeForCaller() {
+    boolean own = claims.values().stream().anyMatch(claim -> claim.ownership.isWorker());
+    var done = closeAsync();
+    return own ? CompletableFuture.completedFuture(null) : done;
+  }
+
+  @Override
+  public void close() {
+    try {
+      Closing.await(this::closeForCaller, context.options().closeTimeout());
+    } catch (TimeoutException | ExecutionException e) {
+      log.warn("Closing the worker of '{}' continues in the background", context.keys().set());
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package io.holdfast.election.internal.partition;
+
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.internal.Supervisor;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.Group;
+import io.holdfast.locks.LocksOptions;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * What the parts of one worker share. Their state is confined to the supervisor's mailbox.
+ *
+ * @param bucket opens the bucket, creating it if necessary
+ */
+record WorkerContext(
+    PartitionKeys keys,
+    LocksOptions options,
+    Group group,
+    Supplier<CompletableFuture<Bucket>> bucket,
+    Supervisor supervisor) {
+  void run(Runnable task) {
+    supervisor.mailbox().run(task);
+  }
+
+  /** Runs a task in the mailbox once the future has completed in any way. */
+  void when(CompletableFuture<?> future, Runnable task) {
+    var unused = future.whenComplete((result, error) -> run(task));
+  }
+
+  Scheduler.Cancellation after(Duration delay, Runnable task) {
+    return supervisor.scheduler().schedule(delay, () -> run(task));
+  }
+
+  long nanos() {
+    return options.scheduler().clock().nanos();
+  }
+}

@@ -1,0 +1,166 @@
+package io.holdfast.election;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.kv.Capabilities;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.locks.Locks;
+import io.holdfast.testkit.Eventually;
+import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Blocking tasks on real threads. Each step waits for the one before. */
+@Tag("G50")
+@Timeout(60)
+class PartitionTaskTest {
+  private static final Duration TTL = Duration.ofSeconds(4);
+
+  private final KeyValueStore store = InMemoryStore.open();
+  private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+  private final Partitions partitions =
+      Partitions.on(store, options -> options.leaseTtl(TTL).meters(meters));
+  private final PartitionSet set = partitions.of("tenants", List.of("acme"));
+  private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+  @AfterEach
+  void close() {
+    partitions.close();
+    store.close();
+  }
+
+  private static void awaitInterrupt() {
+    assertThrows(InterruptedException.class, () -> new CountDownLatch(1).await());
+  }
+
+  @Test
+  void shouldKeepTheHoldUntilTheTaskOfAMoveReturns() throws Exception {
+    var mayReturn = new CountDownLatch(1);
+    var first =
+        set.run(
+            (tenant, hold) -> {
+              events.add("first runs " + tenant);
+              awaitInterrupt();
+              mayReturn.await();
+              events.add("first returns, held: " + hold.held());
+            });
+    assertEquals("first runs acme", events.take());
+    assertEquals(first.id(), partitions.owner("tenants", "acme").orElseThrow().member());
+    var second =
+        set.run(
+            (tenant, hold) -> {
+              events.add("second runs");
+              awaitInterrupt();
+            });
+
+    var closed = first.closeAsync();
+    try (var locks = Locks.on(store, options -> options.bucket(Partitions.BUCKET))) {
+      Eventually.until(
+          Duration.ofSeconds(30),
+          "the second worker waits",
+          () -> !locks.statusAsync("tenants/acme").join().waiters().isEmpty());
+    }
+    mayReturn.countDown();
+
+    assertEquals("first returns, held: true", events.take());
+    assertEquals("second runs", events.take());
+    closed.get();
+    assertEquals(Set.of("acme"), second.owned());
+  }
+
+  @Test
+  void shouldInterruptATaskAgainIfItsHoldIsLostDuringAMove() throws Exception {
+    var worker =
+        set.run(
+            (tenant, hold) -> {
+              events.add("runs");
+              awaitInterrupt();
+              events.add("saves");
+              awaitInterrupt();
+              events.add("held: " + hold.held());
+            });
+    assertEquals("runs", events.take());
+    worker.remove("acme");
+    assertEquals("saves", events.take());
+
+    try (var locks = Locks.on(store, options -> options.bucket(Partitions.BUCKET))) {
+      assertTrue(locks.evict("tenants/acme", locks.holder("tenants/acme").orElseThrow()));
+    }
+
+    assertEquals("held: false", events.take());
+  }
+
+  @Test
+  void shouldRetryAFailingTaskUnderTheSameHold() throws Exception {
+    set.run(
+        (tenant, hold) -> {
+          events.add(hold.token().toString());
+          throw new IllegalStateException("planted");
+        });
+
+    assertEquals(1, Set.copyOf(List.of(events.take(), events.take(), events.take())).size());
+    assertTrue(meters.get("holdfast.partitions.failures").counter().count() >= 2);
+  }
+
+  @Test
+  void shouldLetATaskCloseItsOwnWorker() throws Exception {
+    var worker = new CompletableFuture<PartitionWorker>();
+    worker.complete(
+        set.run(
+            (tenant, hold) -> {
+              worker.join().close();
+              events.add("closed");
+            }));
+
+    assertEquals("closed", events.take());
+    worker.join().closeAsync().get();
+    assertEquals(Set.of(), partitions.owners("tenants").keySet());
+  }
+
+  @Test
+  void shouldRejectInvalidNamesAndKeepThePartitions() throws Exception {
+    var worker = set.run((tenant, hold) -> awaitInterrupt());
+    var tooMany = IntStream.range(0, 6000).mapToObj(i -> "x".repeat(100) + i).toList();
+
+    assertThrows(InvalidArgumentException.class, () -> partitions.of("a/b", List.of()));
+    assertThrows(InvalidArgumentException.class, () -> partitions.of("a", List.of("")));
+    assertThrows(InvalidArgumentException.class, () -> set.as("", TTL));
+    assertThrows(InvalidArgumentException.class, () -> set.as("a", TTL.negated()));
+    assertThrows(InvalidArgumentException.class, () -> worker.add("x".repeat(500)));
+    assertThrows(InvalidArgumentException.class, () -> worker.update(tooMany));
+    Eventually.until(
+        Duration.ofSeconds(30), "it owns acme", () -> worker.owned().equals(Set.of("acme")));
+  }
+
+  @Test
+  void shouldRefuseAWorkerAfterClose() {
+    partitions.close();
+
+    assertThrows(UnavailableException.class, () -> set.run((tenant, hold) -> {}));
+  }
+
+  @Test
+  void shouldRefusePlainNats() {
+    var plain = SimulatedWorld.of(1).client("a").plainStore(Capabilities.TtlPrecision.NONE);
+
+    var refusal = assertThrows(InvalidArgumentException.class, () -> Partitions.on(plain));
+
+    assertTrue(refusal.getMessage().startsWith("partitions need"), refusal.getMessage());
+  }
+}

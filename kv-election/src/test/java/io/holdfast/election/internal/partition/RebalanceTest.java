@@ -1,0 +1,349 @@
+package io.holdfast.election.internal.partition;
+
+import static io.holdfast.election.internal.partition.VirtualWorker.SET;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.election.Partitions;
+import io.holdfast.election.internal.partition.PartitionReport.State;
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.KeyValueStore;
+import io.holdfast.locks.LocksOptions;
+import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Workers with the default lease TTL, on virtual time. */
+@Tag("G50")
+class RebalanceTest {
+  private static final Duration TTL = Duration.ofSeconds(10);
+  private static final Duration SECOND = Duration.ofSeconds(1);
+  private static final Set<String> TENANTS = tenants(64);
+
+  private final SimulatedWorld world = SimulatedWorld.of(49);
+  private final SplittableRandom random = new SplittableRandom(49);
+  private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+  private final KeyValueStore operator = world.client("operator").store();
+  private final List<VirtualWorker> workers = new ArrayList<>();
+  private final List<String> starts = new ArrayList<>();
+  private int processes;
+
+  private static Set<String> tenants(int count) {
+    return IntStream.range(0, count).mapToObj(i -> "tenant é." + i).collect(Collectors.toSet());
+  }
+
+  private VirtualWorker start(String id, Duration restartDelay, Set<String> known) {
+    var process = world.client("process-" + ++processes);
+    var options = LocksOptions.on(process.scheduler()).owner(process.name()).random(random.split());
+    var worker =
+        new VirtualWorker(
+            process,
+            processes == 1 ? options.meters(meters) : options,
+            id,
+            restartDelay,
+            known,
+            (partition, term) -> starts.add(partition));
+    workers.add(worker);
+    return worker;
+  }
+
+  private VirtualWorker start(String id) {
+    return start(id, Duration.ZERO, TENANTS);
+  }
+
+  private void startThree(Duration restartDelay) {
+    List.of("a", "b", "c").forEach(id -> start(id, restartDelay, TENANTS));
+    pass(TTL);
+    starts.clear();
+  }
+
+  private void stop(VirtualWorker worker) {
+    workers.remove(worker);
+    assertTrue(get(worker.client.drainAsync(TTL)));
+  }
+
+  private void kill(VirtualWorker worker) {
+    workers.remove(worker);
+    worker.process.scheduler().kill();
+  }
+
+  private void pass(Duration time) {
+    world.time().advance(time);
+  }
+
+  private <T> T get(CompletionStage<T> stage) {
+    var future = stage.toCompletableFuture();
+    assertTrue(world.time().runUntil(future::isDone, Duration.ofMinutes(1)));
+    return future.join();
+  }
+
+  private List<Integer> shares() {
+    return workers.stream().map(worker -> worker.working.size()).sorted().toList();
+  }
+
+  private Bucket bucket() {
+    return get(operator.bucketAsync(Partitions.BUCKET));
+  }
+
+  private PartitionReport report() {
+    var entries = get(bucket().entriesAsync(PartitionReport.PLANS, PartitionReport.LOCKS)).items();
+    return PartitionReport.of(Partitions.BUCKET, entries, world.time().clock().wallTime()).get(0);
+  }
+
+  @Test
+  void shouldAssignOnceToWorkersThatStartTogether() {
+    for (String id : List.of("a", "b", "c", "d", "e")) {
+      start(id);
+      pass(SECOND);
+    }
+    pass(TTL);
+
+    assertEquals(List.of(12, 13, 13, 13, 13), shares());
+    assertEquals(64, starts.size());
+  }
+
+  @Test
+  void shouldMoveOnlyTheShareOfAWorkerThatJoins() {
+    startThree(Duration.ZERO);
+
+    var fourth = start("d");
+    pass(TTL);
+
+    assertEquals(List.of(16, 16, 16, 16), shares());
+    assertEquals(List.copyOf(fourth.worker.owned()), starts.stream().sorted().toList());
+  }
+
+  @Test
+  void shouldHandOverWithinASecondWhicheverWorkerStops() {
+    startThree(Duration.ZERO);
+
+    for (var expected : List.of(List.of(32, 32), List.of(64))) {
+      int share = workers.get(0).working.size();
+      starts.clear();
+      stop(workers.get(0));
+      pass(SECOND);
+
+      assertEquals(expected, shares());
+      assertEquals(share, starts.size());
+    }
+  }
+
+  @Test
+  void shouldMoveOnlyTheShareOfAWorkerThatCrashes() {
+    startThree(Duration.ZERO);
+    int share = workers.get(0).working.size();
+
+    kill(workers.get(0));
+    pass(TTL.plus(SECOND));
+
+    assertEquals(List.of(32, 32), shares());
+    assertEquals(share, starts.size());
+  }
+
+  @Test
+  void shouldDelayOnlyThePartitionOfATaskThatDoesNotReturn() {
+    startThree(Duration.ZERO);
+    var slow = workers.remove(0);
+    String stuck = slow.worker.owned().iterator().next();
+    slow.stopTime = partition -> partition.equals(stuck) ? Duration.ofMinutes(5) : Duration.ZERO;
+
+    var closed = slow.worker.closeAsync();
+    pass(Duration.ofMinutes(4));
+    assertEquals(List.of(31, 32), shares());
+    assertEquals(Set.of(stuck), slow.worker.owned());
+    assertEquals(List.of(stuck), report().in(State.MOVING));
+    assertFalse(closed.isDone());
+
+    pass(Duration.ofMinutes(1).plus(SECOND));
+    assertEquals(List.of(32, 32), shares());
+    assertTrue(closed.isDone());
+  }
+
+  @Test
+  void shouldMoveNothingInARollingRestartOfNamedWorkers() {
+    Duration delay = Duration.ofSeconds(30);
+    startThree(delay);
+
+    for (var worker : List.copyOf(workers)) {
+      var before = worker.worker.owned();
+      starts.clear();
+      stop(worker);
+      pass(Duration.ofSeconds(20));
+      assertEquals(List.copyOf(before), report().in(State.RESERVED));
+      var again = start(worker.worker.id(), delay, TENANTS);
+      pass(SECOND);
+
+      assertEquals(before, again.worker.owned());
+      assertEquals(before.size(), starts.size());
+    }
+  }
+
+  @Test
+  void shouldReturnItsShareToANamedWorkerThatRestartsBeforeItsLeaseExpires() {
+    startThree(TTL);
+    var before = workers.get(1).worker.owned();
+
+    kill(workers.get(1));
+    var again = start("b", TTL, TENANTS);
+    pass(TTL.multipliedBy(4));
+
+    assertEquals(before, again.worker.owned());
+    assertEquals(before.size(), starts.size());
+  }
+
+  @Test
+  void shouldEndAReservationOnTimeThoughThePlannerChanges() {
+    Duration delay = Duration.ofSeconds(30);
+    startThree(delay);
+    stop(workers.get(2));
+    pass(Duration.ofSeconds(5));
+
+    for (var worker : List.copyOf(workers)) {
+      stop(worker);
+      start(worker.worker.id(), delay, TENANTS);
+      pass(Duration.ofSeconds(10));
+    }
+    pass(Duration.ofSeconds(7));
+
+    assertEquals(List.of(32, 32), shares());
+  }
+
+  @Test
+  void shouldAssignOnceAfterAllWorkersWereReplaced() {
+    startThree(Duration.ZERO);
+    List.copyOf(workers).forEach(this::kill);
+    pass(TTL.multipliedBy(2));
+    assertEquals(64, report().in(State.UNOWNED).size());
+    assertFalse(report().hasWorker());
+
+    for (String id : List.of("x", "y")) {
+      start(id);
+      pass(SECOND);
+    }
+    pass(TTL);
+
+    assertEquals(List.of(32, 32), shares());
+    assertEquals(64, starts.size());
+    assertEquals(64, report().in(State.OWNED).size());
+  }
+
+  @Test
+  void shouldGiveAWorkerOnlyPartitionsThatItKnows() {
+    var old = start("old", Duration.ZERO, tenants(4));
+    var current = start("new", Duration.ZERO, tenants(20));
+    pass(TTL);
+
+    assertEquals(tenants(4), old.worker.owned());
+    assertEquals(16, current.worker.owned().size());
+  }
+
+  @Test
+  void shouldMoveNoOtherPartitionWhenWorkersAddSomeOneAfterAnother() {
+    startThree(Duration.ZERO);
+
+    for (var worker : workers) {
+      worker.worker.update(tenants(99));
+      pass(SECOND);
+    }
+
+    assertEquals(List.of(33, 33, 33), shares());
+    assertEquals(35, starts.size());
+  }
+
+  @Test
+  void shouldStopAPartitionOnceNoWorkerKnowsIt() {
+    startThree(Duration.ZERO);
+    String tenant = workers.get(0).worker.owned().iterator().next();
+
+    workers.get(0).worker.remove(tenant);
+    pass(TTL);
+    assertTrue(get(workers.get(0).client.ownerAsync(SET, tenant)).isPresent());
+    assertFalse(workers.get(0).worker.owned().contains(tenant));
+
+    workers.forEach(worker -> worker.worker.remove(tenant));
+    pass(SECOND);
+    assertEquals(List.of(21, 21, 21), shares());
+    assertEquals(63, report().partitions().size());
+  }
+
+  @Test
+  void shouldTellAnyProcessTheOwners() {
+    var process = world.client("reader");
+    var reader = Partitions.on(process.store(), LocksOptions.on(process.scheduler()));
+    assertEquals(Set.of(), get(reader.ownersAsync(SET)).keySet());
+    startThree(Duration.ZERO);
+
+    var owners = get(reader.ownersAsync(SET));
+
+    assertEquals(TENANTS, new HashSet<>(owners.keySet()));
+    for (var worker : workers) {
+      worker.working.forEach(
+          (partition, term) ->
+              assertEquals(
+                  new Partitions.Owner(worker.worker.id(), worker.process.name(), term.epoch()),
+                  owners.get(partition)));
+    }
+    assertEquals(Set.of(), get(reader.ownersAsync("tenant")).keySet());
+  }
+
+  @Test
+  void shouldRecoverFromADeletedBucketAndADamagedShare() {
+    startThree(Duration.ZERO);
+
+    get(operator.deleteBucketAsync(Partitions.BUCKET));
+    pass(TTL.multipliedBy(3));
+    assertEquals(List.of(21, 21, 22), shares());
+
+    get(bucket().putAsync("plan.tenants.a", Bytes.utf8("not a share")));
+    get(bucket().deleteAsync("plan.tenants.b"));
+    pass(TTL);
+    assertEquals(List.of(21, 21, 22), shares());
+  }
+
+  @Test
+  void shouldWriteNoMoreWhileIdleWithMorePartitions() {
+    startThree(Duration.ZERO);
+    var commands = new AtomicInteger();
+    world.server().observe((header, command, outcome, after) -> commands.incrementAndGet());
+    pass(Duration.ofMinutes(1));
+    commands.set(0);
+    pass(Duration.ofMinutes(1));
+    int few = commands.get();
+
+    workers.forEach(worker -> worker.worker.update(tenants(1500)));
+    pass(Duration.ofMinutes(1));
+    commands.set(0);
+    pass(Duration.ofMinutes(1));
+
+    assertEquals(List.of(500, 500, 500), shares());
+    assertEquals(few, commands.get(), few / 5.0);
+  }
+
+  @Test
+  void shouldCountOwnershipsAndLosses() {
+    startThree(Duration.ZERO);
+    int share = workers.get(0).working.size();
+    assertEquals(share, meters.get("holdfast.partitions.owned").tag("set", SET).gauge().value());
+
+    workers.get(0).process.disconnect();
+    pass(TTL);
+
+    assertEquals(0, meters.get("holdfast.partitions.owned").gauge().value());
+    assertEquals(share, meters.get("holdfast.partitions.assigned").gauge().value());
+    assertEquals(share, meters.get("holdfast.partitions.acquired").counter().count());
+    assertEquals(share, meters.get("holdfast.partitions.lost").counter().count());
+  }
+}

@@ -6,6 +6,7 @@ import io.holdfast.election.Elections;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.KeyValueStore;
+import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Mailbox;
@@ -16,14 +17,14 @@ import io.holdfast.schedule.internal.model.JobReport;
 import io.holdfast.schedule.internal.model.JobState;
 import io.holdfast.schedule.internal.runner.JobControl;
 import io.holdfast.schedule.internal.runner.JobDispatcher;
-import io.holdfast.schedule.internal.runner.JobListener;
-import io.holdfast.schedule.internal.runner.JobMeters;
-import io.holdfast.schedule.internal.runner.JobRunner;
+import io.holdfast.schedule.internal.runner.JobRunners;
+import io.holdfast.schedule.internal.runner.SpreadDispatcher;
 import io.holdfast.schedule.internal.runner.Successors;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -35,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link Jobs} with a leader election. Thread-safe: its fields are set once, on start
- * and shutdown, and job state is confined to a mailbox.
+ * Implements {@link Jobs} with a leader election or with partitions. Thread-safe: definitions
+ * change under its monitor, and job state is confined to a mailbox.
  */
 final class DefaultJobs implements Jobs {
   private static final Logger log = LoggerFactory.getLogger(DefaultJobs.class);
@@ -59,11 +60,13 @@ final class DefaultJobs implements Jobs {
 
   private final Supervisor supervisor;
   private final Mailbox mailbox;
-  private final JobDispatcher dispatcher;
+  private final JobRunners runners;
   private final JobControl control;
-  private final AtomicBoolean started = new AtomicBoolean();
+  private final Set<String> names = new HashSet<>();
+  private boolean started;
   private final AtomicBoolean draining = new AtomicBoolean();
   private volatile @Nullable Candidacy candidacy;
+  private volatile @Nullable SpreadDispatcher spread;
 
   /** Completes when leadership has been released; null until shutdown starts. */
   private final AtomicReference<@Nullable CompletableFuture<Void>> leaving =
@@ -81,7 +84,7 @@ final class DefaultJobs implements Jobs {
     this.control = new JobControl(store, options.bucket());
     this.supervisor = new Supervisor("the job scheduler", scheduler);
     this.mailbox = supervisor.mailbox();
-    this.dispatcher = new JobDispatcher(this::openBucket, options, mailbox);
+    this.runners = new JobRunners(options, mailbox);
   }
 
   /** Opens the bucket. Querying the leader first creates it with the settings an election needs. */
@@ -91,28 +94,76 @@ final class DefaultJobs implements Jobs {
 
   @Override
   public void start(Job... jobs) {
-    var names = new HashSet<String>();
-    for (Job job : jobs) {
-      if (!names.add(job.name())) {
-        throw new InvalidArgumentException("duplicate job name '" + job.name() + "'");
-      }
-    }
-    if (names.isEmpty()) {
+    if (jobs.length == 0) {
       throw new InvalidArgumentException("start() requires at least one job");
     }
-    if (!started.compareAndSet(false, true)) {
-      throw new IllegalStateException(
-          "jobs are already started: pass all jobs in one call to start()");
-    }
-    for (Job job : jobs) {
-      dispatcher.add(job.name(), new JobRunner(job.spec(), options, mailbox, listener(job)));
-    }
-    candidacy = election.startCandidacy(Successors.RESPECTS_DRAIN_LOCKS, dispatcher);
-    supervisor.start(dispatcher.supervised(candidacy));
+    start(JobOptions.DEFAULT, jobs);
   }
 
-  private JobListener listener(Job job) {
-    return options.meters().isEmpty() ? JobListener.NONE : JobMeters.of(options, job.name());
+  @Override
+  public synchronized void start(JobOptions how, Job... jobs) {
+    var distinct = new HashSet<String>();
+    for (Job job : jobs) {
+      if (!distinct.add(job.name())) {
+        throw duplicate(job);
+      }
+    }
+    if (started) {
+      throw new IllegalStateException("jobs are already started: call add() for further jobs");
+    }
+    if (leaving.get() != null || draining.get()) {
+      throw new UnavailableException("cannot start jobs: the job scheduler is closed");
+    }
+    started = true;
+    runners.limitRuns(how.maxConcurrentRuns());
+    var spreading =
+        how.isSpread()
+            ? new SpreadDispatcher(store, this::openBucket, runners, options, mailbox)
+            : null;
+    spread = spreading;
+    for (Job job : jobs) {
+      add(job);
+    }
+    if (spreading != null) {
+      spreading.start(election);
+      supervisor.start(spreading);
+    } else {
+      var dispatcher = new JobDispatcher(this::openBucket, runners, options, mailbox);
+      candidacy = election.startCandidacy(Successors.RESPECTS_DRAIN_LOCKS, dispatcher);
+      supervisor.start(dispatcher.supervised(candidacy));
+    }
+  }
+
+  private static InvalidArgumentException duplicate(Job job) {
+    return new InvalidArgumentException("duplicate job name '" + job.name() + "'");
+  }
+
+  @Override
+  public synchronized void add(Job job) {
+    if (!started) {
+      throw new IllegalStateException("cannot add job '" + job.name() + "': call start() first");
+    }
+    if (names.contains(job.name())) {
+      throw duplicate(job);
+    }
+    // The partition comes first, because there may be too many.
+    if (spread != null) {
+      spread.add(job.name());
+    }
+    names.add(job.name());
+    runners.add(job.spec());
+  }
+
+  @Override
+  public synchronized boolean remove(String job) {
+    if (!names.remove(job)) {
+      return false;
+    }
+    runners.remove(job);
+    if (spread != null) {
+      spread.remove(job);
+    }
+    return true;
   }
 
   @Override
@@ -149,13 +200,14 @@ final class DefaultJobs implements Jobs {
 
   @Override
   public CompletableFuture<Boolean> drainAsync(Duration timeout) {
-    var idle = dispatcher.drain(drainLocks);
+    var idle = runners.drain(drainLocks);
     var leavingAlready = leaving.get();
     if (leavingAlready != null) {
       return leavingAlready.thenApply(left -> idle.isDone());
     }
     if (draining.compareAndSet(false, true)) {
-      var unused = dispatcher.detached().thenRun(() -> handOver(idle));
+      var unused =
+          spread != null ? spread.leave() : runners.detached().thenRun(() -> handOver(idle));
     }
     return within(timeout, idle)
         .thenCompose(finished -> shutDown(idle).thenApply(left -> finished));
@@ -203,10 +255,11 @@ final class DefaultJobs implements Jobs {
     if (earlier != null) {
       return earlier;
     }
-    dispatcher.interrupt();
+    runners.interrupt();
+    var spreading = spread;
     var unused =
-        within(options.closeTimeout().dividedBy(2), idle)
-            .thenCompose(ended -> resign())
+        within(options.closeTimeout().dividedBy(2), spreading == null ? idle : spreading.leave())
+            .thenCompose(ended -> spreading == null ? resign() : spreading.closeAsync())
             .thenCompose(
                 resigned ->
                     CompletableFuture.allOf(

@@ -14,8 +14,9 @@ import java.util.function.UnaryOperator;
  * Schedules jobs across several processes so that only one of them runs each tick. Thread-safe;
  * create one per process and close it on shutdown.
  *
- * <p>The processes elect a leader, which runs all jobs. Any process can trigger, pause or inspect a
- * job, even without calling {@link #start}. Those operations fail like those of a {@link
+ * <p>The processes elect a leader, which runs all jobs, or they {@linkplain JobOptions#spread
+ * spread} the jobs among them. Any process can trigger, pause or inspect a job, even without
+ * calling {@link #start(Job...) start}. Those operations fail like those of a {@link
  * io.holdfast.kv.Bucket}, and with {@link io.holdfast.kv.NotFoundException} if no leader has
  * registered the job yet.
  */
@@ -78,6 +79,40 @@ public interface Jobs extends AutoCloseable {
    * @throws IllegalStateException if already started
    */
   void start(Job... jobs);
+
+  /**
+   * Starts like {@link #start(Job...)}, with options.
+   *
+   * @param options how this process runs jobs
+   * @param jobs the first jobs, possibly none
+   * @throws io.holdfast.kv.InvalidArgumentException if two jobs have the same name
+   * @throws IllegalStateException if already started
+   */
+  default void start(JobOptions options, Job... jobs) {
+    throw new UnsupportedOperationException("this job scheduler takes no options");
+  }
+
+  /**
+   * Defines another job in this process. Add it in every process that may run it.
+   *
+   * @param job the job
+   * @throws io.holdfast.kv.InvalidArgumentException if this process has a job with that name
+   * @throws IllegalStateException if not started
+   */
+  default void add(Job job) {
+    throw new UnsupportedOperationException("this job scheduler cannot add jobs");
+  }
+
+  /**
+   * Stops scheduling a job in this process. An active run continues, and the history is kept. To
+   * change a job, remove it and add it again.
+   *
+   * @param job the job's name
+   * @return whether this process had such a job
+   */
+  default boolean remove(String job) {
+    throw new UnsupportedOperationException("this job scheduler cannot remove jobs");
+  }
 
   /**
    * Requests one run as soon as the job is idle, even if it is paused. Repeated requests, and a

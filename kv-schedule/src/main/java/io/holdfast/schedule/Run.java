@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param outcome the result
  * @param skipped how many ticks since the previous run were superseded or missed their deadline,
  *     capped at 1,000
- * @param token the leader's fencing token, greater than that of every earlier leader; send it with
- *     the job's writes
+ * @param token the fencing token of the leader or the job's owner, greater than that of every
+ *     earlier one; send it with the job's writes
  * @param by the owner label of the process that ran it
  * @param error the failure if the outcome is {@link Outcome#FAILED}, a description of the delay if
  *     the run {@linkplain #isOverrunning overruns}, and otherwise empty

@@ -43,6 +43,9 @@ final class FleetSimulation {
   private final List<Jobs> fleet = new ArrayList<>();
   private int deaths;
 
+  /** The chance that a process spreads its jobs. */
+  private double spreading;
+
   private FleetSimulation(SimulatedWorld world, Set<String> rerunning) {
     this.world = world;
     this.random = world.randomForScript();
@@ -62,6 +65,13 @@ final class FleetSimulation {
    */
   static Report run(SimulatedWorld world, Set<String> rerunning) {
     return new FleetSimulation(world, rerunning).run();
+  }
+
+  /** Plays it with processes of which most spread their jobs. */
+  static Report runSpread(SimulatedWorld world) {
+    var simulation = new FleetSimulation(world, Set.of(AGAIN));
+    simulation.spreading = simulation.random.nextBoolean() ? 1 : 0.6;
+    return simulation.run();
   }
 
   private Report run() {
@@ -100,7 +110,8 @@ final class FleetSimulation {
                 .owner(name)
                 .leaseTtl(leaseTtl)
                 .random(random.split()));
-    jobs.start(job(ONCE), job(AGAIN));
+    boolean spreads = spreading > 0 && random.nextDouble() < spreading;
+    jobs.start(spreads ? JobOptions.DEFAULT.spread() : JobOptions.DEFAULT, job(ONCE), job(AGAIN));
     processes.add(process);
     fleet.add(jobs);
   }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,16 @@ class FleetSimulationTest {
 
   @Test
   void shouldKeepItsPromisesInEverySchedule() throws IOException {
+    check(world -> FleetSimulation.run(world, AS_PROMISED));
+  }
+
+  @Test
+  void shouldKeepItsPromisesWhenSomeProcessesSpreadTheirJobs() throws IOException {
+    check(FleetSimulation::runSpread);
+  }
+
+  private static void check(Function<SimulatedWorld, FleetSimulation.Report> play)
+      throws IOException {
     Long single = Long.getLong("holdfast.seed");
     long first = single == null ? 1 : single;
     long last = single == null ? Integer.getInteger("holdfast.schedules", SCHEDULES) : single;
@@ -42,7 +53,7 @@ class FleetSimulationTest {
             .parallel()
             .filter(
                 seed -> {
-                  var report = FleetSimulation.run(SimulatedWorld.of(seed), AS_PROMISED);
+                  var report = play.apply(SimulatedWorld.of(seed));
                   done.add(report.done());
                   rerun.add(report.rerun());
                   return !report.violations().isEmpty();
@@ -50,7 +61,7 @@ class FleetSimulationTest {
             .min();
 
     if (failing.isPresent()) {
-      fail(explain(failing.getAsLong()));
+      fail(explain(play, failing.getAsLong()));
     }
     assertTrue(
         single != null || (done.sum() > 20 * last && rerun.sum() > last / 10),
@@ -89,8 +100,9 @@ class FleetSimulationTest {
     return FleetSimulation.run(SimulatedWorld.recording(seed), AS_PROMISED);
   }
 
-  private static String explain(long seed) throws IOException {
-    var report = replay(seed);
+  private static String explain(Function<SimulatedWorld, FleetSimulation.Report> play, long seed)
+      throws IOException {
+    var report = play.apply(SimulatedWorld.recording(seed));
     var file = Path.of("target", "simulation", "seed-" + seed + ".trace");
     Files.createDirectories(file.getParent());
     Files.write(file, report.trace());

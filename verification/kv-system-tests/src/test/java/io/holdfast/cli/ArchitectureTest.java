@@ -52,7 +52,7 @@ class ArchitectureTest {
   private static final Map<String, Set<String>> SHARED_INTERNALS =
       Map.of(
           "election", Set.of("locks"),
-          "schedule", Set.of("locks"),
+          "schedule", Set.of("election", "locks"),
           "spring", Set.of("config", "locks", "schedule"),
           "node", Set.of("net.access", "net.http"),
           "console", Set.of("config", "locks", "net.access", "net.http", "node", "schedule"),

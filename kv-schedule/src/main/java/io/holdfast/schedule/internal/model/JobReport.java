@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param schedule the schedule, or empty if the job's process stores none
  * @param nextTick the first tick that has no run yet, or null if paused or unknown
  * @param hasProcess whether the bucket has a leader or a candidate
- * @param leader the label of the process that leads the bucket, or empty if there is none
+ * @param leader the label of the process that owns the job or leads the bucket, or empty if there
+ *     is none
  * @param running whether the newest run is active in a live process
  */
 public record JobReport(
@@ -96,13 +97,16 @@ public record JobReport(
   private static JobReport of(
       String bucket, JobState job, Map<String, Entry> holders, boolean hasProcess, Instant now) {
     JobStatus status = job.status();
-    Entry leadership = holders.get(LockKeys.of(ELECTION).lock());
+    // The lock of a spread job has its owner's ID as the value, and a drain lock has none.
+    Entry lock = holders.get(JobState.drainKey(status.job()));
+    boolean drained = lock != null && lock.value().isEmpty();
+    Entry leadership = lock == null || drained ? holders.get(JobState.LEADER_KEY) : lock;
     LockStatus.Holder leader = leadership == null ? null : LockRecord.holder(leadership);
     Run newest = job.newest();
     boolean unfinished = newest != null && newest.outcome() == Run.Outcome.BEGUN;
     boolean running =
         unfinished
-            && (holders.containsKey(JobState.drainKey(status.job()))
+            && (drained
                 || (leader != null && newest != null && newest.token().equals(leader.token())));
     Ticks ticks = parse(status.job(), job.schedule());
     Instant next = nextTick(job, ticks);
@@ -111,6 +115,8 @@ public record JobReport(
     State state;
     if (status.paused()) {
       state = State.PAUSED;
+    } else if (job.isRemoved()) {
+      state = State.OK;
     } else if (!hasProcess && !running) {
       state = State.NO_PROCESS;
     } else if (!running

@@ -25,13 +25,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code job.<name>.run.<slot>} is a ring buffer of runs. {@code job.<name>.trigger} exists
  * while a manual run is pending. {@code job.<name>.ticks} holds the time from which ticks count, or
- * {@code paused}. {@code job.<name>.schedule} describes the schedule, to detect a change.
+ * {@code paused}. {@code job.<name>.schedule} describes the schedule, to detect a change, or is
+ * {@code removed}.
  */
 public final class JobState {
   /** Matches the keys of all jobs. */
   public static final String ALL = "job.*.>";
 
+  /** The key of the leadership, which the owner of a spread job reads with {@link #filter}. */
+  public static final String LEADER_KEY = LockKeys.of(JobReport.ELECTION).lock();
+
+  /** The value with which a process that spreads its jobs campaigns. */
+  public static final Bytes SPREADS = Bytes.utf8("spreads-jobs");
+
   private static final Bytes PAUSED = Bytes.utf8("paused");
+  private static final String REMOVED = "removed";
 
   private final String job;
   private final List<Entry> entries;
@@ -70,7 +78,10 @@ public final class JobState {
     return new JobStatus(job, isPaused(), runs);
   }
 
-  /** Returns the name of the mutex that a process holds while it drains a run of the job. */
+  /**
+   * Returns the name of the mutex that a process holds while it drains a run of the job, or owns
+   * the job.
+   */
   public static String drainLock(String job) {
     return "draining/" + job;
   }
@@ -80,9 +91,19 @@ public final class JobState {
     return LockKeys.of(drainLock(job)).lock();
   }
 
-  /** Returns whether an earlier leader is still finishing a run. */
-  public boolean isDraining() {
-    return entry(drainKey(job)).isPresent();
+  /**
+   * Returns whether another process has the right to the job: one that holds its drain lock, or a
+   * leader that does not spread jobs. Only the key that was read counts.
+   *
+   * @param recorded whether the run is already recorded, which a leader that respects drain locks
+   *     waits for
+   */
+  public boolean hasRival(boolean recorded) {
+    return entry(drainKey(job)).isPresent()
+        || entry(LEADER_KEY)
+            .map(Entry::value)
+            .filter(leader -> !leader.equals(SPREADS) && (leader.isEmpty() || !recorded))
+            .isPresent();
   }
 
   /** Returns options to watch the trigger and pause keys of all jobs. */
@@ -160,6 +181,16 @@ public final class JobState {
   /** Returns the stored {@link Ticks#description}, or an empty string if there is none. */
   String schedule() {
     return entry(scheduleKey()).map(stored -> stored.value().utf8()).orElse("");
+  }
+
+  /** Returns whether the process that last ran the job has removed it. */
+  public boolean isRemoved() {
+    return schedule().equals(REMOVED);
+  }
+
+  /** Returns a transaction that marks the job as removed, until a process stores a schedule. */
+  public Transaction remove() {
+    return put(scheduleKey(), Bytes.utf8(REMOVED));
   }
 
   boolean hasSchedule(Ticks ticks) {

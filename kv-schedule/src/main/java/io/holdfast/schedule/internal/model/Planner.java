@@ -23,12 +23,18 @@ import org.jspecify.annotations.Nullable;
 public record Planner(JobSpec job, FencingToken epoch, String by) {
   /** The next action. After a change, read the state and plan again. */
   public sealed interface Step {
+    /** Returns whether the step leads to a run. */
+    default boolean needsSlot() {
+      return this instanceof Start || (this instanceof Change change && change.begins());
+    }
+
     /**
      * Commits {@code change} if the term is still current.
      *
      * @param skipped the number of ticks that it skips
+     * @param begins whether it records a run as begun
      */
-    record Change(Transaction change, int skipped) implements Step {}
+    record Change(Transaction change, int skipped, boolean begins) implements Step {}
 
     /** Starts a run that is already recorded. */
     record Start(Run run) implements Step {}
@@ -54,12 +60,12 @@ public record Planner(JobSpec job, FencingToken epoch, String by) {
       }
     }
     if (!state.hasSchedule(job.ticks())) {
-      return new Step.Change(state.adopt(job.ticks(), now), 0);
+      return new Step.Change(state.adopt(job.ticks(), now), 0, false);
     }
     Instant since = state.since();
     // The start time is unset, or came from a fast clock and would delay the job.
     if (!state.isPaused() && (since == null || since.isAfter(now))) {
-      return new Step.Change(state.enableTicks(now), 0);
+      return new Step.Change(state.enableTicks(now), 0, false);
     }
     Step tick = since == null ? new Step.Wait(Instant.MAX) : tick(state, newest, since, now);
     if (!(tick instanceof Step.Wait) || !state.isTriggered()) {
@@ -93,12 +99,13 @@ public record Planner(JobSpec job, FencingToken epoch, String by) {
    */
   private Step begin(JobState state, Run run) {
     return state.isTriggered()
-        ? new Step.Change(state.consumeTrigger(run, job.kept()), run.skipped())
+        ? new Step.Change(state.consumeTrigger(run, job.kept()), run.skipped(), true)
         : change(state, run);
   }
 
   private Step change(JobState state, Run run) {
-    return new Step.Change(state.record(run, job.kept()), run.skipped());
+    return new Step.Change(
+        state.record(run, job.kept()), run.skipped(), run.outcome() == Outcome.BEGUN);
   }
 
   private Run begun(

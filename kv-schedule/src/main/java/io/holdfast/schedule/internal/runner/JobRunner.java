@@ -1,14 +1,10 @@
 package io.holdfast.schedule.internal.runner;
 
-import io.holdfast.election.Leadership;
-import io.holdfast.kv.Bucket;
-import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Mailbox;
 import io.holdfast.kv.time.Scheduler;
-import io.holdfast.locks.GuardedBucket;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.MutexHandle;
@@ -18,28 +14,26 @@ import io.holdfast.schedule.internal.model.JobSpec;
 import io.holdfast.schedule.internal.model.JobState;
 import io.holdfast.schedule.internal.model.Planner;
 import io.holdfast.schedule.internal.model.RunAuthority;
-import io.holdfast.schedule.internal.model.RunAuthority.Basis;
 import io.holdfast.schedule.internal.model.RunRecords;
 import io.holdfast.schedule.internal.runner.JobListener.Result;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one job while this process is the leader. It repeatedly reads the job's state and takes the
- * step that {@link Planner} chooses. At most one request and one run are active at a time, even
- * across terms.
+ * Runs one job while this process is the leader, or owns the job. It repeatedly reads the job's
+ * state and takes the step that {@link Planner} chooses. At most one request and one run are active
+ * at a time, even across terms.
  *
  * <p>A run that is active during a drain continues under the job's {@linkplain JobState#drainLock
  * drain lock}, so that the leadership can move on. Confined to the mailbox.
  */
-public final class JobRunner {
+final class JobRunner {
   /**
    * The maximum time between polls, which bounds the delay caused by a clock jump or a lost event.
    */
@@ -56,35 +50,17 @@ public final class JobRunner {
   /** The poll interval while an earlier leader drains a run. */
   private static final Duration DRAIN_POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /** The right to write a job's state: the leadership, or the drain lock. */
-  record Term(
-      FencingToken epoch,
-      BooleanSupplier valid,
-      Basis basis,
-      Bucket bucket,
-      GuardedBucket guarded) {
-    static Term of(Leadership leadership, Bucket bucket) {
-      var basis = new Basis(leadership::isExclusive, leadership::state);
-      return new Term(
-          leadership.epoch(), leadership::isLeader, basis, bucket, leadership.guard(bucket));
-    }
-
-    Term under(MutexHandle drainLock) {
-      var locked = new Basis(drainLock::held, drainLock::state);
-      return new Term(epoch, drainLock::held, locked, bucket, new GuardedBucket(bucket, drainLock));
-    }
-  }
-
-  private final JobSpec job;
+  private JobSpec job;
   private final String owner;
   private final Scheduler scheduler;
   private final Mailbox mailbox;
+  private final RunSlots slots;
   private final JobListener events;
   private final RetryBackoff failures;
   private final CompletableFuture<Void> idle = new CompletableFuture<>();
   private final CompletableFuture<Void> detached = new CompletableFuture<>();
 
-  private @Nullable Term term;
+  private @Nullable JobTerm term;
   private boolean requestInFlight;
 
   /** Identifies the request in flight, so that the reply to an abandoned one is ignored. */
@@ -95,6 +71,19 @@ public final class JobRunner {
 
   private boolean dirty;
   private boolean draining;
+  private boolean halted;
+
+  /** Whether a run may be recorded as begun without having started. */
+  private boolean promised;
+
+  /** What to run once the job is idle and has given up its term, or has been removed. */
+  private @Nullable Runnable whenHandedOver;
+
+  private @Nullable Runnable whenRemoved;
+
+  /** Whether the store may still show the schedule of this removed job. */
+  private boolean withdrawing;
+
   private Scheduler.Cancellation timer = () -> {};
 
   private @Nullable ActiveRun running;
@@ -106,7 +95,9 @@ public final class JobRunner {
   /** A finished run whose outcome is not yet stored. */
   private @Nullable Run unrecorded;
 
-  public JobRunner(JobSpec job, LocksOptions options, Mailbox mailbox, JobListener events) {
+  JobRunner(
+      JobSpec job, LocksOptions options, Mailbox mailbox, RunSlots slots, JobListener events) {
+    this.slots = slots;
     this.job = job;
     this.owner = options.owner();
     this.scheduler = options.scheduler();
@@ -116,7 +107,7 @@ public final class JobRunner {
   }
 
   /** Starts scheduling in a new term. */
-  void lead(Term newTerm) {
+  void lead(JobTerm newTerm) {
     if (drainLock == null) {
       term = newTerm;
       poll();
@@ -132,8 +123,31 @@ public final class JobRunner {
 
   private void stop() {
     term = null;
+    promised = false;
     timer.cancel();
     interrupt();
+    poll();
+  }
+
+  /** Gives up the term once the active run has ended and been recorded. */
+  void handOver(Runnable afterwards) {
+    whenHandedOver = afterwards;
+    poll();
+  }
+
+  /** Stops the job once the active run has ended and been recorded. */
+  void remove(Runnable afterwards) {
+    whenRemoved = afterwards;
+    withdrawing = true;
+    poll();
+  }
+
+  /** Continues a job that is being removed, with a new definition. */
+  void redefine(JobSpec changed) {
+    job = changed;
+    whenRemoved = null;
+    withdrawing = false;
+    wake();
   }
 
   /** Continues from the stored state, whatever an error has interrupted. */
@@ -161,14 +175,20 @@ public final class JobRunner {
     poll();
   }
 
+  void wakeLater() {
+    mailbox.run(this::wake);
+  }
+
   /** Stops starting runs. The future completes once the active run has ended and been recorded. */
   CompletableFuture<Void> drain(Locks locks) {
-    if (!draining && running != null && term != null) {
-      Term leading = term;
+    if (!draining && running != null && term != null && !term.spread()) {
+      JobTerm leading = term;
       var request = locks.mutex(JobState.drainLock(job.name())).acquireAsync(DRAIN_LOCK_TIMEOUT);
       var unusedGrant = request.thenAccept(held -> mailbox.run(() -> detach(leading, held)));
       var unused = idle.thenRun(() -> request.cancel(false));
     }
+    // A leader's run could not get its drain lock any more.
+    promised &= term != null && term.spread();
     draining = true;
     poll();
     return idle;
@@ -179,28 +199,53 @@ public final class JobRunner {
     return detached;
   }
 
-  private void detach(Term leading, MutexHandle held) {
+  private void detach(JobTerm leading, MutexHandle held) {
     HeldLock.keepOnClose(held);
     drainLock = held;
     term = leading.under(held);
     if (running != null) {
-      running.authority().transferTo(term.basis);
+      running.authority().transferTo(term.basis());
     }
     held.onLost(reason -> mailbox.run(this::stop));
     detached.complete(null);
     poll();
   }
 
-  private void drained() {
-    if (drainLock != null) {
-      var unused = drainLock.releaseAsync();
-    }
-    idle.complete(null);
-    detached.complete(null);
+  private boolean isStopping() {
+    return draining || whenHandedOver != null || whenRemoved != null;
   }
 
-  /** Interrupts the active run, if any. */
-  void interrupt() {
+  /** Notifies whoever waits for the job to be idle. */
+  private void settle() {
+    slots.release(this);
+    if (whenHandedOver != null || whenRemoved != null) {
+      term = null;
+      timer.cancel();
+    }
+    if (whenHandedOver != null) {
+      whenHandedOver.run();
+      whenHandedOver = null;
+    }
+    if (whenRemoved != null) {
+      whenRemoved.run();
+      whenRemoved = null;
+    }
+    if (draining) {
+      if (drainLock != null) {
+        var unused = drainLock.releaseAsync();
+      }
+      idle.complete(null);
+      detached.complete(null);
+    }
+  }
+
+  /** Interrupts the active run, and starts no more. */
+  void halt() {
+    halted = true;
+    interrupt();
+  }
+
+  private void interrupt() {
     if (running != null) {
       running.interrupt();
     }
@@ -211,21 +256,23 @@ public final class JobRunner {
     if (requestInFlight) {
       return;
     }
-    if (now == null || (draining && running == null && unrecorded == null)) {
-      if (draining && running == null) {
-        drained();
+    boolean busy = running != null || unrecorded != null || promised || withdrawing;
+    if (now == null || (isStopping() && !busy)) {
+      if (running == null) {
+        settle();
       }
       return;
     }
     timer.cancel();
     dirty = false;
+    String rivalKey = now.spread() ? JobState.LEADER_KEY : JobState.drainKey(job.name());
     await(
         now,
-        now.bucket.entriesAsync(JobState.filter(job.name()), JobState.drainKey(job.name())),
+        now.bucket().entriesAsync(JobState.filter(job.name()), rivalKey),
         found -> act(now, new JobState(job.name(), found.items())));
   }
 
-  private void act(Term now, JobState state) {
+  private void act(JobTerm now, JobState state) {
     if (running != null) {
       supervise(now, running, state);
       return;
@@ -235,23 +282,45 @@ public final class JobRunner {
       return;
     }
     unrecorded = null;
-    if (draining) {
-      poll();
-      return;
-    }
-    if (state.isDraining()) {
-      schedulePoll(DRAIN_POLL_INTERVAL);
-      return;
-    }
     Instant time = scheduler.clock().wallTime();
-    var step = new Planner(job, now.epoch, owner).next(state, time);
+    var step = new Planner(job, now.epoch(), owner).next(state, time);
+    boolean recorded = step instanceof Planner.Step.Start;
+    boolean keepsPromise = promised && recorded && !halted && !state.hasRival(true);
+    promised = false;
+    if (isStopping() && !keepsPromise) {
+      withdraw(now, state);
+    } else if (state.hasRival(recorded)) {
+      slots.release(this);
+      schedulePoll(DRAIN_POLL_INTERVAL);
+    } else if (!step.needsSlot()) {
+      slots.release(this);
+      take(step, now, state, time);
+    } else if (slots.take(this)) {
+      take(step, now, state, time);
+    } else {
+      schedulePoll(MAX_POLL_INTERVAL);
+    }
+  }
+
+  /** Stores that a removed job has no schedule, so that it is not reported as overdue. */
+  private void withdraw(JobTerm now, JobState state) {
+    withdrawing &= state.isKnown() && !state.isRemoved();
+    if (withdrawing) {
+      commit(now, state.remove(), 0);
+    } else {
+      poll();
+    }
+  }
+
+  private void take(Planner.Step step, JobTerm now, JobState state, Instant time) {
     if (step instanceof Planner.Step.Change change) {
+      promised = change.begins();
       commit(now, change.change(), change.skipped());
       return;
     }
     // Reset the backoff only here: a readable store may still reject every write.
     failures.reset();
-    if (step instanceof Planner.Step.Start start && now.valid.getAsBoolean()) {
+    if (step instanceof Planner.Step.Start start && now.valid().getAsBoolean()) {
       start(now, start.run());
     } else if (step instanceof Planner.Step.Wait wait) {
       warnOnClockSkew(state.newest(), time);
@@ -262,7 +331,7 @@ public final class JobRunner {
   }
 
   /** Reports the ticks that become due during a run, and notes the overrun in its record. */
-  private void supervise(Term now, ActiveRun active, JobState state) {
+  private void supervise(JobTerm now, ActiveRun active, JobState state) {
     Instant time = scheduler.clock().wallTime();
     Instant since = state.since();
     if (since != null) {
@@ -304,10 +373,10 @@ public final class JobRunner {
         : Duration.between(now, then);
   }
 
-  private void commit(Term now, Transaction change, int skipped) {
+  private void commit(JobTerm now, Transaction change, int skipped) {
     await(
         now,
-        now.guarded.commitAsync(change),
+        now.guarded().commitAsync(change),
         result -> {
           // A refusal means that the change was already applied or the state has moved on.
           if (result instanceof Transaction.Result.Committed && skipped > 0) {
@@ -319,7 +388,7 @@ public final class JobRunner {
         });
   }
 
-  private <T> void await(Term requestTerm, CompletionStage<T> request, Consumer<T> onValue) {
+  private <T> void await(JobTerm requestTerm, CompletionStage<T> request, Consumer<T> onValue) {
     stalledNanos = scheduler.clock().nanos() + Supervisor.REPLY_TIMEOUT.toNanos();
     requestInFlight = true;
     long number = ++requests;
@@ -339,7 +408,7 @@ public final class JobRunner {
                       } else {
                         // Losing leadership is not a job failure, and the election reports it.
                         schedulePoll(
-                            requestTerm.valid.getAsBoolean()
+                            requestTerm.valid().getAsBoolean()
                                 ? failures.recordFailure(Waiting.causeOf(error))
                                 : LEADERSHIP_POLL_INTERVAL);
                       }
@@ -352,10 +421,11 @@ public final class JobRunner {
     timer = scheduler.schedule(delay, () -> mailbox.run(this::poll));
   }
 
-  private void start(Term now, Run run) {
+  private void start(JobTerm now, Run run) {
     skippedEarly = 0;
     report(() -> events.started(Duration.between(run.scheduled(), run.started())));
-    var authority = new RunAuthority(now.bucket.name() + "/" + job.name(), run.token(), now.basis);
+    var authority =
+        new RunAuthority(now.bucket().name() + "/" + job.name(), run.token(), now.basis());
     var work = new ActiveRun(job, run, authority, scheduler, mailbox);
     running = work;
     pollAtNextTick(scheduler.clock().wallTime());
@@ -373,6 +443,7 @@ public final class JobRunner {
                             // In this order, or an error could make the run start again.
                             ended(work, error);
                             running = null;
+                            slots.release(this);
                             poll();
                           }
                         }));

@@ -22,11 +22,13 @@ class JobDispatcherTest {
   void shouldSayThatTheBucketCannotBeOpenedButNotEachTime() {
     var time = new VirtualScheduler(5);
     var options = LocksOptions.on(time).bucket(Jobs.BUCKET).random(new SplittableRandom(5));
+    var mailbox = new Mailbox(time);
     var duties =
         new JobDispatcher(
             () -> CompletableFuture.failedStage(new UnavailableException("planted")),
+            new JobRunners(options, mailbox),
             options,
-            new Mailbox(time));
+            mailbox);
     Elections.on(InMemoryStore.open(time), options)
         .election("jobs")
         .startCandidacy(Bytes.EMPTY, duties);

@@ -1,0 +1,243 @@
+package io.holdfast.schedule;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.election.Elections;
+import io.holdfast.kv.Bytes;
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.locks.LocksOptions;
+import io.holdfast.schedule.internal.model.JobReport;
+import io.holdfast.schedule.internal.model.Ticks;
+import io.holdfast.testkit.simulation.SimulatedClient;
+import io.holdfast.testkit.simulation.SimulatedWorld;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Spread, added, removed and limited jobs, on virtual time. */
+@Tag("G45")
+class SpreadJobsTest {
+  private static final Duration PERIOD = Duration.ofSeconds(10);
+  private static final JobOptions SPREAD = JobOptions.DEFAULT.spread();
+
+  private final SimulatedWorld world = SimulatedWorld.of(7);
+  private final SplittableRandom random = new SplittableRandom(7);
+  private final Map<String, List<Run>> runs = new HashMap<>();
+  private final Set<String> active = new HashSet<>();
+  private final List<String> faults = new ArrayList<>();
+  private Duration length = Duration.ofSeconds(7);
+  private int mostActive;
+
+  @AfterEach
+  void checkThatNoRunOverlappedOrRepeated() {
+    assertEquals(List.of(), faults);
+    runs.forEach(
+        (job, all) ->
+            assertEquals(all.size(), all.stream().map(Run::scheduled).distinct().count(), job));
+  }
+
+  private LocksOptions options(SimulatedClient process) {
+    return LocksOptions.on(process.scheduler())
+        .bucket(Jobs.BUCKET)
+        .owner(process.name())
+        .random(random.split());
+  }
+
+  private Jobs start(String name, JobOptions how, int count) {
+    var process = world.client(name);
+    var jobs = Jobs.on(process.store(), options(process));
+    jobs.start(how, IntStream.range(0, count).mapToObj(i -> job("job-" + i)).toArray(Job[]::new));
+    pass(Duration.ofMillis(200));
+    return jobs;
+  }
+
+  private Job job(String name) {
+    return Job.of(
+            name,
+            Ticks.every(name, PERIOD),
+            (scheduler, run, authority) -> {
+              if (!active.add(name)) {
+                faults.add(name + " overlaps itself in " + run);
+              }
+              mostActive = Math.max(mostActive, active.size());
+              runs.computeIfAbsent(name, job -> new ArrayList<>()).add(run);
+              var work = TimedWork.start(scheduler, length, run, done -> {});
+              var unused = work.ended().whenComplete((done, error) -> active.remove(name));
+              return work;
+            })
+        .rerunning();
+  }
+
+  private void pass(Duration time) {
+    world.time().advance(time);
+  }
+
+  private <T> T get(CompletionStage<T> stage) {
+    var future = stage.toCompletableFuture();
+    assertTrue(world.time().runUntil(future::isDone, Duration.ofMinutes(1)));
+    return future.join();
+  }
+
+  /** Counts the jobs by the process of their last run. */
+  private Map<String, Long> shares() {
+    return runs.values().stream()
+        .collect(Collectors.groupingBy(all -> all.get(all.size() - 1).by(), Collectors.counting()));
+  }
+
+  private void assertNoTickWasSkipped() {
+    runs.forEach((job, all) -> all.forEach(run -> assertEquals(0, run.skipped(), job + " " + run)));
+  }
+
+  private List<JobReport> reports() {
+    var bucket = get(world.client("operator").store().bucketAsync(Jobs.BUCKET));
+    var entries = get(bucket.entriesAsync(JobReport.FILTERS.toArray(String[]::new))).items();
+    return JobReport.of(Jobs.BUCKET, entries, world.time().clock().wallTime());
+  }
+
+  @Test
+  void shouldRunAThirdOfAThousandJobsOnEachOfThreeProcesses() {
+    List.of("a", "b", "c").forEach(name -> start(name, SPREAD, 1000));
+
+    pass(PERIOD.plusSeconds(5));
+
+    assertEquals(List.of(333L, 333L, 334L), shares().values().stream().sorted().toList());
+    var reports = reports();
+    assertEquals(
+        shares(),
+        reports.stream()
+            .collect(
+                Collectors.groupingBy(job -> job.leader().substring(0, 1), Collectors.counting())));
+    assertTrue(
+        reports.stream().allMatch(job -> job.running() && job.state() == JobReport.State.OK));
+  }
+
+  @Test
+  void shouldMoveAJobOnlyBetweenRuns() {
+    var first = start("a", SPREAD, 6);
+    pass(PERIOD);
+
+    start("b", SPREAD, 6);
+    pass(PERIOD.multipliedBy(2));
+    assertEquals(Map.of("a", 3L, "b", 3L), shares());
+    assertTrue(get(first.drainAsync(PERIOD)));
+    pass(PERIOD);
+
+    assertEquals(Map.of("b", 6L), shares());
+    assertNoTickWasSkipped();
+  }
+
+  @Test
+  void shouldLoseNoTickWhileTheOptionIsRolledOutAndBack() {
+    var plain = start("plain", JobOptions.DEFAULT, 6);
+    var first = start("a", SPREAD, 6);
+    var second = start("b", SPREAD, 6);
+    pass(PERIOD.multipliedBy(2));
+    assertEquals(Map.of("plain", 6L), shares());
+
+    get(plain.drainAsync(PERIOD));
+    pass(PERIOD.multipliedBy(2));
+    assertEquals(Map.of("a", 3L, "b", 3L), shares());
+
+    // The process without the option waits first, so it leads while the other still spreads.
+    get(second.drainAsync(PERIOD));
+    start("back", JobOptions.DEFAULT, 6);
+    start("c", SPREAD, 6);
+    pass(PERIOD.multipliedBy(2).plusSeconds(5));
+    assertEquals(Map.of("a", 3L, "c", 3L), shares());
+    get(first.drainAsync(PERIOD));
+    pass(PERIOD.multipliedBy(2));
+
+    assertEquals(Map.of("back", 6L), shares());
+    assertNoTickWasSkipped();
+  }
+
+  @Test
+  void shouldStopAllRunsUnderALeaderThatIgnoresDrainLocks() {
+    length = Duration.ofHours(1);
+    var first = start("a", SPREAD, 0);
+    var old = world.client("old");
+    var elected =
+        Elections.on(old.store(), options(old))
+            .election(JobReport.ELECTION)
+            .campaignAsync(Bytes.EMPTY);
+    pass(Duration.ofSeconds(1));
+    start("b", SPREAD, 2);
+    pass(PERIOD.multipliedBy(2));
+    assertEquals(2, active.size());
+
+    get(first.drainAsync(PERIOD));
+    get(elected);
+    pass(Duration.ofSeconds(1));
+    assertEquals(Set.of(), active);
+
+    pass(PERIOD.multipliedBy(3));
+    assertEquals(Set.of(), active);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldAddAndRemoveJobsAfterStart(boolean spread) {
+    var jobs = start("a", spread ? SPREAD : JobOptions.DEFAULT, 0);
+    jobs.add(job("tenant"));
+    assertThrows(InvalidArgumentException.class, () -> jobs.add(job("tenant")));
+    pass(PERIOD);
+    assertEquals(Set.of("tenant"), active);
+
+    assertTrue(jobs.remove("tenant"));
+    assertFalse(jobs.remove("tenant"));
+    pass(Duration.ofMinutes(5));
+    assertEquals(1, runs.get("tenant").size());
+    assertEquals(Run.Outcome.SUCCEEDED, get(jobs.statusAsync("tenant")).runs().get(0).outcome());
+    assertEquals(JobReport.State.OK, reports().get(0).state());
+
+    jobs.add(job("tenant"));
+    pass(PERIOD.plusSeconds(1));
+    assertEquals(2, runs.get("tenant").size());
+    assertNoTickWasSkipped();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNotOverlapAJobThatIsReplacedDuringARun(boolean spread) {
+    length = Duration.ofSeconds(25);
+    var jobs = start("a", spread ? SPREAD : JobOptions.DEFAULT, 1);
+    pass(PERIOD);
+
+    jobs.remove("job-0");
+    pass(Duration.ofSeconds(2));
+    jobs.add(job("job-0"));
+    pass(Duration.ofSeconds(30));
+
+    assertEquals(2, runs.get("job-0").size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldLimitConcurrentRunsAndServeJobsInTurn(boolean spread) {
+    length = Duration.ofSeconds(4);
+    start("a", (spread ? SPREAD : JobOptions.DEFAULT).maxConcurrentRuns(2), 10);
+
+    pass(PERIOD.multipliedBy(10));
+
+    assertEquals(2, mostActive);
+    var counts = runs.values().stream().mapToInt(List::size).summaryStatistics();
+    assertEquals(10, counts.getCount());
+    assertTrue(counts.getMin() >= 4 && counts.getMax() <= 5, counts::toString);
+  }
+}

@@ -54,7 +54,7 @@ public class MoveAgainstCloseTest {
 
   public MoveAgainstCloseTest() {
     // Once both have a share, the planner no longer waits for further workers.
-    threads.pass(TTL.multipliedBy(3).dividedBy(10));
+    threads.pass(Duration.ofSeconds(3));
   }
 
   private Worker start(String id) {

@@ -27,6 +27,7 @@ class RunSamplesIT {
     "Invoice, '6 of 6 invoices collected, each once'",
     "Schedule, '6 readings, one at a time'",
     "Membership, 'host-2:8080 left: 1 alive'",
+    "Partitions, 'd joins: 16 tenants have a new owner'",
     "Config, the last good value stays: 16 threads",
     "Settings, 'without a server: mail goes to smtp.example.com, view state RESTORED'",
     "Rollout, 'promoted: seen by web-2, too'",

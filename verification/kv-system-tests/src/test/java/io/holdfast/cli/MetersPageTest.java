@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.config.ConfigOptions;
 import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
+import io.holdfast.election.Partitions;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
@@ -21,6 +22,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -76,6 +78,7 @@ class MetersPageTest {
             RemoteStore.connect(
                 RemoteOptions.to(node.url().orElseThrow()).meters(registry).build());
         var locks = Locks.on(store, LocksOptions.on(threads).meters(registry));
+        var partitions = Partitions.on(store, LocksOptions.on(threads).meters(registry));
         var elections =
             Elections.on(
                 store, LocksOptions.on(threads).bucket(Elections.BUCKET).meters(registry));
@@ -86,6 +89,7 @@ class MetersPageTest {
                 ConfigOptions.on(threads).meters(registry))) {
       assertTrue(locks.mutex("a").tryAcquire().isPresent());
       elections.election("scheduler");
+      partitions.of("tenants", List.of()).run((tenant, hold) -> {});
       jobs.start(Job.every("poll", Duration.ofHours(1), run -> {}));
       assertEquals(0, config.keys().size());
       var found = new TreeMap<String, String>();

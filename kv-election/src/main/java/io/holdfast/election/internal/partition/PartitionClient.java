@@ -14,6 +14,7 @@ import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.Leases;
@@ -60,7 +61,7 @@ public final class PartitionClient implements Partitions {
     this.store = store;
     this.options = options.bucketUnlessSet(BUCKET);
     this.afterClose = afterClose;
-    this.locks = Locks.on(store, this.options);
+    this.locks = Locks.on(store, this.options.purpose(Purpose.PARTITION.id()));
     this.leases = Leases.on(store, this.options);
     this.candidacies = new Candidacies(this.options);
   }

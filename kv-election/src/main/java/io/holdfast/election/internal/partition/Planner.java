@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Planner implements Group.Observer {
   private static final int MAX_OPERATIONS = 1000;
+  private static final Duration MAX_SETTLING = Duration.ofSeconds(10);
 
   private final WorkerContext context;
   private final Leadership term;
@@ -141,11 +142,11 @@ final class Planner implements Group.Observer {
     }
   }
 
-  /** Waits for a pause in the changes, but for at most one lease TTL in all. */
+  /** Waits for a pause in the changes, but for at most {@link #MAX_SETTLING} or one lease TTL in all. */
   private Duration untilSettled() {
-    long ttl = context.options().leaseTtl().toNanos();
+    long max = Math.min(context.options().leaseTtl().toNanos(), MAX_SETTLING.toNanos());
     long now = context.nanos();
-    long left = Math.min(ttl / 10 * 3 - (now - lastChangeNanos), ttl - (now - firstChangeNanos));
+    long left = Math.min(max / 10 * 3 - (now - lastChangeNanos), max - (now - firstChangeNanos));
     return Duration.ofNanos(Math.max(0, left));
   }
 

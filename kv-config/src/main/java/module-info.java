@@ -8,4 +8,6 @@ module io.holdfast.config {
   exports io.holdfast.config;
   exports io.holdfast.config.internal.binding to
       io.holdfast.console;
+  exports io.holdfast.config.internal.history to
+      io.holdfast.console;
 }

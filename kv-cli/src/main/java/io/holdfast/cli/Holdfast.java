@@ -24,6 +24,7 @@ import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.HelpCommand;
 import io.holdfast.cli.support.IntegerConverters;
 import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.raft.storage.PlainReason;
 import java.io.PrintWriter;
@@ -142,7 +143,8 @@ public final class Holdfast implements Runnable {
     } else if (command.getParseResult().hasMatchedOption("--json")) {
       command.getErr().println(Json.error(text, code));
     } else {
-      command.getErr().println("holdfast: " + text);
+      // The message may quote stored keys, values or labels.
+      command.getErr().println("holdfast: " + TerminalText.lines(text));
     }
     return code;
   }

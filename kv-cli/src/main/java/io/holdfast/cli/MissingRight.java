@@ -1,21 +1,13 @@
 package io.holdfast.cli;
 
+import io.holdfast.net.remote.internal.request.RequiredRight;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Translates the subject in a permission error into the right that grants the whole command. */
 final class MissingRight {
   private static final Pattern DENIAL =
-      Pattern.compile("does not permit publishing to '([^']+)'(: ask for that permission)?");
-
-  private static final Pattern BUCKET =
-      Pattern.compile(
-          "(?:^\\$KV\\.|\\.KV_|^\\$HOLDFAST\\.API\\.(?:STATUS|GET|LIST|TXN)\\.)([\\w-]+)");
-
-  private static final Pattern MANAGING_SUBJECT =
-      Pattern.compile("\\.STREAM\\.(CREATE|UPDATE|DELETE|MSG\\.DELETE)\\.");
-  private static final Pattern WRITING_SUBJECT =
-      Pattern.compile("^\\$KV\\.|\\.API\\.(TXN|STREAM\\.PURGE)\\.");
+      Pattern.compile("does not permit publishing to '([^']+)'(: ask for .*?that permission)?");
 
   /** These commands read before they write, so their first denial understates what they need. */
   private static final Pattern WRITING_COMMAND =
@@ -40,23 +32,21 @@ final class MissingRight {
   }
 
   private static String right(String subject, String command) {
-    Matcher bucket = BUCKET.matcher(subject);
+    RequiredRight needed = RequiredRight.forSubject(subject).orElse(null);
     String publish = "permission to publish to '" + subject + "'";
-    if (bucket.find()) {
+    if (needed != null) {
       return "'%s: %s' in its buckets, or %s"
-          .formatted(bucket.group(1), level(subject, command), publish);
+          .formatted(needed.bucket(), level(needed.level(), command), publish);
     } else if (subject.endsWith(".STREAM.LIST") || subject.endsWith(".STREAM.NAMES")) {
       return "'\"*\": manage' in its buckets, or " + publish;
     }
     return subject.endsWith(".CLUSTER.STATUS") ? "'monitor: true', or " + publish : publish;
   }
 
-  private static String level(String subject, String command) {
-    if (MANAGING_SUBJECT.matcher(subject).find() || MANAGING_COMMAND.matcher(command).matches()) {
+  private static String level(String ofRequest, String command) {
+    if (ofRequest.equals("manage") || MANAGING_COMMAND.matcher(command).matches()) {
       return "manage";
     }
-    return WRITING_SUBJECT.matcher(subject).find() || WRITING_COMMAND.matcher(command).matches()
-        ? "write"
-        : "read";
+    return WRITING_COMMAND.matcher(command).matches() ? "write" : ofRequest;
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.cli.config.ServerConfig;
@@ -13,6 +14,7 @@ import io.holdfast.config.PropertiesText;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
@@ -161,6 +163,14 @@ class SecuredClusterTest {
         var locks = Locks.on(node.store())) {
       assertTrue(locks.mutex("m").tryAcquire().isPresent());
       node.store().createBucket(BucketConfig.builder("seen").limitMarkerTtl(LONG).build());
+      try (var store =
+              RemoteStore.connect(
+                  RemoteOptions.to(node.url().orElseThrow()).user("u", "pw").build());
+          var leases = Leases.on(store)) {
+        var denied = assertThrows(UnauthorisedException.class, () -> leases.grant(LONG));
+        assertTrue(
+            String.valueOf(denied.getMessage()).contains("'leases: manage'"), denied::toString);
+      }
       String login = " -s " + node.url().orElseThrow() + " --user u --password-file DIR/password";
       """
       elect e% -- true | 'elections: write'

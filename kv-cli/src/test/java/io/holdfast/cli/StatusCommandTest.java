@@ -131,6 +131,7 @@ class StatusCommandTest {
     bucket.put("port", "25");
     try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
       view.value("port", 1);
+      view.ready(LONG);
       bucket.put("port", "many");
       bucket.put("host", "later");
       repair(await(List.of("--bucket=app"), "setting-rejected"));
@@ -139,6 +140,93 @@ class StatusCommandTest {
       Rollout.on(bucket)
           .stage(ConfigWriter.on(bucket).edit().put("port", "few"), Audience.percent(100));
       repair(await("setting-rejected"));
+    }
+  }
+
+  /** The settings of a mail server. */
+  public record Mail(String host, int port) {}
+
+  @Test
+  void shouldRollBackARejectedKeyThatIsNotTheFirstOfItsChange() throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
+    ConfigWriter.on(bucket)
+        .edit()
+        .put("mail.host", "smtp")
+        .put("mail.port", "25")
+        .put("z", "1")
+        .commit();
+    try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
+      var mail = view.bind("mail", Mail.class);
+      view.ready(LONG);
+      ConfigWriter.on(bucket).edit().put("limits.parallel", "3").put("mail.port", "many").commit();
+
+      repair(await("setting-rejected"));
+
+      assertEquals(new Mail("smtp", 25), mail.get());
+      assertEquals("3", bucket.get("limits.parallel").orElseThrow().value().utf8());
+    }
+  }
+
+  @Test
+  void shouldRollBackPastSeveralRejectedValues() throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
+    bucket.put("parallel", "10");
+    try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
+      view.value("parallel", 1);
+      view.ready(LONG);
+      bucket.put("parallel", "ten");
+      bucket.put("parallel", "10x");
+
+      repair(await("setting-rejected"));
+
+      assertEquals("10", bucket.get("parallel").orElseThrow().value().utf8());
+    }
+  }
+
+  @Test
+  void shouldRollBackTheFirstValueOfASettingToItsDefault() throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
+    try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
+      view.value("parallel", 1);
+      view.ready(LONG);
+      bucket.put("parallel", "ten");
+
+      repair(await("setting-rejected"));
+
+      assertTrue(bucket.get("parallel").isEmpty());
+    }
+  }
+
+  @Test
+  void shouldAskForAValueIfTheAcceptedOneHasLeftTheHistory() throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.builder("app").history(2).build());
+    bucket.put("mail.host", "smtp");
+    bucket.put("mail.port", "25");
+    try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
+      view.bind("mail", Mail.class);
+      view.ready(LONG);
+      bucket.put("mail.port", "many");
+      bucket.put("mail.port", "more");
+
+      var problems = await("setting-rejected");
+
+      assertEquals("holdfast config set app mail.port=VALUE", problems.get(0).get("command"));
+      repair(problems);
+    }
+  }
+
+  @Test
+  void shouldAskForAValueIfTheInstanceStartedAfterTheRejectedOne() throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
+    bucket.put("port", "25");
+    bucket.put("port", "many");
+    try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
+      view.value("port", 1);
+
+      var problems = await("setting-rejected");
+
+      assertEquals("holdfast config set app port=VALUE", problems.get(0).get("command"));
+      repair(problems);
     }
   }
 
@@ -193,7 +281,8 @@ class StatusCommandTest {
 
   private void repair(List<Map<?, ?>> problems) throws Exception {
     String command = String.valueOf(problems.get(0).get("command"));
-    var words = new ArrayList<>(List.of(command.replace("'", "").split(" ", -1)));
+    var words =
+        new ArrayList<>(List.of(command.replace("'", "").replace("=VALUE", "=7").split(" ", -1)));
     words.add(3, "--url=" + status.url());
     words.remove("holdfast");
     assertEquals(0, Holdfast.run(words.toArray(String[]::new)), command + ": " + status.errors());

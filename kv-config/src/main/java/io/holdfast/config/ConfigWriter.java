@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.history.BucketHistory;
 import io.holdfast.config.internal.rollout.StagedChanges;
 import io.holdfast.config.internal.snapshot.Snapshots;
 import io.holdfast.kv.Bucket;

@@ -10,8 +10,8 @@ import java.util.TreeMap;
  * The configuration status that one instance has reported. Immutable.
  *
  * <p>It is stored as properties: {@code revision}, {@code state}, {@code staged}, {@code
- * label.NAME}, and {@code refused.VALUE} (a revision, a space and the reason). Unknown properties
- * are ignored.
+ * label.NAME}, {@code refused.VALUE} (a revision, a space and the reason), and {@code
+ * accepted.VALUE}. Unknown properties are ignored.
  *
  * @param instance the reporting instance
  * @param revision the revision that its view shows, or 0 if nothing has been loaded
@@ -19,17 +19,39 @@ import java.util.TreeMap;
  * @param staged the revision of the {@link StagedChange} that it sees, or 0 if none
  * @param refusals the stored values that it rejects, sorted by key or record prefix; the last valid
  *     values stay in effect
+ * @param accepted for each rejected value that has a valid one in effect, its {@linkplain
+ *     ConfigValue#revision revision}; earlier releases report none
  */
 public record InstanceReport(
     Instance instance,
     long revision,
     ConfigView.State state,
     long staged,
-    Map<String, Rejection> refusals) {
+    Map<String, Rejection> refusals,
+    Map<String, Long> accepted) {
 
-  /** Creates a report with a copy of the rejections. */
+  /** Creates a report with copies of the maps. */
   public InstanceReport {
     refusals = Collections.unmodifiableMap(new TreeMap<>(refusals));
+    accepted = Map.copyOf(accepted);
+  }
+
+  /**
+   * Creates a report without accepted revisions.
+   *
+   * @param instance the reporting instance
+   * @param revision the revision that its view shows
+   * @param state the state of its view
+   * @param staged the revision of the staged change that it sees, or 0
+   * @param refusals the stored values that it rejects
+   */
+  public InstanceReport(
+      Instance instance,
+      long revision,
+      ConfigView.State state,
+      long staged,
+      Map<String, Rejection> refusals) {
+    this(instance, revision, state, staged, refusals, Map.of());
   }
 
   /** Returns the instance's name and its first rejection caused by {@code change}, if any. */

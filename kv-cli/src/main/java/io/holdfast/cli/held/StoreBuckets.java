@@ -2,6 +2,7 @@ package io.holdfast.cli.held;
 
 import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.console.internal.inspect.Buckets;
+import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Entry;
@@ -31,9 +32,13 @@ public record StoreBuckets(KeyValueStore store, List<BucketConfig> list, Coverag
 
   /** Returns the default job bucket, and the one that {@code cluster init} gives this user. */
   public static List<String> usualJobBuckets(ClientOptions client) {
+    return usualNames(Jobs.BUCKET, client);
+  }
+
+  /** Returns a default bucket, and the one that generated files give this user in its place. */
+  public static List<String> usualNames(String bucket, ClientOptions client) {
     var own = client.user().filter(name -> name.matches("[\\w-]{1,64}"));
-    return own.map(name -> List.of(Jobs.BUCKET, Jobs.BUCKET + "-" + name))
-        .orElse(List.of(Jobs.BUCKET));
+    return own.map(name -> List.of(bucket, bucket + "-" + name)).orElse(List.of(bucket));
   }
 
   /** Selects all buckets or, if the user may not list them, the readable ones of {@code usual}. */
@@ -57,6 +62,11 @@ public record StoreBuckets(KeyValueStore store, List<BucketConfig> list, Coverag
       return new StoreBuckets(
           store, List.copyOf(found), denied < usual.size() ? Coverage.SOME : Coverage.NONE);
     }
+  }
+
+  @Override
+  public Bucket open(String bucket) throws InterruptedException {
+    return store.bucket(bucket);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.holdfast.cli.support.ClientOptions;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.Table;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.KeyValueStore;
 import java.io.PrintWriter;
@@ -83,7 +84,7 @@ final class LsCommand implements Callable<Integer> {
   private int keys(KeyValueStore store, String name) throws InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     for (String key : store.bucket(name).keys(filters).items()) {
-      out.println(json ? Json.line(Map.of("key", key)) : key);
+      out.println(json ? Json.line(Map.of("key", key)) : TerminalText.shown(key));
     }
     out.flush();
     return ExitCode.DONE;

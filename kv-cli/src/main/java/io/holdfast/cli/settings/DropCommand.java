@@ -3,6 +3,7 @@ package io.holdfast.cli.settings;
 import io.holdfast.cli.kv.BucketCommand;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.config.Rollout;
 import io.holdfast.kv.Bucket;
 import java.util.LinkedHashMap;
@@ -20,7 +21,7 @@ final class DropCommand extends BucketCommand {
       fields.put("dropped", dropped);
       out().println(Json.line(fields));
     } else {
-      out().println("dropped " + String.join(", ", dropped));
+      out().println("dropped " + TerminalText.shown(String.join(", ", dropped)));
     }
     out().flush();
     return ExitCode.DONE;

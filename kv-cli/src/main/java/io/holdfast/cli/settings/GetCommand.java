@@ -4,6 +4,7 @@ import io.holdfast.cli.kv.BucketCommand;
 import io.holdfast.cli.kv.Filters;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Json;
+import io.holdfast.cli.support.TerminalText;
 import io.holdfast.cli.support.Utf8;
 import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.ConfigWriter;
@@ -76,7 +77,8 @@ final class GetCommand extends BucketCommand {
       fields.put("values", settings);
       out().println(Json.line(fields));
     } else {
-      out().print(form.write(settings));
+      String text = form.write(settings);
+      out().print(TerminalText.isShown() ? TerminalText.lines(text) : text);
     }
     out().flush();
     return ExitCode.DONE;

@@ -33,7 +33,8 @@ public final class Json {
   /** Formats {@code fields} as one line, in iteration order. */
   public static String line(Map<String, ?> fields) {
     try {
-      return JSON.std.asString(fields);
+      // JSON leaves C1 and bidirectional controls as they are; their escapes are valid JSON too.
+      return TerminalText.shown(JSON.std.asString(fields));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot format the output as JSON", e);
     }

@@ -105,10 +105,19 @@ final class Query implements Buckets {
   /** Does not audit a denial, because the user did not name the bucket. */
   @Override
   public List<Entry> entries(String bucket, List<String> filters) throws InterruptedException {
+    return open(bucket, filters).entries(filters.toArray(String[]::new)).items();
+  }
+
+  @Override
+  public Bucket open(String bucket) throws InterruptedException {
+    return open(bucket, List.of(">"));
+  }
+
+  private Bucket open(String bucket, List<String> filters) throws InterruptedException {
     if (!mayRead(bucket, filters)) {
       throw new UnauthorisedException(user + " may not read bucket '" + bucket + "'");
     }
-    return store.bucket(bucket).entries(filters.toArray(String[]::new)).items();
+    return store.bucket(bucket);
   }
 
   Listing<Entry> entries(List<String> filters) throws InterruptedException {

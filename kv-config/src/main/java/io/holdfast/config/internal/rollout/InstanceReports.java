@@ -5,6 +5,7 @@ import io.holdfast.config.ConfigValue.Rejection;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.Instance;
 import io.holdfast.config.InstanceReport;
+import io.holdfast.config.InvalidConfigException;
 import io.holdfast.config.PropertiesText;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
@@ -27,6 +28,7 @@ public final class InstanceReports {
   private static final String STAGED = "staged";
   private static final String LABEL = "label.";
   private static final String REFUSED = "refused.";
+  private static final String ACCEPTED = "accepted.";
 
   private InstanceReports() {}
 
@@ -50,11 +52,27 @@ public final class InstanceReports {
       Collection<? extends ConfigValue<?>> values,
       Map<String, Rejection> others) {
     var refusals = new TreeMap<>(others);
+    var accepted = new TreeMap<String, Long>();
     for (ConfigValue<?> value : values) {
-      value.rejection().ifPresent(why -> refusals.put(value.key(), why));
+      Rejection why = value.rejection().orElse(null);
+      if (why != null) {
+        refusals.put(value.key(), why);
+        if (hasValidValue(value)) {
+          accepted.merge(value.key(), value.revision(), Math::min);
+        }
+      }
     }
     var shown = view.snapshot();
-    return new InstanceReport(instance, shown.revision(), view.state(), shown.staged(), refusals);
+    return new InstanceReport(
+        instance, shown.revision(), view.state(), shown.staged(), refusals, accepted);
+  }
+
+  private static boolean hasValidValue(ConfigValue<?> value) {
+    try {
+      return value.get() != null;
+    } catch (InvalidConfigException none) {
+      return false;
+    }
   }
 
   /**
@@ -69,12 +87,16 @@ public final class InstanceReports {
       var refusals = new TreeMap<String, Rejection>();
       PropertyGroups.under(REFUSED, fields)
           .forEach((name, text) -> refusals.put(name, rejection(text)));
+      var accepted = new TreeMap<String, Long>();
+      PropertyGroups.under(ACCEPTED, fields)
+          .forEach((name, text) -> accepted.put(name, Long.parseLong(text)));
       return new InstanceReport(
           new Instance(entry.key(), PropertyGroups.under(LABEL, fields)),
           Long.parseLong(fields.getOrDefault(REVISION, "none")),
           ConfigView.State.valueOf(fields.getOrDefault(STATE, "none")),
           Long.parseLong(fields.getOrDefault(STAGED, "0")),
-          refusals);
+          refusals,
+          accepted);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new InvalidArgumentException(
           source
@@ -99,6 +121,7 @@ public final class InstanceReports {
     report
         .refusals()
         .forEach((name, why) -> fields.put(REFUSED + name, why.revision() + " " + why.reason()));
+    report.accepted().forEach((name, revision) -> fields.put(ACCEPTED + name, revision.toString()));
     return PropertiesText.write(fields);
   }
 }

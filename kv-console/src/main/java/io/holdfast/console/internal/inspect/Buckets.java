@@ -1,5 +1,6 @@
 package io.holdfast.console.internal.inspect;
 
+import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.NotFoundException;
@@ -22,6 +23,13 @@ public interface Buckets {
    * @throws NotFoundException if the bucket does not exist
    */
   List<Entry> entries(String bucket, List<String> filters) throws InterruptedException;
+
+  /**
+   * Opens a bucket in order to read all its keys and their history.
+   *
+   * @throws UnauthorisedException if the user may not; a read may throw it instead
+   */
+  Bucket open(String bucket) throws InterruptedException;
 
   /** Returns the jobs in all buckets that the user may read, by bucket and name. */
   default List<JobReport> jobs(Instant now) throws InterruptedException {

@@ -3,19 +3,32 @@ package io.holdfast.console.internal.inspect;
 import io.holdfast.config.Fleet;
 import io.holdfast.config.InstanceReport;
 import io.holdfast.config.StagedChange;
+import io.holdfast.config.internal.history.BucketHistory;
 import io.holdfast.console.internal.inspect.Problem.Kind;
+import io.holdfast.kv.Bucket;
+import io.holdfast.kv.CompactedException;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.watch.KeyFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the rejected values and the withdrawn rollout of a configuration bucket. */
 final class ConfigProblems {
+  private static final Pattern BLAMED_KEY = Pattern.compile("'([\\w./-]+)' is ");
+
   private ConfigProblems() {}
 
   /** Returns one problem per rejected value, however many instances reject it. */
-  static List<Problem> of(String bucket, ConfigReport report) {
+  static List<Problem> of(String bucket, ConfigReport report) throws InterruptedException {
     var rejecting = new TreeMap<String, List<InstanceReport>>();
     for (InstanceReport instance : report.instances()) {
       for (String name : instance.refusals().keySet()) {
@@ -23,7 +36,10 @@ final class ConfigProblems {
       }
     }
     var problems = new ArrayList<Problem>();
-    rejecting.forEach((name, instances) -> problems.add(rejected(bucket, report, name, instances)));
+    boolean mayRollBack = report.instances().stream().anyMatch(each -> !each.accepted().isEmpty());
+    BucketHistory history = mayRollBack ? history(report.source(), bucket) : null;
+    rejecting.forEach(
+        (name, instances) -> problems.add(rejected(bucket, report, name, instances, history)));
     StagedChange staged = report.staged();
     if (staged != null && !staged.withdrawn().isEmpty()) {
       problems.add(
@@ -38,8 +54,23 @@ final class ConfigProblems {
     return problems;
   }
 
+  /** Returns null if the bucket keeps no earlier values, or if they cannot be read. */
+  private static @Nullable BucketHistory history(Buckets buckets, String name)
+      throws InterruptedException {
+    try {
+      Bucket bucket = buckets.open(name);
+      return bucket.status().config().history() > 1 ? Waiting.on(BucketHistory.of(bucket)) : null;
+    } catch (UnauthorisedException | CompactedException unreadable) {
+      return null;
+    }
+  }
+
   private static Problem rejected(
-      String bucket, ConfigReport report, String name, List<InstanceReport> instances) {
+      String bucket,
+      ConfigReport report,
+      String name,
+      List<InstanceReport> instances,
+      @Nullable BucketHistory history) {
     var rejection = Objects.requireNonNull(instances.get(0).refusals().get(name));
     String summary =
         "%s is rejected by %d of %d instances: %s"
@@ -61,25 +92,56 @@ final class ConfigProblems {
           "Discard the staged change",
           "drop " + target);
     }
-    if (!report.mayRollBack() || rejection.revision() <= 1) {
+    // The name is a key, or the prefix of a record's keys.
+    List<String> filters = name.isEmpty() ? List.of(">") : List.of(name, name + ".>");
+    OptionalLong accepted = oldestAccepted(name, instances);
+    OptionalLong revision =
+        history == null || accepted.isEmpty()
+            ? OptionalLong.empty()
+            : history.lastRevisionLike(accepted.getAsLong(), KeyFilter.of(filters));
+    if (revision.isEmpty()) {
       return problem(
           Kind.SETTING_REJECTED,
           bucket,
           name,
           summary,
           "Set a valid value",
-          "set " + target + " " + (name.isEmpty() ? "KEY" : Problem.quote(name)) + "=VALUE");
+          "set " + target + " " + assignments(name, rejection.reason()));
     }
-    // The name is a key, or the prefix of a record's keys.
-    String filters =
-        name.isEmpty() ? "" : " " + Problem.quote(name) + " " + Problem.quote(name + ".>");
     return problem(
         Kind.SETTING_REJECTED,
         bucket,
         name,
         summary,
-        "Set a valid value, or restore the previous one",
-        "rollback " + target + " " + (rejection.revision() - 1) + filters);
+        "Set a valid value, or restore the last accepted one",
+        "rollback %s %d %s"
+            .formatted(
+                target,
+                revision.getAsLong(),
+                filters.stream().map(Problem::quote).collect(Collectors.joining(" "))));
+  }
+
+  /** Prefers a stored value to a default, which an instance also has after a restart. */
+  private static OptionalLong oldestAccepted(String name, List<InstanceReport> instances) {
+    List<Long> known =
+        instances.stream().flatMap(each -> Stream.ofNullable(each.accepted().get(name))).toList();
+    OptionalLong stored = known.stream().mapToLong(Long::longValue).filter(each -> each > 0).min();
+    return stored.isEmpty() && known.size() == instances.size() ? OptionalLong.of(0) : stored;
+  }
+
+  /** Names the keys of a record that the reason blames, or else the value's own key. */
+  private static String assignments(String name, String reason) {
+    String prefix = name.isEmpty() ? "" : name + ".";
+    List<String> blamed =
+        BLAMED_KEY
+            .matcher(reason)
+            .results()
+            .map(match -> match.group(1))
+            .filter(key -> key.startsWith(prefix))
+            .distinct()
+            .toList();
+    return (blamed.isEmpty() ? List.of(name.isEmpty() ? "KEY" : name) : blamed)
+        .stream().map(key -> Problem.quote(key) + "=VALUE").collect(Collectors.joining(" "));
   }
 
   private static Problem problem(

@@ -18,13 +18,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param instances the reports, by instance name
  * @param malformed the number of reports and staged changes that could not be parsed
- * @param mayRollBack whether a value is rejected and the bucket keeps earlier values
+ * @param source where the bucket was read
  */
 public record ConfigReport(
-    List<InstanceReport> instances,
-    @Nullable StagedChange staged,
-    int malformed,
-    boolean mayRollBack) {
+    List<InstanceReport> instances, @Nullable StagedChange staged, int malformed, Buckets source) {
   private static final String SUFFIX = InstanceReports.bucketName("");
 
   /** Returns the configuration bucket whose instances report to {@code bucket}, by its name. */
@@ -54,11 +51,7 @@ public record ConfigReport(
       }
     }
     instances.sort(Comparator.comparing(each -> each.instance().name()));
-    boolean mayRollBack =
-        instances.stream().anyMatch(each -> !each.refusals().isEmpty())
-            && buckets.list().stream()
-                .anyMatch(config -> config.name().equals(bucket) && config.history() > 1);
-    return new ConfigReport(List.copyOf(instances), staged, malformed, mayRollBack);
+    return new ConfigReport(List.copyOf(instances), staged, malformed, buckets);
   }
 
   private static List<Entry> reports(Buckets buckets, String bucket) throws InterruptedException {

@@ -3,6 +3,7 @@ package io.holdfast.console.internal.inspect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.console.internal.inspect.Problem.Kind;
+import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Bytes;
@@ -153,6 +154,11 @@ class ProblemsTest {
           @Override
           public List<BucketConfig> list() throws InterruptedException {
             return store.buckets().stream().map(BucketStatus::config).toList();
+          }
+
+          @Override
+          public Bucket open(String bucket) throws InterruptedException {
+            return store.bucket(bucket);
           }
 
           @Override

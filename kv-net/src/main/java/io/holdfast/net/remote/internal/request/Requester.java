@@ -356,7 +356,8 @@ public final class Requester implements CallSender, Transport.Listener {
                           + transport.url()
                           + " does not permit publishing to '"
                           + subject
-                          + "': ask for that permission"));
+                          + "': "
+                          + RequiredRight.remedy(subject)));
             }
           }
         });

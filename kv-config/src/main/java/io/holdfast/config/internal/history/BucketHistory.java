@@ -1,5 +1,6 @@
-package io.holdfast.config;
+package io.holdfast.config.internal.history;
 
+import io.holdfast.config.ConfigSnapshot;
 import io.holdfast.config.internal.rollout.StagedChanges;
 import io.holdfast.config.internal.snapshot.Snapshots;
 import io.holdfast.config.internal.snapshot.StoredValue;
@@ -14,9 +15,11 @@ import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.WatchListener;
 import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
+import io.holdfast.kv.watch.KeyFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,9 +32,9 @@ import java.util.stream.Stream;
  * @param last the revision up to which the entries are complete
  * @param entries the entries of each key, oldest first
  */
-record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> entries) {
+public record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> entries) {
   /** Reads the history. The initial status request fails if the store is unreachable. */
-  static CompletionStage<BucketHistory> of(Bucket bucket) {
+  public static CompletionStage<BucketHistory> of(Bucket bucket) {
     return bucket.statusAsync().thenCompose(there -> read(bucket));
   }
 
@@ -79,7 +82,7 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
   }
 
   /** Returns the latest values. */
-  ConfigSnapshot now() {
+  public ConfigSnapshot now() {
     return at(last);
   }
 
@@ -89,7 +92,7 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
    * @throws InvalidArgumentException if the revision does not exist yet or is inside a transaction
    * @throws NotFoundException if the history does not reach back that far
    */
-  ConfigSnapshot at(long revision) {
+  public ConfigSnapshot at(long revision) {
     if (revision < 0 || revision > last) {
       throw new InvalidArgumentException(
           "bucket '" + name() + "' has revisions up to " + last + ", got " + revision);
@@ -126,6 +129,41 @@ record BucketHistory(BucketStatus status, long last, Map<String, List<Entry>> en
               + " --history 20' to keep more from now on");
     }
     return Snapshots.create(revision, items);
+  }
+
+  /**
+   * Returns the latest revision that {@link #at} accepts and at which the keys still had their
+   * values of {@code accepted}, or empty if the history has none.
+   *
+   * @param accepted a revision, or 0 for the state before any of the keys was written. That counts
+   *     only if one change has written them, because an earlier one may have been valid too.
+   */
+  public OptionalLong lastRevisionLike(long accepted, KeyFilter keys) {
+    List<Entry> later =
+        all()
+            .filter(entry -> entry.revision() > accepted && keys.matches(entry.key()))
+            .filter(entry -> !entry.key().equals(StagedChanges.KEY))
+            .toList();
+    var changes = later.stream().mapToLong(Entry::createdEpochNanos).summaryStatistics();
+    boolean lost =
+        entries.values().stream()
+            .filter(kept -> keys.matches(kept.get(0).key()))
+            .anyMatch(kept -> mayBeTruncated(kept) && kept.get(0).revision() > accepted);
+    if (later.isEmpty() || lost || (accepted == 0 && changes.getMin() != changes.getMax())) {
+      return OptionalLong.empty();
+    }
+    long revision =
+        all()
+                .filter(entry -> entry.createdEpochNanos() == changes.getMin())
+                .mapToLong(Entry::revision)
+                .min()
+                .orElseThrow()
+            - 1;
+    try {
+      return OptionalLong.of(at(revision).revision());
+    } catch (NotFoundException | InvalidArgumentException unavailable) {
+      return OptionalLong.empty();
+    }
   }
 
   /**

@@ -4,6 +4,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Waiting;
 import io.holdfast.locks.Observation;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -47,9 +48,8 @@ public interface Election {
    * Campaigns for a limited time.
    *
    * @param value the value to publish while leading
-   * @param longest the maximum time to wait, positive
+   * @param longest the maximum time to wait; zero or less tries once
    * @return the term, or empty if not elected in time
-   * @throws io.holdfast.kv.InvalidArgumentException if {@code longest} is not positive
    * @throws io.holdfast.kv.UnavailableException if the time expires while the store is unreachable
    * @throws InterruptedException if interrupted while waiting
    */
@@ -117,6 +117,27 @@ public interface Election {
    */
   default Optional<Leader> leader() throws InterruptedException {
     return Waiting.on(leaderAsync());
+  }
+
+  /**
+   * Reads the candidates from the store, at one revision. A crashed candidate is listed until its
+   * lease expires.
+   *
+   * @return a future with the leader, if there is one, and then the others in the order in which
+   *     they will be elected
+   */
+  default CompletableFuture<List<Candidate>> candidatesAsync() {
+    throw new UnsupportedOperationException("candidatesAsync");
+  }
+
+  /**
+   * Calls {@link #candidatesAsync} and waits for the result.
+   *
+   * @return the leader and then the other candidates
+   * @throws InterruptedException if interrupted while waiting
+   */
+  default List<Candidate> candidates() throws InterruptedException {
+    return Waiting.on(candidatesAsync());
   }
 
   /**

@@ -94,6 +94,28 @@ class ElectionTest {
     }
   }
 
+  @Test
+  void shouldListTheLeaderAndThenTheCandidatesInOrder() {
+    assertEquals(List.of(), candidates());
+    var term = get(alice.campaign("a:1"));
+    var withdrawn = bob.campaign("b:1");
+    var next = new Candidate("carol").campaign("c:1");
+    assertEquals(List.of("alice a:1 true", "bob b:1 false", "carol c:1 false"), candidates());
+
+    withdrawn.cancel(false);
+    time.advance(Duration.ofMillis(1));
+    get(term.resignAsync());
+
+    get(next);
+    assertEquals(List.of("carol c:1 true"), candidates());
+  }
+
+  private List<String> candidates() {
+    return get(bob.election.candidatesAsync()).stream()
+        .map(one -> one.owner() + " " + one.value().utf8() + " " + one.leader())
+        .toList();
+  }
+
   private <T> T get(CompletionStage<T> stage) {
     var future = stage.toCompletableFuture();
     assertTrue(

@@ -27,13 +27,12 @@ public interface Acquirable {
   /**
    * Acquires a hold, waiting if necessary.
    *
-   * @param timeout the maximum time to wait, positive. The first attempt may take up to 3 seconds
-   *     even if the timeout is shorter.
+   * @param timeout the maximum time to wait; zero or less tries once. The first attempt may take up
+   *     to 3 seconds even if the timeout is shorter.
    * @return the hold, which the caller must close
    * @throws io.holdfast.kv.OverloadedException if {@link Locks#MAX_WAITERS} or {@link
    *     Locks#MAX_PENDING_CALLS} is reached
    * @throws LockTimeoutException if the timeout expires; the request is withdrawn
-   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
    * @throws io.holdfast.kv.UnavailableException if the client is closed
    * @throws SelfDeadlockException if this thread would wait for its own hold; see {@link
    *     ReadWriteLock}
@@ -55,7 +54,7 @@ public interface Acquirable {
   /**
    * Acquires a hold like {@link #acquire}, but returns empty on timeout.
    *
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait; zero or less tries once
    * @return the hold, or empty if none became available
    * @throws io.holdfast.kv.UnavailableException if the timeout expires while the store is
    *     unreachable
@@ -70,7 +69,7 @@ public interface Acquirable {
    * with a hold, the caller must release that hold; prefer {@link #whileHeldAsync} if the result
    * may be discarded. Dependent stages run on the scheduler's threads and may block.
    *
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait; zero or less tries once
    * @return a future with the result or exception of {@link #acquire}
    */
   CompletableFuture<Hold> acquireAsync(Duration timeout);
@@ -85,7 +84,7 @@ public interface Acquirable {
   /**
    * Tries to acquire a hold asynchronously.
    *
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait; zero or less tries once
    * @return a cancellable future with the result or exception of {@link #tryAcquire(Duration)}
    */
   CompletableFuture<Optional<Hold>> tryAcquireAsync(Duration timeout);
@@ -95,12 +94,11 @@ public interface Acquirable {
    * completes. Cancellation and loss are handled as in {@link Mutex#whileHeldAsync}.
    *
    * @param <T> the result type
-   * @param timeout the maximum time to wait for the hold, positive
+   * @param timeout the maximum time to wait for the hold; zero or less tries once
    * @param task starts the work, normally on one of the scheduler's threads
    * @return a future that completes like the task's stage, after the release. It fails like {@link
    *     #acquire} if no hold is granted, and with {@link LockLostException} if the hold was lost
    *     before the stage completed.
-   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
    */
   default <T extends @Nullable Object> CompletableFuture<T> whileHeldAsync(
       Duration timeout, Function<? super Hold, ? extends CompletionStage<T>> task) {

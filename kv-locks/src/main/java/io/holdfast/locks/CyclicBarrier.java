@@ -28,11 +28,12 @@ public interface CyclicBarrier {
   /**
    * Waits until all parties have arrived.
    *
-   * @param timeout the maximum time to wait, positive; a timeout breaks the round
+   * @param timeout the maximum time to wait for the others; a timeout breaks the round. The arrival
+   *     may take up to 3 seconds even if the timeout is shorter.
    * @return the arrival index, from 0 for the first to {@code parties() - 1} for the last
    * @throws BarrierBrokenException if this or another participant broke the round
-   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive, or the
-   *     other waiters specified a different number of parties
+   * @throws io.holdfast.kv.InvalidArgumentException if the other waiters specified a different
+   *     number of parties
    * @throws io.holdfast.kv.IndeterminateException if the store became unreachable and the outcome
    *     is unknown, at most one lease TTL after the timeout
    * @throws io.holdfast.kv.UnavailableException if the store was unreachable throughout, or the
@@ -46,7 +47,7 @@ public interface CyclicBarrier {
    * Waits asynchronously until all parties have arrived. Ending the future early, such as with
    * {@code cancel} or {@code orTimeout}, breaks the round.
    *
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait
    * @return a future with the result or exception of {@link #await}
    */
   CompletableFuture<Integer> awaitAsync(Duration timeout);

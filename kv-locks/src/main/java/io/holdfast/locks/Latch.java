@@ -81,9 +81,8 @@ public interface Latch {
   /**
    * Waits until the count is zero.
    *
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait; zero or less checks once
    * @return true if the count reached zero, false on timeout
-   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
    * @throws io.holdfast.kv.UnavailableException if the timeout expires while the store is
    *     unreachable, or the client is closed
    * @throws InterruptedException if interrupted while waiting
@@ -93,7 +92,7 @@ public interface Latch {
   /**
    * Waits asynchronously until the count is zero.
    *
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait; zero or less checks once
    * @return a cancellable future with the result or exception of {@link #await}
    */
   CompletableFuture<Boolean> awaitAsync(Duration timeout);

@@ -63,6 +63,18 @@ public record LockStatus(
    * @param owner the client's owner label
    * @param lease the lease that owns its ticket
    * @param since the store's timestamp of when it queued
+   * @param value the value that it will publish as the holder, possibly empty
    */
-  public record Waiter(String owner, LeaseRef lease, Instant since) {}
+  public record Waiter(String owner, LeaseRef lease, Instant since, Bytes value) {
+    /**
+     * Creates a waiter without a value.
+     *
+     * @param owner the client's owner label
+     * @param lease the lease that owns its ticket
+     * @param since the store's timestamp of when it queued
+     */
+    public Waiter(String owner, LeaseRef lease, Instant since) {
+      this(owner, lease, since, Bytes.EMPTY);
+    }
+  }
 }

@@ -13,6 +13,10 @@ import java.util.concurrent.CompletableFuture;
  * global order, and stay held while waiting for the rest. Multi-locks therefore cannot deadlock
  * with each other. They can deadlock, until a timeout, with code that acquires the same mutexes in
  * another order.
+ *
+ * <p>A multi-lock is not reentrant. If the thread that acquired it with a blocking call then blocks
+ * on one of its mutexes with the same client, it gets a {@link SelfDeadlockException}. Use {@link
+ * #acquireAsync} for a hold that another thread will release.
  */
 public interface MultiLock {
   /** The maximum number of mutexes in a group. */
@@ -24,10 +28,9 @@ public interface MultiLock {
   /**
    * Acquires all mutexes, waiting if necessary.
    *
-   * @param timeout the maximum total time to wait, positive
+   * @param timeout the maximum total time to wait; zero or less tries once
    * @return the hold, which the caller must close
    * @throws LockTimeoutException if the timeout expires; none of the mutexes is then held
-   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
    * @throws io.holdfast.kv.UnavailableException if the client is closed
    * @throws SelfDeadlockException if this thread already owns one of the mutexes
    * @throws InterruptedException if interrupted while waiting; acquired mutexes are released in the
@@ -48,7 +51,7 @@ public interface MultiLock {
   /**
    * Acquires the mutexes like {@link #acquire}, but returns empty on timeout.
    *
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait; zero or less tries once
    * @return the hold, or empty if a mutex stayed unavailable
    * @throws io.holdfast.kv.UnavailableException if the timeout expires while the store is
    *     unreachable
@@ -61,7 +64,7 @@ public interface MultiLock {
    * or {@code orTimeout}, withdraws the request and releases those already acquired. Dependent
    * stages run on the scheduler's threads and may block.
    *
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait; zero or less tries once
    * @return a future with the result or exception of {@link #acquire}
    */
   CompletableFuture<MultiHold> acquireAsync(Duration timeout);
@@ -76,7 +79,7 @@ public interface MultiLock {
   /**
    * Tries to acquire the mutexes asynchronously.
    *
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait; zero or less tries once
    * @return a cancellable future with the result or exception of {@link #tryAcquire(Duration)}
    */
   CompletableFuture<Optional<MultiHold>> tryAcquireAsync(Duration timeout);

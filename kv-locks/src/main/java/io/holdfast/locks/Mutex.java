@@ -40,13 +40,12 @@ public interface Mutex {
   /**
    * Acquires the lock, waiting if necessary.
    *
-   * @param timeout the maximum time to wait, positive. The first attempt may take up to 3 seconds
-   *     even if the timeout is shorter.
+   * @param timeout the maximum time to wait; zero or less tries once. The first attempt may take up
+   *     to 3 seconds even if the timeout is shorter.
    * @return the hold, which the caller must close
    * @throws io.holdfast.kv.OverloadedException if {@link Locks#MAX_WAITERS} or {@link
    *     Locks#MAX_PENDING_CALLS} is reached
    * @throws LockTimeoutException if the timeout expires; the request is withdrawn
-   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
    * @throws UnavailableException if the client is closed
    * @throws SelfDeadlockException if this thread already owns the lock
    * @throws InterruptedException if interrupted while waiting; the request is withdrawn in the
@@ -67,7 +66,7 @@ public interface Mutex {
   /**
    * Acquires the lock like {@link #acquire}, but returns empty on timeout.
    *
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait; zero or less tries once
    * @return the hold, or empty if the lock stayed unavailable
    * @throws UnavailableException if the timeout expires while the store is unreachable
    * @throws InterruptedException if interrupted while waiting
@@ -80,9 +79,8 @@ public interface Mutex {
    * with a hold, the caller must release that hold; prefer {@link #whileHeldAsync} if the result
    * may be discarded. Dependent stages run on the scheduler's threads and may block.
    *
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait; zero or less tries once
    * @return a future with the result or exception of {@link #acquire}
-   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
    */
   CompletableFuture<MutexHandle> acquireAsync(Duration timeout);
 
@@ -96,9 +94,8 @@ public interface Mutex {
   /**
    * Tries to acquire the lock asynchronously.
    *
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait; zero or less tries once
    * @return a cancellable future with the result or exception of {@link #tryAcquire(Duration)}
-   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
    */
   CompletableFuture<Optional<MutexHandle>> tryAcquireAsync(Duration timeout);
 
@@ -154,7 +151,7 @@ public interface Mutex {
    *
    * @param <T> the result type
    * @param <X> the task's exception type
-   * @param timeout the maximum time to wait, positive
+   * @param timeout the maximum time to wait; zero or less tries once
    * @param task the task to run
    * @return the task's result
    * @throws X if the task throws it
@@ -177,12 +174,11 @@ public interface Mutex {
    * cancelled only if the lock is lost.
    *
    * @param <T> the result type
-   * @param timeout the maximum time to wait for the lock, positive
+   * @param timeout the maximum time to wait for the lock; zero or less tries once
    * @param task starts the work, normally on one of the scheduler's threads
    * @return a future that completes like the task's stage, after the release. It fails like {@link
    *     #acquire} if the lock is not granted, and with {@link LockLostException} if the lock was
    *     lost before the stage completed.
-   * @throws io.holdfast.kv.InvalidArgumentException if {@code timeout} is not positive
    */
   default <T extends @Nullable Object> CompletableFuture<T> whileHeldAsync(
       Duration timeout, Function<? super MutexHandle, ? extends CompletionStage<T>> task) {

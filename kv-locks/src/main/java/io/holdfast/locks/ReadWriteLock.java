@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -17,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>A thread that holds the write lock and requests either lock, or holds the read lock and
  * requests the write lock, gets a {@link SelfDeadlockException}. This applies to blocking calls on
  * the same client; use {@link Acquirable#acquireAsync} for a hold that another thread will release.
- * A reader that requests the read lock again while a writer is waiting blocks until a timeout.
+ * A reader that requests the read lock again while a writer is waiting blocks until a timeout. Use
+ * {@link #asLock} for reentrant locking.
  */
 public interface ReadWriteLock {
   /** {@return the name of the lock} */
@@ -37,6 +39,26 @@ public interface ReadWriteLock {
    * @return the view that prefers writers
    */
   ReadWriteLock preferringWriters();
+
+  /**
+   * Returns a view of this lock in which read and write holds have a maximum hold time, as with
+   * {@link Mutex#atMost}. A downgrade starts a new hold, and so a new time.
+   *
+   * @param longest 1 ms to 365 days
+   * @return the view
+   * @throws io.holdfast.kv.InvalidArgumentException if the time is out of range
+   */
+  default ReadWriteLock atMost(Duration longest) {
+    throw new UnsupportedOperationException("atMost");
+  }
+
+  /**
+   * {@return a reentrant, thread-owned view of this lock as a {@link
+   * java.util.concurrent.locks.ReadWriteLock}}
+   */
+  default ThreadOwnedReadWriteLock asLock() {
+    throw new UnsupportedOperationException("asLock");
+  }
 
   /**
    * Converts a write hold to a read hold without admitting another writer in between.

@@ -6,11 +6,17 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A reentrant {@link Lock} backed by a {@link Mutex} and owned by the locking thread. Thread-safe.
+ * A reentrant {@link Lock} that is owned by the locking thread: a view of a {@link Mutex}, or of
+ * one side of a {@link ReadWriteLock}. Thread-safe.
  *
- * <p>All views with the same name from one {@link Locks} client share their hold count. Unlike an
+ * <p>All views of the same lock from one {@link Locks} client share their hold count. Unlike an
  * in-process lock, this lock can be lost; see {@link #unlock}. Pass {@link #currentToken} to the
  * protected resource.
+ *
+ * <p>After a loss, locking again throws {@link LockLostException}, because the enclosing code is no
+ * longer protected. That ends when the thread has unlocked, or has learned of the loss from {@link
+ * #isHeldByCurrentThread} or {@link #getHoldCount}. Of the lost holds that a thread never unlocks,
+ * only the 16 newest are sure to be remembered.
  */
 public interface ThreadOwnedLock extends Lock {
   /**
@@ -18,7 +24,9 @@ public interface ThreadOwnedLock extends Lock {
    * not end the wait, but the interrupt status is preserved.
    *
    * @throws LockLostException if this is a reentrant call and the lock has been lost
-   * @throws SelfDeadlockException if called inside {@link Mutex#whileHeld} of the same mutex
+   * @throws SelfDeadlockException if this thread would wait for itself: inside {@link
+   *     Mutex#whileHeld} or a multi-lock of the same mutex, or for the write lock while it has only
+   *     the read lock
    * @throws io.holdfast.kv.UnavailableException if the client is closed
    */
   @Override
@@ -30,7 +38,7 @@ public interface ThreadOwnedLock extends Lock {
 
   /**
    * Acquires the lock only if it is free and has no waiters. Waits uninterruptibly for the store's
-   * reply, for at most one lease TTL.
+   * reply, for at most 3 seconds.
    *
    * @throws LockLostException if this is a reentrant call and the lock has been lost
    * @throws io.holdfast.kv.UnavailableException if the store is unreachable
@@ -63,9 +71,44 @@ public interface ThreadOwnedLock extends Lock {
   FencingToken currentToken();
 
   /**
-   * {@return whether this thread has locked it and the lock is {@linkplain Hold#held still held}}
+   * Returns this thread's hold, even if it has been lost. Use it for {@link Hold#onLost} and {@link
+   * Hold#ensureHeldFor}, and release it with {@link #unlock}.
+   *
+   * @return the hold
+   * @throws LockOwnershipException if this thread has not locked it
+   */
+  default Hold currentHold() {
+    throw new UnsupportedOperationException("currentHold");
+  }
+
+  /**
+   * Checks whether this thread has locked it and the lock is {@linkplain Hold#held still held}.
+   * Once this has returned false, the thread need not unlock, and may lock again. The check is
+   * local, except that it waits for a renewal after a long step of the wall clock.
+   *
+   * @return whether this thread holds the lock
    */
   boolean isHeldByCurrentThread();
+
+  /**
+   * {@return how often this thread has locked it without unlocking, or 0 if {@link
+   * #isHeldByCurrentThread} is false}
+   */
+  default int getHoldCount() {
+    throw new UnsupportedOperationException("getHoldCount");
+  }
+
+  /**
+   * Reads from the store whether any thread of any process holds this lock. The answer is for
+   * monitoring: it can be outdated when it arrives.
+   *
+   * @return whether the lock is held, or unavailable because of a {@linkplain Mutex#atLeast minimum
+   *     hold time}
+   * @throws io.holdfast.kv.UnavailableException if the store is unreachable
+   */
+  default boolean isLocked() {
+    throw new UnsupportedOperationException("isLocked");
+  }
 
   /**
    * Not supported.

@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CyclicBarrierTest {
   private static final Predicate<Transaction> ARRIVAL =
@@ -97,7 +98,44 @@ class CyclicBarrierTest {
     Thread.currentThread().interrupt();
     assertThrows(InterruptedException.class, () -> bob.locks.cyclicBarrier("a", 3).await(LONG));
 
-    assertPass(List.of(waiting, come(bob), come(carol)));
+    assertBroken("bob cancelled its wait", waiting);
+    assertPass(List.of(come(alice), come(bob), come(carol)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5, 15, 25, 35, 45, 55, 65})
+  void shouldBreakWheneverAPartyCancelsOnItsWayIn(int afterMillis) {
+    var waiting = come(alice);
+    bob.link.delay(Duration.ofMillis(10));
+
+    var cancelled = bob.locks.cyclicBarrier("a", 3).awaitAsync(LONG);
+    world.time.advance(Duration.ofMillis(afterMillis));
+    cancelled.cancel(false);
+
+    assertBroken("bob cancelled its wait", waiting);
+  }
+
+  @Test
+  void shouldBreakWhenAPartyCancelsAfterItsArrivalWasLost() {
+    var waiting = come(alice);
+    bob.link.plan(ARRIVAL, Link.Fault.LOSE_REQUEST);
+
+    come(bob).cancel(false);
+
+    assertBroken("bob cancelled its wait", waiting);
+  }
+
+  @Test
+  void shouldNotBreakTheNextRoundWhenTheReplyToABreakIsLost() {
+    var waiting = come(alice);
+    bob.link.plan(END, Link.Fault.LOSE_ANSWER);
+    bob.locks.cyclicBarrier("a", 3).awaitAsync(LONG).cancel(false);
+    assertBroken("bob cancelled its wait", waiting);
+
+    var next = come(alice);
+    world.time.advance(LockWorld.TTL);
+
+    assertPass(List.of(next, come(bob), come(carol)));
   }
 
   @Test
@@ -203,7 +241,6 @@ class CyclicBarrierTest {
     assertThrows(
         InvalidArgumentException.class,
         () -> alice.locks.cyclicBarrier("a", CyclicBarrier.MAX_PARTIES + 1));
-    assertThrows(InvalidArgumentException.class, () -> come(alice, Duration.ZERO));
   }
 
   @Test

@@ -184,6 +184,5 @@ class LatchTest {
     assertThrows(InvalidArgumentException.class, () -> three(alice).countDownAsync(""));
     assertThrows(
         InvalidArgumentException.class, () -> three(alice).countDownAsync("x".repeat(101)));
-    assertThrows(InvalidArgumentException.class, () -> three(alice).awaitAsync(Duration.ZERO));
   }
 }

@@ -524,12 +524,6 @@ class MutexTest {
   }
 
   @Test
-  void shouldRejectANonPositiveTimeout() {
-    var mutex = alice.locks.mutex("a");
-    assertThrows(InvalidArgumentException.class, () -> mutex.acquireAsync(Duration.ZERO));
-  }
-
-  @Test
   void shouldAcceptAnUnlimitedTimeout() throws Exception {
     try (var scheduler = ThreadScheduler.create("forever");
         var store = InMemoryStore.open(scheduler);

@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import static io.holdfast.locks.LockWorld.LONG;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,6 +13,7 @@ import io.holdfast.testkit.simulation.FaultPlan;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -76,6 +78,88 @@ class ShortTimeoutTest {
     var burst = Stream.generate(() -> recipe.tryAcquire(locks, SHORT)).limit(3_000).toList();
 
     burst.forEach(attempt -> assertTrue(get(attempt).isEmpty()));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldTryOnceWhenNoTimeIsLeft(Recipe recipe) {
+    for (Duration left : List.of(Duration.ZERO, Duration.ofSeconds(Long.MIN_VALUE))) {
+      var release = get(recipe.blocker().tryAcquire(locks, left)).orElseThrow();
+      assertTrue(get(recipe.tryAcquire(locks, left)).isEmpty());
+      release.run();
+      world.time().advance(Duration.ofMillis(500));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldEndAZeroWaitWithinThreeSeconds(Recipe recipe) {
+    var silent = new LockWorld(1);
+    var peer = silent.peer("cut off");
+    peer.link.cut();
+
+    var attempt = recipe.tryAcquire(peer.locks, Duration.ZERO);
+    silent.time.advance(Duration.ofMillis(3_001));
+
+    assertTrue(attempt.isDone());
+    assertInstanceOf(
+        UnavailableException.class,
+        assertThrows(CompletionException.class, attempt::join).getCause());
+  }
+
+  @Test
+  void shouldTimeOutAnAcquireWithoutQueueingWhenNoTimeIsLeft() {
+    var quiet = new LockWorld(1);
+    var peer = quiet.peer("peer");
+    quiet.get(peer.locks.mutex("a").acquireAsync(Duration.ZERO));
+    long revision = quiet.lastRevision();
+
+    var late = peer.locks.mutex("a").acquireAsync(Duration.ofMillis(-1));
+
+    var error = assertThrows(CompletionException.class, () -> quiet.get(late)).getCause();
+    assertTrue(assertInstanceOf(LockTimeoutException.class, error).isBusy());
+    assertEquals(revision, quiet.lastRevision());
+  }
+
+  @Test
+  void shouldCheckALatchOnceWhenNoTimeIsLeft() {
+    var latch = locks.latch("a", 1);
+    assertFalse(get(latch.awaitAsync(Duration.ZERO)));
+    get(latch.countDownAsync());
+    assertTrue(get(latch.awaitAsync(Duration.ofMillis(-1))));
+  }
+
+  @Test
+  void shouldCompleteABarrierOnANewClient() {
+    var other = world.client("other");
+    var first =
+        Locks.on(other.store(), LocksOptions.on(other.scheduler()))
+            .cyclicBarrier("a", 2)
+            .awaitAsync(LONG);
+    world.time().advance(Duration.ofSeconds(1));
+
+    assertEquals(1, get(locks.cyclicBarrier("a", 2).awaitAsync(SHORT)));
+    assertEquals(0, get(first));
+  }
+
+  @Test
+  void shouldBreakABarrierAfterOneAttempt() {
+    var other = world.client("other");
+    var first =
+        Locks.on(other.store(), LocksOptions.on(other.scheduler()))
+            .cyclicBarrier("a", 3)
+            .awaitAsync(LONG);
+    world.time().advance(Duration.ofSeconds(1));
+
+    var second = locks.cyclicBarrier("a", 3).awaitAsync(SHORT);
+    world.time().advance(Duration.ofSeconds(2));
+
+    for (var call : List.of(first, second)) {
+      assertTrue(call.isDone());
+      assertInstanceOf(
+          BarrierBrokenException.class,
+          assertThrows(CompletionException.class, call::join).getCause());
+    }
   }
 
   @Test

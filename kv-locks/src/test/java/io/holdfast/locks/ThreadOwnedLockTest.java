@@ -70,6 +70,25 @@ class ThreadOwnedLockTest {
   }
 
   @Test
+  void shouldReportItsHoldCountAndWhetherAnyoneHoldsIt() throws Exception {
+    var theirs = others.mutex("a").asLock();
+    assertFalse(theirs.isLocked());
+    assertThrows(LockOwnershipException.class, lock::currentHold);
+
+    lock.lock();
+    lock.lock();
+
+    assertEquals(2, lock.getHoldCount());
+    assertEquals(0, onAnotherThread(lock::getHoldCount));
+    assertTrue(theirs.isLocked());
+    Hold hold = lock.currentHold();
+    lock.unlock();
+    assertTrue(hold.held());
+    lock.unlock();
+    assertFalse(hold.held());
+  }
+
+  @Test
   void shouldBeOwnedByOneThreadAtATime() throws Exception {
     lock.lock();
 

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.kv.InvalidArgumentException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -148,9 +147,11 @@ class WhileHeldAsyncTest {
   }
 
   @Test
-  void shouldRejectATimeoutOfZero() {
-    assertThrows(
-        InvalidArgumentException.class, () -> mutex.whileHeldAsync(Duration.ZERO, held -> work));
+  void shouldRunOnAFreeLockWithATimeoutOfZero() {
+    assertEquals(
+        "ran",
+        world.get(
+            mutex.whileHeldAsync(Duration.ZERO, held -> CompletableFuture.completedFuture("ran"))));
   }
 
   @Test

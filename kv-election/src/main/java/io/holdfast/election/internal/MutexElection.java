@@ -1,6 +1,7 @@
 package io.holdfast.election.internal;
 
 import io.holdfast.election.Candidacy;
+import io.holdfast.election.Candidate;
 import io.holdfast.election.Election;
 import io.holdfast.election.ElectionObserver;
 import io.holdfast.election.Leader;
@@ -16,10 +17,12 @@ import io.holdfast.locks.Mutex;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.Observation;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** An election backed by a mutex. */
 final class MutexElection implements Election {
@@ -148,6 +151,19 @@ final class MutexElection implements Election {
     return locks
         .holderAsync(name())
         .thenApply(holder -> holder.filter(MutexElection::leads).map(MutexElection::leader));
+  }
+
+  @Override
+  public CompletableFuture<List<Candidate>> candidatesAsync() {
+    return locks.statusAsync(name()).thenApply(MutexElection::candidates);
+  }
+
+  private static List<Candidate> candidates(LockStatus status) {
+    return Stream.concat(
+            status.holder().filter(MutexElection::leads).stream()
+                .map(holder -> new Candidate(holder.owner(), holder.value(), true)),
+            status.waiters().stream().map(next -> new Candidate(next.owner(), next.value(), false)))
+        .toList();
   }
 
   @Override

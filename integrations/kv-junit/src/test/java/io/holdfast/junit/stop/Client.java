@@ -20,6 +20,7 @@ final class Client implements AutoCloseable {
   private final KeyValueStore store;
   private final LocksOptions options;
   private final List<Jobs> jobs = new CopyOnWriteArrayList<>();
+  private final List<Runnable> onClose = new CopyOnWriteArrayList<>();
   private final ThreadScheduler threads = ThreadScheduler.create("stop-contract");
   private volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
 
@@ -38,6 +39,10 @@ final class Client implements AutoCloseable {
     var created = Jobs.on(store, options);
     jobs.add(created);
     return created;
+  }
+
+  void onClose(Runnable action) {
+    onClose.add(action);
   }
 
   /** Delays new tasks, and so the sending of requests and the delivery of grants. */
@@ -65,6 +70,7 @@ final class Client implements AutoCloseable {
   public void close() {
     resume();
     closeClients();
+    onClose.forEach(Runnable::run);
     threads.close();
   }
 

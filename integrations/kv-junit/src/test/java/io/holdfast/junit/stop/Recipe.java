@@ -4,9 +4,13 @@ import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
 import io.holdfast.election.TermListener;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.HoldfastException;
 import io.holdfast.locks.Acquirable;
 import io.holdfast.locks.Hold;
+import io.holdfast.locks.ThreadOwnedLock;
+import io.holdfast.locks.ThreadOwnedReadWriteLock;
 import io.holdfast.schedule.Job;
+import io.holdfast.testkit.Eventually;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -20,6 +24,11 @@ enum Recipe {
   READ_LOCK,
   WRITE_LOCK,
   SEMAPHORE,
+  SEVERAL_PERMITS,
+  MUTEX_VIEW,
+  READ_VIEW,
+  WRITE_VIEW,
+  DOWNGRADED_VIEW,
   MUTEX_SECTION,
   READ_SECTION,
   WRITE_SECTION,
@@ -42,7 +51,10 @@ enum Recipe {
 
   /** Returns a recipe whose holder makes this one wait. */
   Recipe blocker() {
-    return this == READ_LOCK || this == READ_SECTION ? WRITE_LOCK : this;
+    return switch (this) {
+      case READ_LOCK, READ_SECTION, READ_VIEW, DOWNGRADED_VIEW -> WRITE_LOCK;
+      default -> this;
+    };
   }
 
   /** Returns whether a caller waits for others to arrive rather than for a holder to leave. */
@@ -64,7 +76,9 @@ enum Recipe {
     return switch (this) {
       case MUTEX -> owning(locks.mutex(NAME).acquireAsync(LONG), work);
       case MULTI_LOCK -> owning(locks.multiLock(NAME, "b").acquireAsync(LONG), work);
-      case READ_LOCK, WRITE_LOCK, SEMAPHORE -> owning(shared(client).acquireAsync(LONG), work);
+      case READ_LOCK, WRITE_LOCK, SEMAPHORE, SEVERAL_PERMITS ->
+          owning(shared(client).acquireAsync(LONG), work);
+      case MUTEX_VIEW, READ_VIEW, WRITE_VIEW, DOWNGRADED_VIEW -> onOwnThread(client, work);
       case MUTEX_SECTION -> section(work, task -> locks.mutex(NAME).whileHeldAsync(LONG, task));
       case READ_SECTION, WRITE_SECTION, SEMAPHORE_SECTION ->
           section(work, task -> shared(client).whileHeldAsync(LONG, task));
@@ -90,8 +104,9 @@ enum Recipe {
       block(result instanceof Call ? () -> {} : work);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
+    } finally {
+      cleanup.run();
     }
-    cleanup.run();
   }
 
   private Object await(Client client, Runnable work) throws InterruptedException {
@@ -99,8 +114,12 @@ enum Recipe {
     return switch (this) {
       case MUTEX -> locks.mutex(NAME).acquire(LONG);
       case MULTI_LOCK -> locks.multiLock(NAME, "b").acquire(LONG);
-      case READ_LOCK, WRITE_LOCK, SEMAPHORE -> shared(client).acquire(LONG);
+      case READ_LOCK, WRITE_LOCK, SEMAPHORE, SEVERAL_PERMITS -> shared(client).acquire(LONG);
       case MUTEX_SECTION -> locks.mutex(NAME).whileHeld(LONG, held -> block(work));
+      case MUTEX_VIEW -> lock(locks.mutex(NAME).asLock());
+      case READ_VIEW -> lock(locks.readWriteLock(NAME).asLock().readLock());
+      case WRITE_VIEW -> lock(locks.readWriteLock(NAME).asLock().writeLock());
+      case DOWNGRADED_VIEW -> downgrade(locks.readWriteLock(NAME).asLock());
       case CAMPAIGN -> client.elections.election(NAME).campaign(Bytes.EMPTY);
       case LATCH -> locks.latch(NAME, 1).await(LONG);
       case BARRIER -> locks.cyclicBarrier(NAME, 2).await(LONG);
@@ -112,8 +131,51 @@ enum Recipe {
     return switch (this) {
       case READ_LOCK, READ_SECTION -> client.locks.readWriteLock(NAME).readLock();
       case WRITE_LOCK, WRITE_SECTION -> client.locks.readWriteLock(NAME).writeLock();
+      case SEVERAL_PERMITS -> client.locks.semaphore(NAME, 4).permits(3);
       default -> client.locks.semaphore(NAME, 1);
     };
+  }
+
+  /** A view has no asynchronous form, so its caller is a thread that an interrupt ends. */
+  private Call onOwnThread(Client client, Runnable work) {
+    var ended = new CompletableFuture<Void>();
+    var thread =
+        new Thread(
+            () -> {
+              try {
+                useUntilInterrupted(client, work);
+              } catch (HoldfastException | IllegalStateException closedOrFailedWork) {
+                // The scenario checks what is left in the store.
+              } finally {
+                ended.complete(null);
+              }
+            });
+    thread.start();
+    client.onClose(thread::interrupt);
+    return how -> {
+      thread.interrupt();
+      Eventually.within(LONG, ended);
+    };
+  }
+
+  @SuppressWarnings("LockNotBeforeTry") // The caller closes the result.
+  private static AutoCloseable lock(ThreadOwnedLock lock) throws InterruptedException {
+    lock.lockInterruptibly();
+    return () -> {
+      if (lock.isHeldByCurrentThread()) {
+        lock.unlock();
+      }
+    };
+  }
+
+  private static AutoCloseable downgrade(ThreadOwnedReadWriteLock both)
+      throws InterruptedException {
+    AutoCloseable writing = lock(both.writeLock());
+    try {
+      return lock(both.readLock());
+    } finally {
+      close(writing);
+    }
   }
 
   private static Call owning(CompletableFuture<?> request, Runnable work) {

@@ -31,7 +31,11 @@ record StopScenario(Recipe recipe, Stop stop, Stage stage) {
     /** An interrupted thread closes the client and then the store. */
     INTERRUPTED_CLOSE,
     /** The store is closed under the client, whose lease must then expire. */
-    STORE_CLOSE
+    STORE_CLOSE;
+
+    boolean endsOnlyTheCall() {
+      return this != CLOSE && this != INTERRUPTED_CLOSE && this != STORE_CLOSE;
+    }
   }
 
   enum Stage {
@@ -58,6 +62,13 @@ record StopScenario(Recipe recipe, Stop stop, Stage stage) {
           blocker == null
               ? () -> arrival[0] = recipe.arrive(other)
               : () -> blocker.end(StopScenario::cancel);
+      // A party that gives up on its way in breaks the round, so the others must be waiting by
+      // then.
+      boolean breaksRound = recipe == Recipe.BARRIER && stage == Stage.BEFORE_REQUEST;
+      if (breaksRound) {
+        unblock.run();
+        Eventually.until(BOUND, "the other party waits", () -> !owned(shared).isEmpty());
+      }
       int before = owned(shared).size();
 
       if (stage == Stage.BEFORE_REQUEST) {
@@ -77,7 +88,11 @@ record StopScenario(Recipe recipe, Stop stop, Stage stage) {
 
       caller.resumeSoon();
       stop(caller, call, disconnect);
-      if (stage == Stage.BEFORE_REQUEST || stage == Stage.QUEUED) {
+      if (breaksRound) {
+        if (stop.endsOnlyTheCall()) {
+          Eventually.until(BOUND, "the round passes or breaks", () -> arrival[0].isDone());
+        }
+      } else if (stage == Stage.BEFORE_REQUEST || stage == Stage.QUEUED) {
         unblock.run();
       }
       if (stop == Stop.THROWING_CALLBACK) {

@@ -97,6 +97,10 @@ record BarrierRound(
     return present == barrier.parties() - 1;
   }
 
+  boolean hasSameParties() {
+    return number(PARTIES, barrier.parties()) == barrier.parties();
+  }
+
   /** Rejects a round that was started with a different number of parties. */
   void checkParties() {
     int theirs = number(PARTIES, barrier.parties());

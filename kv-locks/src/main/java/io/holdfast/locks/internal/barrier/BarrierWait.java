@@ -20,6 +20,7 @@ final class BarrierWait extends PendingCall<Integer> implements Participant.List
   private @Nullable Participant participant;
   private FairLimiter.@Nullable Permit window;
   private @Nullable Throwable lastError;
+  private boolean expired;
 
   BarrierWait(Session session, NamedBarrier barrier, Duration timeout) {
     super(session, timeout);
@@ -57,6 +58,9 @@ final class BarrierWait extends PendingCall<Integer> implements Participant.List
       // Queued behind the current step, so that the next arrival does not start in its middle.
       session.run(window::release);
     }
+    if (isOverdue()) {
+      session.run(this::expire);
+    }
   }
 
   private void noLease(Throwable error) {
@@ -68,11 +72,24 @@ final class BarrierWait extends PendingCall<Integer> implements Participant.List
     }
   }
 
-  /** Breaks the round unless it has completed meanwhile. */
+  /** Lets a first arrival finish, so that a slow store is not mistaken for missing parties. */
   @Override
   protected void timedOut() {
+    boolean arrived = participant != null && participant.hasArrived();
+    if (arrived || !awaitFirstReply()) {
+      expire();
+    }
+  }
+
+  /** Breaks the round unless it has completed meanwhile. */
+  private void expire() {
+    if (over() || expired) {
+      return;
+    }
+    expired = true;
     String reason = session.options.owner() + " timed out after " + DurationText.display(timeout);
     if (participant == null && window != null) {
+      new RoundBreak(session, barrier, reason, RoundBreak.UNREAD).start();
       broken(reason);
     } else if (participant == null) {
       fail(
@@ -80,7 +97,7 @@ final class BarrierWait extends PendingCall<Integer> implements Participant.List
               "cannot join "
                   + barrier
                   + ": no lease could be created within "
-                  + DurationText.of(timeout)
+                  + DurationText.display(elapsed())
                   + (lastError == null ? "" : ", last error: " + lastError.getMessage())));
     } else {
       participant.leave(reason);
@@ -96,10 +113,14 @@ final class BarrierWait extends PendingCall<Integer> implements Participant.List
 
   @Override
   protected void ended(LockListener.Outcome outcome) {
-    if (participant == null) {
-      idle();
-    } else {
-      participant.abandon(session.options.owner() + " cancelled its wait");
+    String reason = session.options.owner() + " cancelled its wait";
+    if (participant != null) {
+      participant.abandon(reason);
+      return;
+    }
+    idle();
+    if (outcome == LockListener.Outcome.CANCELLED) {
+      new RoundBreak(session, barrier, reason, RoundBreak.UNREAD).start();
     }
   }
 

@@ -73,6 +73,12 @@ final class Participant implements LeaseListener {
   /** Whether the caller has stopped waiting for the outcome. */
   private boolean abandoned;
 
+  /** Whether it has begun to prevent an arrival that was never confirmed. */
+  private boolean sealing;
+
+  /** The revision at which it last read the round before that. */
+  private long readRevision;
+
   /** Whether it only watches the round. */
   private boolean watching;
 
@@ -93,6 +99,11 @@ final class Participant implements LeaseListener {
   void start() {
     lease.add(this);
     refresh();
+  }
+
+  /** Returns whether its entry was ever seen in the store. */
+  boolean hasArrived() {
+    return waited;
   }
 
   /** Breaks the round unless it has completed, and reports either outcome. */
@@ -139,6 +150,9 @@ final class Participant implements LeaseListener {
       return;
     }
     var round = BarrierRound.of(barrier, found);
+    if (!sealing) {
+      readRevision = round.revision();
+    }
     Entry mine = round.mine();
     if (mine != null) {
       known = asked;
@@ -171,7 +185,7 @@ final class Participant implements LeaseListener {
 
   private void join(BarrierRound round) {
     if (leaving != null) {
-      broken(leaving);
+      leaveWithoutArriving(leaving);
     } else if (!round.isIntact()) {
       breakUp(round, GONE);
     } else if (round.lacksOne() && !round.isListed()) {
@@ -249,6 +263,7 @@ final class Participant implements LeaseListener {
 
   /** Writes a marker so that an arrival still in flight fails. */
   private void seal() {
+    sealing = true;
     write(
         Transaction.when(new Condition.KeyUntraced(key))
             .then(new Operation.Delete(key, Headers.NONE, MarkerTimes.SETTLING))
@@ -287,7 +302,18 @@ final class Participant implements LeaseListener {
               "the outcome of " + barrier + " is unknown: its record has expired"));
       return;
     }
-    broken(leaving == null ? "the lease of " + record.owner() + " has ended" : leaving);
+    if (leaving == null) {
+      broken("the lease of " + record.owner() + " has ended");
+    } else if (sealing && !waited) {
+      leaveWithoutArriving(leaving);
+    } else {
+      broken(leaving);
+    }
+  }
+
+  private void leaveWithoutArriving(String why) {
+    new RoundBreak(session, barrier, why, readRevision).start();
+    broken(why);
   }
 
   private void broken(String why) {

@@ -1,12 +1,12 @@
 package io.holdfast.locks.internal.hold;
 
-import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.Hold;
 import io.holdfast.locks.LockTimeoutException;
 import io.holdfast.locks.MutexHandle;
+import io.holdfast.locks.internal.session.PendingCall;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,17 +24,33 @@ import org.jspecify.annotations.Nullable;
 public record Acquirer<H>(
     HoldRegistry registry, Function<MutexHandle, H> view, Consumer<H> releaseUnclaimed) {
 
+  /** Returns whether a call with this timeout queues. Any other call tries once. */
+  public static boolean queues(Duration timeout) {
+    return timeout.compareTo(Duration.ZERO) > 0;
+  }
+
+  /** Returns how long a call may take: a single try still waits for the store's reply. */
+  public static Duration limit(Duration timeout) {
+    return queues(timeout) ? timeout : PendingCall.FIRST_REPLY_TIMEOUT;
+  }
+
+  private Acquisition<H> orTimeout(Acquisition.Request request, Duration timeout) {
+    var mapper = new OrTimeout<>(request, queues(timeout) ? timeout : Duration.ZERO, view);
+    return new Acquisition<>(registry, request, mapper, limit(timeout));
+  }
+
+  private Acquisition<Optional<H>> orEmpty(Acquisition.Request request, Duration timeout) {
+    Duration limit = limit(timeout);
+    return new Acquisition<>(registry, request, new OrEmpty<>(request, limit, view), limit);
+  }
+
   public CompletableFuture<H> acquireAsync(Acquisition.Request request, Duration timeout) {
-    check(request, timeout);
-    return new Acquisition<>(registry, request, new OrTimeout<>(request, timeout, view), timeout)
-        .start();
+    return orTimeout(request, timeout).start();
   }
 
   public CompletableFuture<Optional<H>> tryAcquireAsync(
       Acquisition.Request request, Duration timeout) {
-    check(request, timeout);
-    return new Acquisition<>(registry, request, new OrEmpty<>(request, timeout, view), timeout)
-        .start();
+    return orEmpty(request, timeout).start();
   }
 
   /** Tries a request that does not queue. */
@@ -42,36 +58,23 @@ public record Acquirer<H>(
     return tryAcquireAsync(request, longestTry());
   }
 
-  /** Starts {@link #acquire} for a caller that will block on the future. */
-  public CompletableFuture<H> begin(Acquisition.Request request, Duration timeout) {
-    check(request, timeout);
-    return new Acquisition<>(registry, request, new OrTimeout<>(request, timeout, view), timeout)
-        .startBlocking();
-  }
-
-  /** Starts a request that does not queue, for a caller that will block on the future. */
-  public CompletableFuture<Optional<H>> beginTry(Acquisition.Request request) {
-    return beginTry(request, longestTry());
-  }
-
-  private CompletableFuture<Optional<H>> beginTry(Acquisition.Request request, Duration longest) {
-    return new Acquisition<>(registry, request, new OrEmpty<>(request, longest, view), longest)
-        .startBlocking();
+  /** Starts {@link #tryAcquire} for a caller that will block on the future. */
+  public CompletableFuture<Optional<H>> beginTry(Acquisition.Request request, Duration timeout) {
+    return orEmpty(request, timeout).startBlocking();
   }
 
   public H acquire(Acquisition.Request request, Duration timeout) throws InterruptedException {
-    return await(begin(request, timeout), releaseUnclaimed);
+    return await(orTimeout(request, timeout).startBlocking(), releaseUnclaimed);
   }
 
   public Optional<H> tryAcquire(Acquisition.Request request, Duration timeout)
       throws InterruptedException {
-    check(request, timeout);
     return awaitIfAny(beginTry(request, timeout));
   }
 
   /** Tries a request that does not queue. */
   public Optional<H> tryAcquire(Acquisition.Request request) throws InterruptedException {
-    return awaitIfAny(beginTry(request));
+    return tryAcquire(request, longestTry());
   }
 
   private Optional<H> awaitIfAny(CompletableFuture<Optional<H>> result)
@@ -104,18 +107,6 @@ public record Acquirer<H>(
   /** Bounds how long a request that does not queue waits for the store. */
   private Duration longestTry() {
     return registry.session().options.leaseTtl();
-  }
-
-  /** Rejects a timeout that is not positive. */
-  public static void check(Acquisition.Request request, Duration timeout) {
-    if (timeout.isNegative() || timeout.isZero()) {
-      throw new InvalidArgumentException(
-          "timeout for "
-              + request.description()
-              + " must be positive, got "
-              + DurationText.of(timeout)
-              + "; tryAcquire() does not wait");
-    }
   }
 
   private record OrTimeout<H>(

@@ -14,6 +14,7 @@ import io.holdfast.kv.WrongRevisionException;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.session.Session;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -75,12 +76,12 @@ public final class Eviction {
     found.items().stream()
         .filter(entry -> LockRecord.token(entry).equals(token))
         .findFirst()
-        .ifPresentOrElse(this::evict, () -> done(uncertain));
+        .ifPresentOrElse(lock -> evict(lock, found.items()), () -> done(uncertain));
   }
 
-  private void evict(Entry lock) {
+  private void evict(Entry lock, List<Entry> all) {
     session.request(
-        bucket -> session.isPlain() ? purge(bucket, lock) : handOver(bucket, lock),
+        bucket -> session.isPlain() ? purge(bucket, lock) : handOver(bucket, lock, all),
         taken -> {
           if (taken) {
             log.info("Evicted the holder of {}: {}", lock.key(), LockRecord.label(lock));
@@ -95,13 +96,19 @@ public final class Eviction {
         });
   }
 
-  private CompletionStage<Boolean> handOver(Bucket bucket, Entry lock) {
+  private CompletionStage<Boolean> handOver(Bucket bucket, Entry lock, List<Entry> all) {
     var found = Transaction.when(new Condition.KeyAt(lock.key(), lock.revision()));
     // A recreated bucket may have another holder at this revision, but not with this lease.
     lock.owner().ifPresent(lease -> found.and(new Condition.LeaseAlive(lease)));
     var holder = LockRecord.of(lock);
     if (holder != null && lock.owner().isPresent()) {
       found.then(holder.notice(session.options.owner()));
+      // The other permits of the same hold.
+      all.stream()
+          .filter(
+              other ->
+                  !other.key().equals(lock.key()) && LockRecord.belongsTo(other, holder.attempt()))
+          .forEach(other -> found.then(release.apply(other)));
     }
     return bucket
         .commitAsync(found.then(release.apply(lock)).build())

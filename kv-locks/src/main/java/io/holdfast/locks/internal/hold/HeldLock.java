@@ -5,7 +5,6 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Waiting;
-import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.locks.Hold;
@@ -28,12 +27,8 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,6 +107,36 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     } else {
       end = session.afterUrgent(left, this::watchTime);
     }
+  }
+
+  /** Returns the maximum hold time, or null if there is none. */
+  public @Nullable Duration maximum() {
+    return span.longest();
+  }
+
+  /**
+   * Gives a hold a new maximum time, counted from now. The future fails with {@link
+   * LockLostException} if the hold has ended.
+   */
+  public CompletableFuture<Void> restartMaximumAsync(Duration longest) {
+    HoldTimes checked = HoldTimes.ANY.atMost(name(), longest);
+    if (isOver()) {
+      return CompletableFuture.failedFuture(notHeld());
+    }
+    CompletableFuture<Void> restarted = session.futures.create();
+    session.postUrgent(
+        () -> {
+          if (!isOver()) {
+            end.cancel();
+            span.restartMaximum(checked);
+            watchTime();
+          }
+          answer(
+              isOver()
+                  ? () -> restarted.completeExceptionally(notHeld())
+                  : () -> restarted.complete(null));
+        });
+    return restarted;
   }
 
   /** Notifies the holder, then releases the lock after the safety margin. */
@@ -414,22 +439,7 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
   @Override
   public void close() {
     release(session::runUrgent);
-    awaitQuietly(() -> released, name(), session.options.closeTimeout());
-  }
-
-  /** Waits at most {@code longest} for a release, and logs failures instead of throwing. */
-  public static void awaitQuietly(
-      Supplier<Future<ReleaseOutcome>> release, String name, Duration longest) {
-    try {
-      Closing.await(release, longest);
-    } catch (TimeoutException e) {
-      log.warn("Release of lock '{}' is not confirmed yet and continues in the background", name);
-    } catch (ExecutionException e) {
-      log.warn(
-          "Release of lock '{}' was rejected and will be retried until its lease ends: {}",
-          name,
-          String.valueOf(e.getCause()));
-    }
+    HoldWaits.awaitQuietly(() -> released, name(), session.options.closeTimeout());
   }
 
   @Override
@@ -449,6 +459,10 @@ public final class HeldLock implements MutexHandle, LeaseListener, EvictionMonit
     // Notify with the first reason; another thread may have recorded one already.
     if (!lossPublished && phase.now() instanceof HoldState.Lost first) {
       notifyLoss(first);
+      if (!keys.extraPermits().isEmpty() && first.reason() instanceof LossReason.Forced) {
+        // An earlier release evicts only one of the permits.
+        session.afterUrgent(lease.margin(), this::releaseExpired);
+      }
     }
     // Last, so that a restart after an error still finds the hold.
     stopTracking();

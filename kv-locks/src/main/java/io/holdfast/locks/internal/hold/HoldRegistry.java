@@ -93,6 +93,7 @@ public final class HoldRegistry {
 
   private boolean removeLast(HeldLock held) {
     readWriteHolds.remove(held);
+    threadHolds.removeMultiLockPart(held);
     return holds.remove(held) && holds.isEmpty();
   }
 }

@@ -7,29 +7,51 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the minimum and maximum time of one hold on the monotonic clock, from when this process
- * saw the grant. Immutable.
+ * saw the grant. Thread-safe.
  */
 public final class HoldSpan {
   private final Clock clock;
-  private final HoldTimes times;
+  private final Duration shortest;
   private final long began;
+  private volatile @Nullable Maximum maximum;
+
+  private record Maximum(Duration longest, long began) {}
 
   public HoldSpan(Clock clock, HoldTimes times) {
     this.clock = clock;
-    this.times = times;
+    this.shortest = times.shortest();
     this.began = times.equals(HoldTimes.ANY) ? 0 : clock.nanos();
+    this.maximum = maximum(times, began);
+  }
+
+  private static @Nullable Maximum maximum(HoldTimes times, long began) {
+    Duration longest = times.longest();
+    return longest == null ? null : new Maximum(longest, began);
+  }
+
+  /** Replaces the maximum time with that of {@code times}, counted from now. */
+  void restartMaximum(HoldTimes times) {
+    maximum = maximum(times, clock.nanos());
   }
 
   /** Returns the loss reason once the maximum time has passed, or null. */
   @Nullable LossReason ended() {
-    Duration longest = times.longest();
-    return longest != null && until(longest).isZero() ? new LossReason.TimeUp(longest) : null;
+    Maximum max = maximum;
+    return max != null && until(max.longest, max.began).isZero()
+        ? new LossReason.TimeUp(max.longest)
+        : null;
   }
 
   /** Returns the rest of the maximum hold time, or null if there is no maximum. */
   @Nullable Duration left() {
-    Duration longest = times.longest();
-    return longest == null ? null : until(longest);
+    Maximum max = maximum;
+    return max == null ? null : until(max.longest, max.began);
+  }
+
+  /** Returns the maximum hold time, or null if there is none. */
+  @Nullable Duration longest() {
+    Maximum max = maximum;
+    return max == null ? null : max.longest;
   }
 
   /** Limits {@code time} to the rest of the maximum hold time. */
@@ -40,11 +62,11 @@ public final class HoldSpan {
 
   /** Returns the rest of the minimum hold time, or zero. */
   Duration remainingMinimum() {
-    return times.shortest().isZero() ? Duration.ZERO : until(times.shortest());
+    return shortest.isZero() ? Duration.ZERO : until(shortest, began);
   }
 
-  private Duration until(Duration end) {
-    long left = end.toNanos() - (clock.nanos() - began);
+  private Duration until(Duration end, long since) {
+    long left = end.toNanos() - (clock.nanos() - since);
     return left > 0 ? Duration.ofNanos(left) : Duration.ZERO;
   }
 }

@@ -17,20 +17,36 @@ final class MdcScope {
   private @Nullable String lockBefore = MDC.get(LOCK);
   private @Nullable String tokenBefore = MDC.get(TOKEN);
   private @Nullable MdcScope before = LAST.get();
+  private @Nullable MdcScope after;
+  private boolean ended;
 
   private MdcScope() {}
 
   static MdcScope begin(String lock, FencingToken token) {
     var begun = new MdcScope();
+    if (begun.before != null) {
+      begun.before.after = begun;
+    }
     LAST.set(begun);
     show(LOCK, lock);
     show(TOKEN, token.toString());
     return begun;
   }
 
+  /** Idempotent. */
   void end() {
-    MdcScope last = LAST.get();
-    if (last == this) {
+    if (ended) {
+      return;
+    }
+    ended = true;
+    if (before != null) {
+      before.after = after;
+    }
+    if (after != null) {
+      after.lockBefore = lockBefore;
+      after.tokenBefore = tokenBefore;
+      after.before = before;
+    } else {
       show(LOCK, lockBefore);
       show(TOKEN, tokenBefore);
       if (before == null) {
@@ -38,20 +54,9 @@ final class MdcScope {
       } else {
         LAST.set(before);
       }
-    } else if (last != null) {
-      last.forget(this);
     }
-  }
-
-  /** Unlinks an outer hold that ended first. */
-  private void forget(MdcScope ended) {
-    if (before == ended) {
-      lockBefore = ended.lockBefore;
-      tokenBefore = ended.tokenBefore;
-      before = ended.before;
-    } else if (before != null) {
-      before.forget(ended);
-    }
+    before = null;
+    after = null;
   }
 
   private static void show(String key, @Nullable String value) {

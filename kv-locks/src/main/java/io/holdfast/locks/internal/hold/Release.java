@@ -13,6 +13,7 @@ import io.holdfast.locks.LossReason;
 import io.holdfast.locks.ReleaseOutcome;
 import io.holdfast.locks.internal.protocol.HoldKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
+import io.holdfast.locks.internal.protocol.SharedKeys;
 import io.holdfast.locks.internal.session.Session;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -38,6 +39,8 @@ final class Release {
   /** Whether an earlier request may have been applied. */
   private boolean uncertain;
 
+  private boolean extraPermitsMayRemain;
+
   /**
    * Creates the release of a hold last seen at {@code revision}.
    *
@@ -62,6 +65,7 @@ final class Release {
     this.done = done;
     this.backoff = session.backoff();
     this.step = keys::release;
+    this.extraPermitsMayRemain = !keys.extraPermits().isEmpty();
   }
 
   /** Replaces the release operation. The supplier is called before each attempt. */
@@ -86,11 +90,8 @@ final class Release {
 
   private void send(FairLimiter.Permit permit) {
     Operation operation = step.get();
-    var handOver =
-        Transaction.when(new Condition.KeyAt(keys.lock(), revision))
-            .and(new Condition.LeaseAlive(lease))
-            .then(operation)
-            .build();
+    var unchanged = Transaction.when(new Condition.KeyAt(keys.lock(), revision));
+    var handOver = removeExtraPermits(unchanged).then(operation).build();
     session.requestUrgent(
         bucket -> bucket.commitAsync(handOver),
         result -> {
@@ -99,7 +100,7 @@ final class Release {
               && operation instanceof Operation.Put) {
             done.accept(ReleaseOutcome.RESTING);
           } else if (result instanceof Transaction.Result.Committed committed) {
-            released(committed.revisions() > 1);
+            released(committed.revisions() > handOver.operations().size());
           } else {
             refresh();
           }
@@ -109,6 +110,12 @@ final class Release {
           uncertain |= error instanceof IndeterminateException;
           tryAgain(error);
         });
+  }
+
+  private Transaction.Builder removeExtraPermits(Transaction.Builder write) {
+    write.and(new Condition.LeaseAlive(lease));
+    keys.extraPermits().forEach(key -> write.then(SharedKeys.release(key)));
+    return write;
   }
 
   private void released(boolean handedOver) {
@@ -132,6 +139,15 @@ final class Release {
     } else if (ours) {
       revision = lock.get().revision();
       begin();
+    } else if (extraPermitsMayRemain) {
+      // Whoever removed the hold's own key need not have known of the others.
+      session.requestUrgent(
+          bucket -> bucket.commitAsync(removeExtraPermits(Transaction.always()).build()),
+          result -> {
+            extraPermitsMayRemain = false;
+            decide(lock);
+          },
+          this::tryAgain);
     } else if (uncertain) {
       released(lock.isPresent());
     } else {

@@ -1,17 +1,14 @@
 package io.holdfast.locks.internal.mutex;
 
-import io.holdfast.kv.internal.Closing;
 import io.holdfast.kv.internal.InterruptibleTask;
 import io.holdfast.locks.GuardedTask;
 import io.holdfast.locks.HoldState;
 import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LockLostException.Outcome;
 import io.holdfast.locks.MutexHandle;
-import io.holdfast.locks.internal.hold.HeldLock;
+import io.holdfast.locks.internal.hold.HoldWaits;
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,15 +50,8 @@ public final class GuardedSection {
 
   /** Counts a hold that stays in doubt as lost, but not one that the task released. */
   private boolean isLost() {
-    if (held.held()) {
-      return false;
-    }
-    try {
-      Closing.await(() -> HeldLock.whenCertain(held), doubtTimeout);
-    } catch (TimeoutException | ExecutionException unconfirmed) {
-      log.debug("No renewal of lock '{}' was confirmed in time", held.name(), unconfirmed);
-    }
-    return !held.held() && !(held.state() instanceof HoldState.Released);
+    return !HoldWaits.awaitHeld(held, doubtTimeout)
+        && !(held.state() instanceof HoldState.Released);
   }
 
   private void logOverrun(Throwable stack) {

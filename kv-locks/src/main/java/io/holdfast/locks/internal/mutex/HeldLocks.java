@@ -8,6 +8,7 @@ import io.holdfast.locks.LossReason;
 import io.holdfast.locks.MultiHold;
 import io.holdfast.locks.ReleaseOutcome;
 import io.holdfast.locks.internal.hold.HeldLock;
+import io.holdfast.locks.internal.hold.HoldWaits;
 import io.holdfast.locks.internal.hold.StateCallbacks;
 import io.holdfast.locks.internal.session.Session;
 import java.time.Duration;
@@ -134,6 +135,6 @@ final class HeldLocks implements MultiHold {
 
   @Override
   public void close() {
-    HeldLock.awaitQuietly(this::releaseAsync, names, session.options.closeTimeout());
+    HoldWaits.awaitQuietly(this::releaseAsync, names, session.options.closeTimeout());
   }
 }

@@ -31,7 +31,8 @@ public record LockListing(Listing<Entry> found) {
       if (entry.key().equals(keys.lock())) {
         holder = Optional.of(LockRecord.holder(entry));
       } else if (record != null) {
-        waiters.add(new LockStatus.Waiter(record.owner(), record.lease(), entry.created()));
+        waiters.add(
+            new LockStatus.Waiter(record.owner(), record.lease(), entry.created(), entry.value()));
       }
     }
     return new LockStatus(keys.name(), holder, waiters, found.revision());

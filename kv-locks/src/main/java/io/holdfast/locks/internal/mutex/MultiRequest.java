@@ -52,6 +52,7 @@ final class MultiRequest implements Acquisition.Request {
 
   private MultiHold withTaken(MutexHandle last) {
     taken.add((HeldLock) last);
+    taken.forEach(held -> registry.threadHolds().addMultiLockPart(held, requester));
     return HeldLocks.of(registry.session(), taken);
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.locks.internal.mutex;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.locks.MultiHold;
 import io.holdfast.locks.MultiLock;
+import io.holdfast.locks.internal.hold.Acquirer;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.RequesterId;
@@ -37,53 +38,51 @@ public final class OrderedMultiLock implements MultiLock {
     return locks.stream().map(LockKeys::name).toList();
   }
 
-  private MultiRequest waiting(RequesterId requester) {
-    return new MultiRequest(registry, locks, true, requester);
-  }
-
-  private MultiRequest trying(RequesterId requester) {
-    return new MultiRequest(registry, locks, false, requester);
+  private MultiRequest request(RequesterId requester, Duration timeout) {
+    return new MultiRequest(registry, locks, Acquirer.queues(timeout), requester);
   }
 
   /** Creates the request of a blocking call, after checking for self-deadlock. */
-  private MultiRequest blocking() {
-    locks.forEach(keys -> registry.threadHolds().checkMayWait(keys.name()));
-    return waiting(RequesterId.thisThread());
+  private MultiRequest blocking(Duration timeout) {
+    if (Acquirer.queues(timeout)) {
+      locks.forEach(keys -> registry.threadHolds().checkMayWait(keys.name()));
+    }
+    return request(RequesterId.thisThread(), timeout);
   }
 
   @Override
   public MultiHold acquire(Duration timeout) throws InterruptedException {
-    var request = blocking();
+    var request = blocking(timeout);
     return request.acquirer().acquire(request, timeout);
   }
 
   @Override
   public Optional<MultiHold> tryAcquire() throws InterruptedException {
-    var request = trying(RequesterId.thisThread());
+    var request = blocking(Duration.ZERO);
     return request.acquirer().tryAcquire(request);
   }
 
   @Override
   public Optional<MultiHold> tryAcquire(Duration timeout) throws InterruptedException {
-    var request = blocking();
+    var request = blocking(timeout);
     return request.acquirer().tryAcquire(request, timeout);
   }
 
   @Override
   public CompletableFuture<MultiHold> acquireAsync(Duration timeout) {
-    var request = waiting(RequesterId.UNKNOWN);
+    var request = request(RequesterId.UNKNOWN, timeout);
     return request.acquirer().acquireAsync(request, timeout);
   }
 
   @Override
   public CompletableFuture<Optional<MultiHold>> tryAcquireAsync() {
-    var request = trying(RequesterId.UNKNOWN);
+    var request = request(RequesterId.UNKNOWN, Duration.ZERO);
     return request.acquirer().tryAcquireAsync(request);
   }
 
   @Override
   public CompletableFuture<Optional<MultiHold>> tryAcquireAsync(Duration timeout) {
-    var request = waiting(RequesterId.UNKNOWN);
+    var request = request(RequesterId.UNKNOWN, timeout);
     return request.acquirer().tryAcquireAsync(request, timeout);
   }
 }

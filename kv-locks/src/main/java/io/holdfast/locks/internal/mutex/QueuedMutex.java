@@ -9,6 +9,7 @@ import io.holdfast.locks.internal.hold.Acquirer;
 import io.holdfast.locks.internal.hold.Acquisition;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.hold.HoldTimes;
+import io.holdfast.locks.internal.hold.LockView;
 import io.holdfast.locks.internal.hold.ThreadHolds;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.RequesterId;
@@ -60,35 +61,31 @@ public final class QueuedMutex implements Mutex {
     return new QueuedMutex(registry, keys, value, times.atLeast(name(), shortest));
   }
 
-  private Acquisition.Request waiting(RequesterId requester) {
-    return new MutexRequest(keys, value, true, times, requester);
-  }
-
-  private Acquisition.Request trying(RequesterId requester) {
-    return new MutexRequest(keys, value, false, times, requester);
+  private Acquisition.Request request(RequesterId requester, Duration timeout) {
+    return new MutexRequest(keys, value, Acquirer.queues(timeout), times, requester);
   }
 
   /** Creates the request of a blocking call, after checking for self-deadlock. */
   private Acquisition.Request blocking(Duration timeout) {
-    var request = waiting(RequesterId.thisThread());
-    Acquirer.check(request, timeout);
-    registry.threadHolds().checkMayWait(name());
-    return request;
+    if (Acquirer.queues(timeout)) {
+      registry.threadHolds().checkMayWait(name());
+    }
+    return request(RequesterId.thisThread(), timeout);
   }
 
   @Override
   public CompletableFuture<MutexHandle> acquireAsync(Duration timeout) {
-    return acquirer.acquireAsync(waiting(RequesterId.UNKNOWN), timeout);
+    return acquirer.acquireAsync(request(RequesterId.UNKNOWN, timeout), timeout);
   }
 
   @Override
   public CompletableFuture<Optional<MutexHandle>> tryAcquireAsync(Duration timeout) {
-    return acquirer.tryAcquireAsync(waiting(RequesterId.UNKNOWN), timeout);
+    return acquirer.tryAcquireAsync(request(RequesterId.UNKNOWN, timeout), timeout);
   }
 
   @Override
   public CompletableFuture<Optional<MutexHandle>> tryAcquireAsync() {
-    return acquirer.tryAcquireAsync(trying(RequesterId.UNKNOWN));
+    return acquirer.tryAcquireAsync(request(RequesterId.UNKNOWN, Duration.ZERO));
   }
 
   @Override
@@ -96,19 +93,9 @@ public final class QueuedMutex implements Mutex {
     return acquirer.acquire(blocking(timeout), timeout);
   }
 
-  /** Starts {@link #acquire} for a caller that will block on the future. */
-  CompletableFuture<MutexHandle> begin(Duration timeout) {
-    return acquirer.begin(blocking(timeout), timeout);
-  }
-
   @Override
   public Optional<MutexHandle> tryAcquire() throws InterruptedException {
-    return acquirer.tryAcquire(trying(RequesterId.thisThread()));
-  }
-
-  /** Starts {@link #tryAcquire()} for a caller that will block on the future. */
-  CompletableFuture<Optional<MutexHandle>> beginTry() {
-    return acquirer.beginTry(trying(RequesterId.thisThread()));
+    return acquirer.tryAcquire(blocking(Duration.ZERO));
   }
 
   @Override
@@ -121,7 +108,7 @@ public final class QueuedMutex implements Mutex {
       throws X, InterruptedException {
     var holds = registry.threadHolds();
     try (var held = acquire(timeout)) {
-      var own = holds.enter(held, ThreadHolds.Source.GUARDED_SECTION);
+      var own = holds.enter(held, ThreadHolds.Source.SECTION);
       try {
         return new GuardedSection(registry.session(), held).run(task);
       } finally {
@@ -132,6 +119,14 @@ public final class QueuedMutex implements Mutex {
 
   @Override
   public ThreadOwnedLock asLock() {
-    return new MutexLockView(this, registry.threadHolds());
+    return new LockView(
+        registry,
+        name(),
+        ThreadHolds.Source.MUTEX_VIEW,
+        timeout -> acquirer.beginTry(blocking(timeout), timeout),
+        () ->
+            registry
+                .session()
+                .requestAsync(bucket -> bucket.getAsync(keys.lock()), Optional::isPresent));
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.locks.internal.protocol;
 
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Operation;
+import java.util.List;
 
 /** The keys of one hold and its ticket. */
 public interface HoldKeys {
@@ -10,6 +11,11 @@ public interface HoldKeys {
 
   /** Returns the key that records the holder. */
   String lock();
+
+  /** Returns the keys of the further permits of a hold, which are written and removed with it. */
+  default List<String> extraPermits() {
+    return List.of();
+  }
 
   /** Returns the key of the attempt's ticket. Any entry or marker there seals the attempt. */
   String ticket(LeaseRef lease, String attempt);

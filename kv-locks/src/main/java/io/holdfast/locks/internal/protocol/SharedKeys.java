@@ -3,6 +3,8 @@ package io.holdfast.locks.internal.protocol;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.LeaseRef;
 import io.holdfast.kv.Operation;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The keys of a read-write lock or semaphore; see {@code docs/contributing/lock-protocol.md}.
@@ -77,7 +79,14 @@ public record SharedKeys(String kind, String name, String root, boolean passes) 
    * needs no extra space in a full store.
    */
   public HoldKeys of(String attempt, String holders) {
-    return new Own(name, holders + attempt, (passes ? passing() : queue(holders)) + attempt);
+    return of(attempt, holders, 1);
+  }
+
+  /** Returns the keys of an attempt that takes several permits, each under a key of its own. */
+  public HoldKeys of(String attempt, String holders, int permits) {
+    String hold = holders + attempt;
+    var extra = IntStream.range(1, permits).mapToObj(permit -> hold + '-' + permit).toList();
+    return new Own(name, hold, extra, (passes ? passing() : queue(holders)) + attempt);
   }
 
   /** Removes a hold. The first waiter sees the marker and acquires. */
@@ -91,7 +100,8 @@ public record SharedKeys(String kind, String name, String root, boolean passes) 
   }
 
   /** The keys of one hold. */
-  private record Own(String name, String lock, String ticket) implements HoldKeys {
+  private record Own(String name, String lock, List<String> extraPermits, String ticket)
+      implements HoldKeys {
     @Override
     public String ticket(LeaseRef lease, String attempt) {
       return ticket;

@@ -1,9 +1,7 @@
 package io.holdfast.locks.internal.session;
 
-import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.OverloadedException;
 import io.holdfast.kv.UnavailableException;
-import io.holdfast.kv.time.DurationText;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +16,7 @@ import java.util.function.Supplier;
  */
 public abstract class PendingCall<T> {
   /** How long a call waits for the store's first reply, even if its own timeout is shorter. */
-  private static final Duration FIRST_REPLY_TIMEOUT = Duration.ofSeconds(3);
+  public static final Duration FIRST_REPLY_TIMEOUT = Duration.ofSeconds(3);
 
   protected final Session session;
   protected final Duration timeout;
@@ -33,7 +31,7 @@ public abstract class PendingCall<T> {
 
   protected PendingCall(Session session, Duration timeout) {
     this.session = session;
-    this.timeout = timeout;
+    this.timeout = timeout.isNegative() ? Duration.ZERO : timeout;
     this.startNanos = session.clock.nanos();
   }
 
@@ -72,10 +70,6 @@ public abstract class PendingCall<T> {
   }
 
   private CompletableFuture<T> startOn(Executor mailbox) {
-    if (timeout.isNegative() || timeout.isZero()) {
-      throw new InvalidArgumentException(
-          "timeout for " + description() + " must be positive, got " + DurationText.of(timeout));
-    }
     if (!session.calls.tryReserve()) {
       return refuse(CallRegistry.refusal("wait for " + description()));
     }

@@ -18,6 +18,11 @@ interface AdmissionRule {
     return true;
   }
 
+  /** Returns the number of keys that one hold occupies. */
+  default int permits() {
+    return 1;
+  }
+
   /** Explains why a waiter is blocked, for error messages. */
   String blockedReason();
 

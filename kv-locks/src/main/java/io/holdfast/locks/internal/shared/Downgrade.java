@@ -6,6 +6,7 @@ import io.holdfast.kv.LeaseRef;
 import io.holdfast.locks.internal.hold.AcquireAttempt;
 import io.holdfast.locks.internal.hold.Acquisition;
 import io.holdfast.locks.internal.hold.AttemptListener;
+import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.LeasedAttempt;
 import io.holdfast.locks.internal.hold.QueuedAttempt;
 import io.holdfast.locks.internal.protocol.HoldKeys;
@@ -28,14 +29,14 @@ final class Downgrade extends QueuedAttempt {
     super(session, lease, request.requester(), Bytes.EMPTY, ending);
     var keys = request.keys();
     this.own = keys.of(record.attempt(), keys.readers());
-    this.writes =
-        new SharedWrites(keys, record, own.lock(), own.ticket(lease.ref(), record.attempt()));
+    this.writes = new SharedWrites(keys, record, own, own.ticket(lease.ref(), record.attempt()));
     this.writer = request.writer();
     this.owner = request.owner();
   }
 
   /** A request to downgrade the write hold {@code writer} of the lease {@code owner}. */
-  record Request(SharedKeys keys, HoldKeys writer, LeaseRef owner) implements Acquisition.Request {
+  record Request(SharedKeys keys, HoldKeys writer, LeaseRef owner, HoldTimes times)
+      implements Acquisition.Request {
     /** Returns the requester of the write hold, which also owns the read hold. */
     RequesterId requester() {
       return RequesterId.of(writer.lock().substring(keys.writers().length()));

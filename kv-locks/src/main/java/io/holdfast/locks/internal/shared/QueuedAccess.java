@@ -1,6 +1,7 @@
 package io.holdfast.locks.internal.shared;
 
 import io.holdfast.kv.Entry;
+import io.holdfast.kv.KeyRange;
 import io.holdfast.kv.Listing;
 import io.holdfast.locks.AccessStatus;
 import io.holdfast.locks.Acquirable;
@@ -10,11 +11,13 @@ import io.holdfast.locks.internal.hold.Acquirer;
 import io.holdfast.locks.internal.hold.Acquisition;
 import io.holdfast.locks.internal.hold.Eviction;
 import io.holdfast.locks.internal.hold.HoldRegistry;
+import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,9 +26,9 @@ class QueuedAccess implements Acquirable {
   private final HoldRegistry registry;
   private final SharedKeys keys;
   private final String holders;
+  private final AdmissionRule admission;
+  private final HoldTimes times;
   private final Acquirer<Hold> acquirer;
-  private final SharedRequest waiting;
-  private final SharedRequest trying;
 
   /**
    * Creates the lock without contacting the store.
@@ -33,29 +36,53 @@ class QueuedAccess implements Acquirable {
    * @param holders the prefix of its holders' keys
    * @param admission decides when another holder is admitted
    */
-  QueuedAccess(HoldRegistry registry, SharedKeys keys, String holders, AdmissionRule admission) {
+  QueuedAccess(
+      HoldRegistry registry,
+      SharedKeys keys,
+      String holders,
+      AdmissionRule admission,
+      HoldTimes times) {
     this.registry = registry;
     this.keys = keys;
     this.holders = holders;
     this.acquirer = new Acquirer<>(registry, held -> held, Acquirer::releaseUnclaimed);
-    this.waiting = new SharedRequest(keys, holders, admission, true, RequesterId.UNKNOWN);
-    this.trying = new SharedRequest(keys, holders, admission, false, RequesterId.UNKNOWN);
+    this.admission = admission;
+    this.times = times;
   }
 
   @Override
   public final String name() {
-    return waiting.name();
+    return keys.name();
   }
 
   /** Throws if the requester would wait for its own hold. */
   void checkMayWait(RequesterId requester) {}
 
+  private Acquisition.Request request(RequesterId requester, Duration timeout) {
+    return new SharedRequest(keys, holders, admission, times, Acquirer.queues(timeout), requester);
+  }
+
   /** Creates the request of a blocking call. */
   private Acquisition.Request blocking(Duration timeout) {
     var requester = RequesterId.thisThread();
-    Acquirer.check(waiting, timeout);
-    checkMayWait(requester);
-    return waiting.of(requester);
+    if (Acquirer.queues(timeout)) {
+      checkMayWait(requester);
+    }
+    return request(requester, timeout);
+  }
+
+  /** Starts {@link #tryAcquire(Duration)} for a caller that will block on the future. */
+  final CompletableFuture<Optional<Hold>> begin(Duration timeout) {
+    return acquirer.beginTry(blocking(timeout), timeout);
+  }
+
+  /** Reads whether there is a holder. */
+  final CompletableFuture<Boolean> isHeldAsync() {
+    return registry
+        .session()
+        .requestAsync(
+            bucket -> bucket.rangesAsync(List.of(KeyRange.oldest(holders, 0))),
+            found -> found.items().get(0).count() > 0);
   }
 
   @Override
@@ -65,7 +92,7 @@ class QueuedAccess implements Acquirable {
 
   @Override
   public final Optional<Hold> tryAcquire() throws InterruptedException {
-    return acquirer.tryAcquire(trying.of(RequesterId.thisThread()));
+    return acquirer.tryAcquire(blocking(Duration.ZERO));
   }
 
   @Override
@@ -75,17 +102,17 @@ class QueuedAccess implements Acquirable {
 
   @Override
   public final CompletableFuture<Hold> acquireAsync(Duration timeout) {
-    return acquirer.acquireAsync(waiting, timeout);
+    return acquirer.acquireAsync(request(RequesterId.UNKNOWN, timeout), timeout);
   }
 
   @Override
   public final CompletableFuture<Optional<Hold>> tryAcquireAsync() {
-    return acquirer.tryAcquireAsync(trying);
+    return acquirer.tryAcquireAsync(request(RequesterId.UNKNOWN, Duration.ZERO));
   }
 
   @Override
   public final CompletableFuture<Optional<Hold>> tryAcquireAsync(Duration timeout) {
-    return acquirer.tryAcquireAsync(waiting, timeout);
+    return acquirer.tryAcquireAsync(request(RequesterId.UNKNOWN, timeout), timeout);
   }
 
   @Override
@@ -104,7 +131,8 @@ class QueuedAccess implements Acquirable {
       if (entry.key().startsWith(holders)) {
         inHand.add(LockRecord.holder(entry));
       } else if (record != null) {
-        inLine.add(new LockStatus.Waiter(record.owner(), record.lease(), entry.created()));
+        inLine.add(
+            new LockStatus.Waiter(record.owner(), record.lease(), entry.created(), entry.value()));
       }
     }
     return new AccessStatus(name(), inHand, inLine, found.revision());

@@ -9,45 +9,82 @@ import io.holdfast.locks.LockLostException;
 import io.holdfast.locks.LossReason;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.ReadWriteLock;
+import io.holdfast.locks.ThreadOwnedLock;
+import io.holdfast.locks.ThreadOwnedReadWriteLock;
 import io.holdfast.locks.internal.hold.Acquirer;
 import io.holdfast.locks.internal.hold.Acquisition;
 import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldRegistry;
+import io.holdfast.locks.internal.hold.HoldTimes;
+import io.holdfast.locks.internal.hold.LockView;
+import io.holdfast.locks.internal.hold.ThreadHolds.Source;
 import io.holdfast.locks.internal.protocol.SharedKeys;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A read-write lock with a queue of tickets; see {@code docs/contributing/lock-protocol.md}. */
 public final class QueuedReadWriteLock implements ReadWriteLock {
   private final HoldRegistry registry;
   private final SharedKeys keys;
-  private final Acquirable readLock;
-  private final Acquirable writeLock;
+  private final boolean prefersWriters;
+  private final HoldTimes times;
+  private final ReadWriteAccess readLock;
+  private final ReadWriteAccess writeLock;
+
+  private record View(ThreadOwnedLock readLock, ThreadOwnedLock writeLock)
+      implements ThreadOwnedReadWriteLock {}
 
   private QueuedReadWriteLock(
-      HoldRegistry registry, SharedKeys keys, Acquirable readLock, Acquirable writeLock) {
+      HoldRegistry registry, SharedKeys keys, boolean prefersWriters, HoldTimes times) {
     this.registry = registry;
     this.keys = keys;
-    this.readLock = readLock;
-    this.writeLock = writeLock;
+    this.prefersWriters = prefersWriters;
+    this.times = times;
+    this.readLock = ReadWriteAccess.toRead(registry, keys, times, prefersWriters);
+    this.writeLock =
+        ReadWriteAccess.toWrite(registry, prefersWriters ? keys.passingReaders() : keys, times);
   }
 
   /** Creates a lock that serves readers and writers in FIFO order. */
   public static ReadWriteLock fair(HoldRegistry registry, SharedKeys keys) {
-    return new QueuedReadWriteLock(
-        registry,
-        keys,
-        ReadWriteAccess.toRead(registry, keys, AdmissionRule.toRead(keys)),
-        ReadWriteAccess.toWrite(registry, keys));
+    return new QueuedReadWriteLock(registry, keys, false, HoldTimes.ANY);
   }
 
   @Override
   public ReadWriteLock preferringWriters() {
-    return new QueuedReadWriteLock(
-        registry,
-        keys,
-        ReadWriteAccess.toRead(registry, keys, AdmissionRule.toReadAfterWriters(keys)),
-        ReadWriteAccess.toWrite(registry, keys.passingReaders()));
+    return new QueuedReadWriteLock(registry, keys, true, times);
+  }
+
+  @Override
+  public ReadWriteLock atMost(Duration longest) {
+    return new QueuedReadWriteLock(registry, keys, prefersWriters, times.atMost(name(), longest));
+  }
+
+  @Override
+  public ThreadOwnedReadWriteLock asLock() {
+    var writing =
+        new LockView(registry, name(), Source.WRITE_VIEW, writeLock::begin, writeLock::isHeldAsync);
+    var reading =
+        new LockView(
+            registry,
+            name(),
+            Source.READ_VIEW,
+            timeout ->
+                writing.activeHold() instanceof HeldLock writer
+                    ? readUnder(writer, Acquirer.limit(timeout), Optional::of).startBlocking()
+                    : readLock.begin(timeout),
+            readLock::isHeldAsync);
+    return new View(reading, writing);
+  }
+
+  /** Returns a call that gives the owner of a write hold a read hold, ahead of any waiters. */
+  private <T> Acquisition<T> readUnder(
+      HeldLock writer, Duration timeout, Function<Hold, T> result) {
+    var request = new Downgrade.Request(keys, writer.keys(), writer.owner(), times);
+    return new Acquisition<>(registry, request, new Answer<>(writer, result), timeout);
   }
 
   @Override
@@ -80,11 +117,7 @@ public final class QueuedReadWriteLock implements ReadWriteLock {
     }
     var downgraded = new CompletableFuture<Hold>();
     var unused =
-        new Acquisition<>(
-                registry,
-                new Downgrade.Request(keys, writer.keys(), writer.owner()),
-                new Answer(writer),
-                registry.session().options.leaseTtl())
+        readUnder(writer, registry.session().options.leaseTtl(), reader -> reader)
             .start()
             .whenComplete(
                 (reader, error) -> {
@@ -122,14 +155,15 @@ public final class QueuedReadWriteLock implements ReadWriteLock {
         known instanceof HoldState.Held ? new HoldState.Lost(new LossReason.Forced()) : known);
   }
 
-  private record Answer(Hold writer) implements Acquisition.ResultMapper<Hold> {
+  private record Answer<T>(Hold writer, Function<Hold, T> result)
+      implements Acquisition.ResultMapper<T> {
     @Override
-    public Hold granted(MutexHandle reader) {
-      return reader;
+    public T granted(MutexHandle reader) {
+      return result.apply(reader);
     }
 
     @Override
-    public Hold notGranted(@Nullable Throwable lastError) {
+    public T notGranted(@Nullable Throwable lastError) {
       if (lastError == null) {
         throw lost(writer);
       }

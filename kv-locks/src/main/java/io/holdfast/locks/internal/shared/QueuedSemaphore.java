@@ -1,21 +1,33 @@
 package io.holdfast.locks.internal.shared;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.KeyRange;
+import io.holdfast.kv.Listing;
+import io.holdfast.kv.RangeResult;
+import io.holdfast.locks.Acquirable;
 import io.holdfast.locks.Semaphore;
 import io.holdfast.locks.internal.hold.HoldRegistry;
+import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 import io.holdfast.locks.internal.session.Session;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A semaphore with a FIFO queue of tickets; see {@code docs/contributing/lock-protocol.md}. */
 public final class QueuedSemaphore extends QueuedAccess implements Semaphore {
+  private final HoldRegistry registry;
   private final Session session;
   private final SharedKeys keys;
   private final int expectedPermits;
 
-  private QueuedSemaphore(
-      HoldRegistry registry, SharedKeys keys, int expectedPermits, AdmissionRule admission) {
-    super(registry, keys, keys.held(), admission);
+  private QueuedSemaphore(HoldRegistry registry, SharedKeys keys, int expectedPermits) {
+    super(
+        registry,
+        keys,
+        keys.held(),
+        new SemaphoreAdmission(keys, expectedPermits, 1),
+        HoldTimes.ANY);
+    this.registry = registry;
     this.session = registry.session();
     this.keys = keys;
     this.expectedPermits = expectedPermits;
@@ -24,8 +36,39 @@ public final class QueuedSemaphore extends QueuedAccess implements Semaphore {
   /** Creates a semaphore with the number of permits that the caller expects. */
   public static QueuedSemaphore of(HoldRegistry registry, SharedKeys keys, int expectedPermits) {
     check(keys, expectedPermits);
-    return new QueuedSemaphore(
-        registry, keys, expectedPermits, new SemaphoreAdmission(keys, expectedPermits));
+    return new QueuedSemaphore(registry, keys, expectedPermits);
+  }
+
+  @Override
+  public Acquirable permits(int count) {
+    if (count < 1 || count > MAX_PERMITS_PER_HOLD) {
+      throw new InvalidArgumentException(
+          "a hold of "
+              + keys
+              + " must have 1 to "
+              + MAX_PERMITS_PER_HOLD
+              + " permits, got "
+              + count);
+    }
+    if (count == 1) {
+      return this;
+    }
+    var admission = new SemaphoreAdmission(keys, expectedPermits, count);
+    return new QueuedAccess(registry, keys, keys.held(), admission, HoldTimes.ANY);
+  }
+
+  @Override
+  public CompletableFuture<Integer> availablePermitsAsync() {
+    var ranges = List.of(KeyRange.key(keys.size()), KeyRange.oldest(keys.held(), 0));
+    return session
+        .requestAsync(bucket -> bucket.rangesAsync(ranges), Listing::items)
+        .thenApply(found -> available(found.get(0), found.get(1)));
+  }
+
+  private int available(RangeResult size, RangeResult held) {
+    int capacity =
+        size.first().map(entry -> SemaphoreSize.of(entry).permits()).orElse(expectedPermits);
+    return (int) Math.max(0, capacity - held.count());
   }
 
   private static void check(SharedKeys keys, int permits) {

@@ -1,8 +1,8 @@
 package io.holdfast.locks.internal.shared;
 
-import io.holdfast.locks.Acquirable;
 import io.holdfast.locks.SelfDeadlockException;
 import io.holdfast.locks.internal.hold.HoldRegistry;
+import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.ReadWriteHolds;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import io.holdfast.locks.internal.protocol.SharedKeys;
@@ -18,19 +18,24 @@ final class ReadWriteAccess extends QueuedAccess {
       SharedKeys keys,
       String holders,
       AdmissionRule admission,
+      HoldTimes times,
       boolean writing) {
-    super(registry, keys, holders, admission);
+    super(registry, keys, holders, admission, times);
     this.holds = registry.readWriteHolds();
     this.keys = keys;
     this.writing = writing;
   }
 
-  static Acquirable toRead(HoldRegistry registry, SharedKeys keys, AdmissionRule admission) {
-    return new ReadWriteAccess(registry, keys, keys.readers(), admission, false);
+  static ReadWriteAccess toRead(
+      HoldRegistry registry, SharedKeys keys, HoldTimes times, boolean afterWriters) {
+    var admission =
+        afterWriters ? AdmissionRule.toReadAfterWriters(keys) : AdmissionRule.toRead(keys);
+    return new ReadWriteAccess(registry, keys, keys.readers(), admission, times, false);
   }
 
-  static Acquirable toWrite(HoldRegistry registry, SharedKeys keys) {
-    return new ReadWriteAccess(registry, keys, keys.writers(), AdmissionRule.toWrite(keys), true);
+  static ReadWriteAccess toWrite(HoldRegistry registry, SharedKeys keys, HoldTimes times) {
+    return new ReadWriteAccess(
+        registry, keys, keys.writers(), AdmissionRule.toWrite(keys), times, true);
   }
 
   @Override

@@ -20,21 +20,30 @@ final class SemaphoreAdmission implements AdmissionRule {
 
   private final SharedKeys keys;
   private final int expectedPermits;
+  private final int permits;
   private @Nullable SemaphoreSize size;
 
-  SemaphoreAdmission(SharedKeys keys, int expectedPermits) {
+  /** Creates the rule for holds of {@code permits} permits each. */
+  SemaphoreAdmission(SharedKeys keys, int expectedPermits, int permits) {
+    this.permits = permits;
     this.keys = keys;
     this.expectedPermits = expectedPermits;
   }
 
   @Override
   public boolean isKnown() {
-    return size != null && size.revision() > 0;
+    return size != null && size.revision() > 0 && size.permits() >= permits;
+  }
+
+  @Override
+  public int permits() {
+    return permits;
   }
 
   @Override
   public String blockedReason() {
-    return "no permit was free, or there are earlier waiters";
+    return (permits == 1 ? "no permit was free" : permits + " permits were not free")
+        + ", or there are earlier waiters";
   }
 
   @Override
@@ -44,7 +53,7 @@ final class SemaphoreAdmission implements AdmissionRule {
         known.revision() == 0
             ? new Condition.KeyAbsent(keys.size())
             : new Condition.KeyAt(keys.size(), known.revision()),
-        new Condition.FewerUnder(keys.held(), known.permits()));
+        new Condition.FewerUnder(keys.held(), known.permits() - permits + 1L));
   }
 
   @Override
@@ -54,7 +63,7 @@ final class SemaphoreAdmission implements AdmissionRule {
 
   @Override
   public boolean admits(long holders) {
-    return holders < known().permits();
+    return holders + permits <= known().permits();
   }
 
   @Override
@@ -89,7 +98,22 @@ final class SemaphoreAdmission implements AdmissionRule {
       throw mismatch(Integer.toString(stored.permits()));
     }
     size = stored;
+    checkFits(stored.permits());
     return null;
+  }
+
+  /** Fails a request that could never be granted, and would block the waiters behind it. */
+  private void checkFits(int capacity) {
+    if (permits > 1 && permits > capacity) {
+      throw new InvalidArgumentException(
+          "cannot acquire "
+              + permits
+              + " permits of "
+              + keys
+              + ", which has "
+              + capacity
+              + ": request fewer, or resize it");
+    }
   }
 
   private @Nullable Transaction withoutSize(SharedQueueSnapshot line) {
@@ -97,6 +121,7 @@ final class SemaphoreAdmission implements AdmissionRule {
       // The entry of a resized semaphore was deleted.
       return SemaphoreSize.create(keys.size(), size.permits(), expectedPermits);
     }
+    checkFits(expectedPermits);
     if (line.own().mine() != null) {
       // A waiter was checked when it queued, and must be admitted even if the store is full.
       size = new SemaphoreSize(expectedPermits, expectedPermits, false, 0);

@@ -64,9 +64,9 @@ final class SharedAttempt extends QueuedAttempt implements LocalQueues.Waiter {
     this.admission = request.admission();
     this.queueing = request.queueing();
     this.reader = request.holders().equals(keys.readers());
-    this.own = keys.of(record.attempt(), request.holders());
+    this.own = keys.of(record.attempt(), request.holders(), admission.permits());
     this.ticketKey = own.ticket(lease.ref(), record.attempt());
-    this.writes = new SharedWrites(keys, record, own.lock(), ticketKey);
+    this.writes = new SharedWrites(keys, record, own, ticketKey);
     this.watcher =
         new KeyWatcher(
             session, this::event, this::refresh, () -> requests.retryLater(this::refresh));

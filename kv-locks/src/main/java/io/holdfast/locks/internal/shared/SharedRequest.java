@@ -3,6 +3,7 @@ package io.holdfast.locks.internal.shared;
 import io.holdfast.locks.internal.hold.AcquireAttempt;
 import io.holdfast.locks.internal.hold.Acquisition;
 import io.holdfast.locks.internal.hold.AttemptListener;
+import io.holdfast.locks.internal.hold.HoldTimes;
 import io.holdfast.locks.internal.hold.LeasedAttempt;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import io.holdfast.locks.internal.protocol.SharedKeys;
@@ -18,14 +19,10 @@ record SharedRequest(
     SharedKeys keys,
     String holders,
     AdmissionRule admission,
+    HoldTimes times,
     boolean queueing,
     RequesterId requester)
     implements Acquisition.Request {
-  /** Returns a copy for another requester. */
-  SharedRequest of(RequesterId other) {
-    return new SharedRequest(keys, holders, admission, queueing, other);
-  }
-
   @Override
   public String name() {
     return keys.name();
@@ -38,7 +35,7 @@ record SharedRequest(
 
   @Override
   public String mode() {
-    return keys.line() + admission.blockers();
+    return keys.line() + admission.blockers() + admission.permits();
   }
 
   @Override

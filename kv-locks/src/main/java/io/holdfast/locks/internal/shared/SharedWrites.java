@@ -3,6 +3,7 @@ package io.holdfast.locks.internal.shared;
 import io.holdfast.kv.Condition;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Transaction.Result;
+import io.holdfast.locks.internal.protocol.HoldKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.SharedKeys;
 
@@ -11,24 +12,31 @@ import io.holdfast.locks.internal.protocol.SharedKeys;
  * They all fail once the attempt is sealed.
  *
  * @param record the contents of the ticket and the hold
- * @param holder the key of the hold
+ * @param own the keys of the hold
  * @param ticket the key of the ticket
  */
-record SharedWrites(SharedKeys keys, LockRecord record, String holder, String ticket) {
+record SharedWrites(SharedKeys keys, LockRecord record, HoldKeys own, String ticket) {
   /** Acquires a hold if the rule admits it and there are no earlier waiters. */
   Transaction tryImmediate(AdmissionRule admission) {
     var take =
         Transaction.when(new Condition.KeyUntraced(ticket))
             .and(new Condition.NewestUnder(keys.line(), 0));
     admission.conditions().forEach(take::and);
-    return take.then(admission.label(record.put(holder))).build();
+    return putHold(take, admission).build();
+  }
+
+  /** Writes the hold's own key first, because its revision is the token. */
+  private Transaction.Builder putHold(Transaction.Builder take, AdmissionRule admission) {
+    take.then(admission.label(record.put(own.lock())));
+    own.extraPermits().forEach(key -> take.then(admission.label(record.put(key))));
+    return take;
   }
 
   /** Acquires a hold, ahead of any waiters, if the key {@code holding} is live. */
   Transaction takeBeside(String holding) {
     return Transaction.when(new Condition.KeyUntraced(ticket))
         .and(new Condition.KeyLive(holding))
-        .then(record.put(holder))
+        .then(record.put(own.lock()))
         .build();
   }
 
@@ -45,9 +53,7 @@ record SharedWrites(SharedKeys keys, LockRecord record, String holder, String ti
   Transaction acquireAsHead(long ticketRevision, AdmissionRule admission) {
     var take = Transaction.when(new Condition.OldestUnder(keys.line(), ticketRevision));
     admission.conditions().forEach(take::and);
-    return take.then(admission.label(record.put(holder)))
-        .then(LockRecord.removeGranted(ticket))
-        .build();
+    return putHold(take, admission).then(LockRecord.removeGranted(ticket)).build();
   }
 
   /**
@@ -56,7 +62,7 @@ record SharedWrites(SharedKeys keys, LockRecord record, String holder, String ti
    */
   Transaction acquireAsReader() {
     return Transaction.when(new Condition.KeyLive(ticket))
-        .then(record.put(holder))
+        .then(record.put(own.lock()))
         .then(LockRecord.removeGranted(ticket))
         .build();
   }

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * call.
  */
 final class LinkRpcClient implements RpcClient {
+  /** A voter with a slow disk replies late, and the candidate's own timer decides if too late. */
+  private static final int ELECTION_TIMEOUTS_PER_VOTE = 10;
+
   private PeerLink link = new NoPeers();
 
   /** JRaft would use the shortened election timeout, which a distant node could never meet. */
@@ -28,7 +31,7 @@ final class LinkRpcClient implements RpcClient {
   public boolean init(RpcOptions options) {
     if (options instanceof LinkedNodeOptions linked) {
       link = linked.link();
-      voteTimeoutMillis = linked.fullTimeoutMs();
+      voteTimeoutMillis = (long) ELECTION_TIMEOUTS_PER_VOTE * linked.fullTimeoutMs();
       return true;
     }
     return false;

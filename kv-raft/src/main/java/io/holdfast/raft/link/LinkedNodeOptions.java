@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
 /** JRaft options that carry a node's transport, since JRaft has only one RPC factory per JVM. */
 public final class LinkedNodeOptions extends NodeOptions {
@@ -12,6 +13,8 @@ public final class LinkedNodeOptions extends NodeOptions {
 
   private final PeerLink link;
   private volatile BooleanSupplier leaderGone = () -> false;
+  private volatile BooleanSupplier candidate = () -> false;
+  private volatile IntSupplier voteMillis = () -> 0;
   private boolean configured;
 
   /** Creates options that use {@code link} to reach peers. */
@@ -30,6 +33,19 @@ public final class LinkedNodeOptions extends NodeOptions {
   public void electEarlyIf(Node node, BooleanSupplier gone) {
     node.resetElectionTimeoutMs(fullTimeoutMs() / SHORT_TIMEOUT_DIVISOR);
     leaderGone = () -> node.getNodeState() == State.STATE_FOLLOWER && gone.getAsBoolean();
+    candidate = () -> node.getNodeState() == State.STATE_CANDIDATE;
+  }
+
+  /** Returns whether the node that was passed to {@link #electEarlyIf} is waiting for votes. */
+  public boolean isCandidate() {
+    return candidate.getAsBoolean();
+  }
+
+  /**
+   * Adds {@code millis} to the election timeout, so that a voter awaits a slow election's result.
+   */
+  public void allowForVotes(IntSupplier millis) {
+    voteMillis = millis;
   }
 
   /** Keeps the first value, so that {@link #electEarlyIf} changes only the timer's interval. */
@@ -43,7 +59,9 @@ public final class LinkedNodeOptions extends NodeOptions {
 
   @Override
   public int getElectionTimeoutMs() {
-    return leaderGone.getAsBoolean() ? fullTimeoutMs() / SHORT_TIMEOUT_DIVISOR : fullTimeoutMs();
+    int usual =
+        leaderGone.getAsBoolean() ? fullTimeoutMs() / SHORT_TIMEOUT_DIVISOR : fullTimeoutMs();
+    return usual + voteMillis.getAsInt();
   }
 
   int fullTimeoutMs() {

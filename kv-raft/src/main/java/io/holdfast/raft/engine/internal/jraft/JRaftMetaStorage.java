@@ -15,10 +15,15 @@ import io.holdfast.raft.storage.VoteFile.Vote;
 public final class JRaftMetaStorage implements RaftMetaStorage {
   private final VoteFile file;
   private final Replica replica;
+  private final SlowVotes times = new SlowVotes();
 
   public JRaftMetaStorage(VoteFile file, Replica replica) {
     this.file = file;
     this.replica = replica;
+  }
+
+  SlowVotes times() {
+    return times;
   }
 
   @Override
@@ -68,7 +73,9 @@ public final class JRaftMetaStorage implements RaftMetaStorage {
 
   private boolean write(Vote vote) {
     try {
+      long began = System.nanoTime();
       file.write(vote);
+      times.written(began);
       return true;
     } catch (HoldfastException e) {
       replica.stopped(e);

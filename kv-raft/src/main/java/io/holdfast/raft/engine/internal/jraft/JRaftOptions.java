@@ -10,6 +10,7 @@ import io.holdfast.raft.engine.internal.PeerIds;
 import io.holdfast.raft.link.LinkedNodeOptions;
 import io.holdfast.raft.link.PeerLink;
 import java.time.Duration;
+import java.util.function.IntSupplier;
 
 /** Builds the JRaft configuration. */
 public final class JRaftOptions {
@@ -48,7 +49,9 @@ public final class JRaftOptions {
 
   public static LinkedNodeOptions of(
       GroupSettings settings, JRaftServices services, PeerLink link, StateMachine machine) {
+    SlowVotes votes = services.vote().times();
     var options = new LinkedNodeOptions(link);
+    options.allowForVotes(votes::allowanceMillis);
     options.setServiceFactory(services);
     options.setFsm(machine);
     options.setInitialConf(
@@ -67,12 +70,20 @@ public final class JRaftOptions {
     options.setRpcInstallSnapshotTimeout((int) SNAPSHOT_TIMEOUT.toMillis());
     options.setApplyTaskMode(ApplyTaskMode.NonBlocking);
     options.setTimerPoolSize(REPLICATION_TIMERS);
-    options.setRaftOptions(raft(settings));
+    options.setRaftOptions(
+        raft(settings, () -> options.isCandidate() ? 2 * votes.electionMillis() : 0));
     return options;
   }
 
-  private static RaftOptions raft(GroupSettings settings) {
-    var raft = new RaftOptions();
+  /** A candidate's timer can only be lengthened through its random part, which JRaft rereads. */
+  private static RaftOptions raft(GroupSettings settings, IntSupplier extraDelayMillis) {
+    var raft =
+        new RaftOptions() {
+          @Override
+          public int getMaxElectionDelayMs() {
+            return super.getMaxElectionDelayMs() + extraDelayMillis.getAsInt();
+          }
+        };
     raft.setSync(true);
     raft.setSyncMeta(true);
     // Our records carry their own checksums.

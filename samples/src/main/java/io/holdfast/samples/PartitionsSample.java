@@ -130,6 +130,7 @@ public final class PartitionsSample {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", // Each lost tenant is a warning.
                 "-cp",
                 System.getProperty("java.class.path"),
                 TenantWorker.class.getName(),

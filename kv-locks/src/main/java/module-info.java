@@ -19,6 +19,9 @@ module io.holdfast.locks {
   exports io.holdfast.locks.internal.mutex to
       io.holdfast.cli,
       io.holdfast.console;
+  exports io.holdfast.locks.internal.namespace to
+      io.holdfast.shedlock,
+      io.holdfast.spring;
   exports io.holdfast.locks.internal.protocol to
       io.holdfast.cli,
       io.holdfast.console,

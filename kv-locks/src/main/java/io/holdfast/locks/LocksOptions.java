@@ -18,6 +18,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -198,6 +199,26 @@ public final class LocksOptions {
     return values.purpose.id();
   }
 
+  /**
+   * Records the application in the client's lease, so that another application can notice that it
+   * uses the same lock names.
+   *
+   * @param name the application's name, of which 64 characters are kept; empty for none
+   * @return the updated options
+   */
+  @Internal
+  public LocksOptions application(String name) {
+    String kept =
+        name.codePoints().limit(64).mapToObj(Character::toString).collect(Collectors.joining());
+    return with(copy -> copy.application = kept);
+  }
+
+  /** {@return the application that the lease records, or an empty string} */
+  @Internal
+  public String application() {
+    return values.application;
+  }
+
   /** {@return the number of replicas on a NATS server, or empty for the default} */
   public OptionalInt replicas() {
     return values.replicas == 0 ? OptionalInt.empty() : OptionalInt.of(values.replicas);
@@ -271,6 +292,7 @@ public final class LocksOptions {
     int replicas;
 
     Purpose purpose = Purpose.LOCK;
+    String application = "";
 
     Values() {
       owner = "pid-" + ProcessHandle.current().pid();
@@ -288,6 +310,7 @@ public final class LocksOptions {
       context = other.context;
       replicas = other.replicas;
       purpose = other.purpose;
+      application = other.application;
     }
   }
 }

@@ -9,6 +9,8 @@ import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.MutexHandle;
+import io.holdfast.locks.internal.namespace.NameCollisions;
+import io.holdfast.locks.internal.namespace.Namespace;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -36,19 +38,24 @@ import net.javacrumbs.shedlock.support.LockException;
  * <p>Wall clocks are not used, so clock skew is harmless. Unlocking a lost lock does not affect its
  * new holder.
  *
- * <p>Each lock is the {@link Locks#mutex} of the same name, so a task does not start while other
- * code or {@code holdfast lock} holds it. {@code lockAtLeastFor} applies only between ShedLock
- * tasks.
+ * <p>Each lock is the {@link Locks#mutex} of the same name, after the namespace if there is one, so
+ * a task does not start while other code or {@code holdfast lock} holds it. {@code lockAtLeastFor}
+ * applies only between ShedLock tasks.
  */
 public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoCloseable {
   private final Locks locks;
+  private final Namespace namespace;
+  private final NameCollisions collisions;
   private final MinimumHoldTimes minimumHoldTimes;
   private final Scheduler scheduler;
   private final Runnable afterClose;
 
-  private HoldfastLockProvider(KeyValueStore store, LocksOptions options, Runnable afterClose) {
+  private HoldfastLockProvider(
+      KeyValueStore store, LocksOptions options, Namespace namespace, Runnable afterClose) {
+    this.namespace = namespace;
+    this.collisions = new NameCollisions(store, options);
     this.locks = Locks.on(store, options);
-    this.minimumHoldTimes = new MinimumHoldTimes(store, options.bucket());
+    this.minimumHoldTimes = new MinimumHoldTimes(store, options.bucket(), collisions);
     this.scheduler = options.scheduler();
     this.afterClose = afterClose;
   }
@@ -63,7 +70,9 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
     var threads = ThreadScheduler.create("holdfast-shedlock");
     return Closing.onFailure(
         threads::close,
-        () -> new HoldfastLockProvider(store, LocksOptions.on(threads), threads::close));
+        () ->
+            new HoldfastLockProvider(
+                store, LocksOptions.on(threads), Namespace.NONE, threads::close));
   }
 
   /**
@@ -74,7 +83,24 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
    * @return the provider
    */
   public static HoldfastLockProvider on(KeyValueStore store, LocksOptions options) {
-    return new HoldfastLockProvider(store, options, () -> {});
+    return new HoldfastLockProvider(store, options, Namespace.NONE, () -> {});
+  }
+
+  /**
+   * Creates a provider whose task names do not collide with those of other applications. The lock
+   * of a task is the mutex {@code namespace/name}, so all instances of the application must use the
+   * same namespace.
+   *
+   * @param store the store that holds the locks
+   * @param options the lock options, including the scheduler
+   * @param namespace usually the application's name; empty for none
+   * @return the provider
+   * @throws io.holdfast.kv.InvalidArgumentException unless the namespace has at most 64 letters,
+   *     digits, spaces and the characters {@code _ . : -}
+   */
+  public static HoldfastLockProvider on(
+      KeyValueStore store, LocksOptions options, String namespace) {
+    return new HoldfastLockProvider(store, options, new Namespace(namespace), () -> {});
   }
 
   /**
@@ -110,8 +136,13 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider, AutoC
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
     try {
-      var held = locks.mutex(configuration.getName()).tryAcquire();
-      return held.isEmpty() ? Optional.empty() : begin(held.get(), configuration);
+      String name = namespace.lockName(configuration.getName());
+      var held = locks.mutex(name).tryAcquire();
+      if (held.isEmpty()) {
+        collisions.checkHolder(name);
+        return Optional.empty();
+      }
+      return begin(held.get(), configuration);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LockException(

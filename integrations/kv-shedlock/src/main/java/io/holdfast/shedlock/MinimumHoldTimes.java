@@ -6,8 +6,10 @@ import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
 import io.holdfast.kv.Ttl;
+import io.holdfast.kv.WriteOptions;
 import io.holdfast.locks.GuardedBucket;
 import io.holdfast.locks.MutexHandle;
+import io.holdfast.locks.internal.namespace.NameCollisions;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -24,8 +26,10 @@ final class MinimumHoldTimes {
   private final KeyValueStore store;
   private final String bucket;
   private final PlainHoldTimes plain;
+  private final NameCollisions collisions;
 
-  MinimumHoldTimes(KeyValueStore store, String bucket) {
+  MinimumHoldTimes(KeyValueStore store, String bucket, NameCollisions collisions) {
+    this.collisions = collisions;
     this.store = store;
     this.bucket = bucket;
     this.plain = new PlainHoldTimes(store, bucket);
@@ -41,7 +45,9 @@ final class MinimumHoldTimes {
     if (isPlain()) {
       return plain.begin(key(held.name()), held, minimum);
     }
-    if (store.bucket(bucket).get(key(held.name())).isPresent()) {
+    var earlier = store.bucket(bucket).get(key(held.name()));
+    if (earlier.isPresent()) {
+      collisions.check(held.name(), earlier.get());
       return false;
     }
     if (isPositive(minimum)) {
@@ -72,9 +78,11 @@ final class MinimumHoldTimes {
         .commit(Transaction.always().then(operation).build());
   }
 
-  private static Operation put(MutexHandle held, Duration minimum) {
-    return Operation.Put.of(key(held.name()), Bytes.utf8(held.token().toString()))
-        .withTtl(Ttl.of(minimum));
+  private Operation put(MutexHandle held, Duration minimum) {
+    return WriteOptions.DEFAULT
+        .ttl(minimum)
+        .headers(collisions.headers())
+        .put(key(held.name()), Bytes.utf8(held.token().toString()));
   }
 
   /** Tests for at least one millisecond, the resolution of the store's TTLs. */

@@ -53,6 +53,7 @@ class ArchitectureTest {
       Map.of(
           "election", Set.of("locks"),
           "schedule", Set.of("election", "locks"),
+          "shedlock", Set.of("locks"),
           "spring", Set.of("config", "locks", "schedule"),
           "node", Set.of("net.access", "net.http"),
           "console", Set.of("config", "locks", "net.access", "net.http", "node", "schedule"),

@@ -26,11 +26,12 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /** Provides the store and the recipes. Each backs off if the application defines its own bean. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "holdfast.enabled", matchIfMissing = true)
-@EnableConfigurationProperties(HoldfastProperties.class)
+@EnableConfigurationProperties({HoldfastProperties.class, IntegrationProperties.class})
 @Import({
   StoreConfiguration.class,
   MethodConfiguration.class,
@@ -62,8 +63,19 @@ public class HoldfastAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
-  Locks holdfastLocks(KeyValueStore store, Defaults defaults, HoldfastProperties properties) {
-    return Locks.on(store, defaults.options().bucket(properties.locks().bucket()));
+  Locks holdfastLocks(
+      KeyValueStore store,
+      Defaults defaults,
+      HoldfastProperties properties,
+      IntegrationProperties integrations,
+      ConfigurableApplicationContext context) {
+    var options = defaults.options().bucket(properties.locks().bucket());
+    boolean registry =
+        ClassUtils.isPresent(
+            "org.springframework.integration.support.locks.LockRegistry", context.getClassLoader());
+    return Locks.on(
+        store,
+        registry ? integrations.detectingCollisions(options, context.getEnvironment()) : options);
   }
 
   @Bean

@@ -2,12 +2,13 @@ package io.holdfast.spring.internal;
 
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.locks.Locks;
+import io.holdfast.locks.internal.namespace.NameCollisions;
 import io.holdfast.shedlock.HoldfastLockProvider;
 import io.holdfast.spring.ConfigChangedEvent;
 import io.holdfast.spring.internal.health.HoldfastEndpoint;
 import io.holdfast.spring.internal.method.ActiveHolds;
 import io.holdfast.spring.internal.method.ApplicationLeader;
-import io.holdfast.spring.internal.method.LockName;
+import io.holdfast.spring.internal.registry.MutexLockRegistry;
 import io.holdfast.spring.internal.store.HoldfastProperties;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.slf4j.Logger;
@@ -23,6 +24,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Connects Holdfast to the libraries that are on the class path. */
@@ -46,8 +48,14 @@ class IntegrationsConfiguration {
     HoldfastLockProvider holdfastLockProvider(
         KeyValueStore store,
         HoldfastAutoConfiguration.Defaults defaults,
-        HoldfastProperties properties) {
-      return HoldfastLockProvider.on(store, defaults.options().bucket(properties.locks().bucket()));
+        HoldfastProperties properties,
+        IntegrationProperties integrations,
+        Environment environment) {
+      var options = defaults.options().bucket(properties.locks().bucket());
+      return HoldfastLockProvider.on(
+          store,
+          integrations.detectingCollisions(options, environment),
+          integrations.names().name());
     }
   }
 
@@ -55,9 +63,18 @@ class IntegrationsConfiguration {
   @ConditionalOnClass(LockRegistry.class)
   static class SpringIntegration {
     @Bean
-    @ConditionalOnMissingBean
-    LockRegistry holdfastLockRegistry(Locks locks) {
-      return key -> locks.mutex(LockName.textOf(key, "the lock key")).asLock();
+    @ConditionalOnMissingBean(LockRegistry.class)
+    MutexLockRegistry holdfastLockRegistry(
+        Locks locks,
+        KeyValueStore store,
+        HoldfastAutoConfiguration.Defaults defaults,
+        HoldfastProperties properties,
+        IntegrationProperties integrations,
+        Environment environment) {
+      var options = defaults.options().bucket(properties.locks().bucket());
+      var collisions =
+          new NameCollisions(store, integrations.detectingCollisions(options, environment));
+      return new MutexLockRegistry(locks, integrations.names(), collisions, defaults.scheduler());
     }
   }
 

@@ -12,6 +12,7 @@ import io.holdfast.kv.Transaction;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.internal.LockLayout.Purpose;
+import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.LossReason;
 import java.time.Duration;
 import java.util.List;
@@ -23,11 +24,36 @@ import java.util.concurrent.CompletionStage;
  * @param owner the display name of the client
  * @param ttl the lifetime of the key after each renewal
  * @param purpose tells a restore what the lease could have protected
+ * @param application the client's application, or an empty string
  */
-public record LeaseRecord(String key, String owner, Duration ttl, Purpose purpose)
+public record LeaseRecord(
+    String key, String owner, Duration ttl, Purpose purpose, String application)
     implements LeasedKey {
   static final String RENEWAL = LockLayout.RENEWAL;
   static final String OWNER = LockLayout.OWNER;
+  private static final String APPLICATION = "Lock-Application";
+
+  public LeaseRecord(String key, String owner, Duration ttl, Purpose purpose) {
+    this(key, owner, ttl, purpose, "");
+  }
+
+  /** Creates the lease of a lock client. */
+  public static LeaseRecord ofSession(String key, LocksOptions options) {
+    return new LeaseRecord(
+        key, options.owner(), options.leaseTtl(), Purpose.LOCK, options.application());
+  }
+
+  /** Adds the header that names an application, unless the name is empty. */
+  public static Headers withApplication(Headers headers, String application) {
+    return application.isEmpty()
+        ? headers
+        : headers.plus(APPLICATION, LockKeys.encode(application));
+  }
+
+  /** Returns the application that wrote an entry, or an empty string. */
+  public static String applicationOf(Entry entry) {
+    return entry.headers().first(APPLICATION).map(LockKeys::decode).orElse("");
+  }
 
   @Override
   public Bytes value() {
@@ -37,7 +63,9 @@ public record LeaseRecord(String key, String owner, Duration ttl, Purpose purpos
   @Override
   public WriteOptions options(long number, long created) {
     var headers = Headers.of(OWNER, LockKeys.encode(owner), RENEWAL, Long.toString(number));
-    return WriteOptions.DEFAULT.ttl(ttl).headers(purpose.addTo(headers));
+    return WriteOptions.DEFAULT
+        .ttl(ttl)
+        .headers(withApplication(purpose.addTo(headers), application));
   }
 
   /** Returns the sequence number of the renewal that wrote {@code entry}. */

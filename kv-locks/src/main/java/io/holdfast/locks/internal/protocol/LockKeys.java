@@ -60,6 +60,11 @@ public record LockKeys(String name, String lock, String queue) implements HoldKe
     return token("lock", name);
   }
 
+  /** Returns whether {@link #token} accepts the name. */
+  public static boolean isValidName(String name) {
+    return !name.isEmpty() && encode(name).length() <= MAX_TOKEN_LENGTH;
+  }
+
   static String token(String kind, String name) {
     if (name.isEmpty()) {
       throw new InvalidArgumentException(kind + " name is empty: use a name such as 'invoice-42'");

@@ -10,7 +10,6 @@ import io.holdfast.kv.StoreClosedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.FairLimiter;
-import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.kv.time.Backoff;
 import io.holdfast.kv.time.Clock;
@@ -300,10 +299,7 @@ public final class Session implements Supervisor.Client {
   /** Returns the current lease, creating one if necessary. */
   public SessionLease lease() {
     if (lease == null) {
-      var record =
-          new LeaseRecord(
-              LockKeys.lease(newId()), options.owner(), options.leaseTtl(), Purpose.LOCK);
-      lease = begin(record);
+      lease = begin(LeaseRecord.ofSession(LockKeys.lease(newId()), options));
     }
     return lease;
   }

@@ -1,0 +1,54 @@
+package io.holdfast.spring.internal.registry;
+
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.internal.namespace.NameCollisions;
+import io.holdfast.locks.internal.namespace.Namespace;
+import io.holdfast.spring.internal.method.LockName;
+import java.time.Duration;
+import java.util.concurrent.locks.Lock;
+import org.springframework.integration.support.locks.ExpirableLockRegistry;
+import org.springframework.integration.support.locks.RenewableLockRegistry;
+
+/**
+ * A registry with the interfaces of Spring's JDBC and Redis registries, in Spring Integration 6 and
+ * 7. Not final, so that Spring can proxy it. Thread-safe.
+ */
+public class MutexLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
+  private final Locks locks;
+  private final Namespace namespace;
+  private final NameCollisions collisions;
+  private final Scheduler scheduler;
+
+  public MutexLockRegistry(
+      Locks locks, Namespace namespace, NameCollisions collisions, Scheduler scheduler) {
+    this.locks = locks;
+    this.namespace = namespace;
+    this.collisions = collisions;
+    this.scheduler = scheduler;
+  }
+
+  @Override
+  public Lock obtain(Object key) {
+    return lock(key).asProxy();
+  }
+
+  private RegistryLock lock(Object key) {
+    String name = namespace.lockName(LockName.textOf(key, "the lock key"));
+    return new RegistryLock(locks, name, collisions, scheduler);
+  }
+
+  /** Has nothing to do, because an unused lock takes no memory. */
+  @Override
+  public void expireUnusedOlderThan(long age) {}
+
+  @Override
+  public void renewLock(Object key) {
+    lock(key).renew(null);
+  }
+
+  /** Implements the method that Spring Integration 7 adds. */
+  public void renewLock(Object key, Duration ttl) {
+    lock(key).renew(ttl);
+  }
+}

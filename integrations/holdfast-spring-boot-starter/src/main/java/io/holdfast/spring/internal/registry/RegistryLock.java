@@ -1,0 +1,136 @@
+package io.holdfast.spring.internal.registry;
+
+import io.holdfast.kv.Waiting;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.locks.Hold;
+import io.holdfast.locks.HoldState;
+import io.holdfast.locks.LockLostException;
+import io.holdfast.locks.LockOwnershipException;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.ThreadOwnedLock;
+import io.holdfast.locks.internal.hold.HeldLock;
+import io.holdfast.locks.internal.namespace.NameCollisions;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The lock of one registry key. It is a proxy, because the interface {@code DistributedLock} exists
+ * only in Spring Integration 7. Locks of one key are equal.
+ */
+record RegistryLock(Locks locks, String name, NameCollisions collisions, Scheduler scheduler)
+    implements InvocationHandler {
+  private static final ClassLoader LOADER = RegistryLock.class.getClassLoader();
+  private static final Class<?>[] INTERFACES = interfaces();
+
+  /** How long a caller waits before the holder's application is checked. */
+  private static final Duration LONG_WAIT = Duration.ofSeconds(1);
+
+  /** The greatest maximum hold time of a mutex. */
+  private static final Duration MAX_TTL = Duration.ofDays(365);
+
+  private static Class<?>[] interfaces() {
+    String distributed = "org.springframework.integration.support.locks.DistributedLock";
+    return ClassUtils.isPresent(distributed, LOADER)
+        ? new Class<?>[] {ThreadOwnedLock.class, ClassUtils.resolveClassName(distributed, LOADER)}
+        : new Class<?>[] {ThreadOwnedLock.class};
+  }
+
+  Lock asProxy() {
+    return (Lock) Proxy.newProxyInstance(LOADER, INTERFACES, this);
+  }
+
+  @Override
+  public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+    return switch (method.getName()) {
+      case "equals" -> isProxyOfThis(arguments[0]);
+      case "hashCode" -> name.hashCode();
+      case "lock", "lockInterruptibly", "tryLock" -> acquire(method, arguments);
+      default -> call(method, arguments);
+    };
+  }
+
+  private boolean isProxyOfThis(@Nullable Object other) {
+    return other != null
+        && Proxy.isProxyClass(other.getClass())
+        && equals(Proxy.getInvocationHandler(other));
+  }
+
+  private @Nullable Object acquire(Method method, Object[] arguments) throws Throwable {
+    Scheduler.Cancellation check =
+        collisions.isEnabled()
+            ? scheduler.schedule(LONG_WAIT, () -> collisions.checkHolder(name))
+            : () -> {};
+    try {
+      Object result = call(method, arguments);
+      if (Boolean.FALSE.equals(result)) {
+        collisions.checkHolder(name);
+      }
+      return result;
+    } finally {
+      check.cancel();
+    }
+  }
+
+  @SuppressWarnings("LockNotBeforeTry") // The caller unlocks.
+  private @Nullable Object call(Method method, Object[] arguments) throws Throwable {
+    if (method.getDeclaringClass().isAssignableFrom(ThreadOwnedLock.class)) {
+      try {
+        return method.invoke(locks.mutex(name).asLock(), arguments);
+      } catch (InvocationTargetException thrown) {
+        throw thrown.getTargetException();
+      }
+    }
+    // What is left is lock(ttl) and tryLock(waitTime, ttl).
+    Duration ttl = (Duration) arguments[arguments.length - 1];
+    Lock limited = locks.mutex(name).atMost(inRange(ttl)).asLock();
+    if (arguments.length == 1) {
+      limited.lock();
+      return null;
+    }
+    return limited.tryLock(
+        TimeUnit.NANOSECONDS.convert((Duration) arguments[0]), TimeUnit.NANOSECONDS);
+  }
+
+  private static Duration inRange(Duration ttl) {
+    return ttl.compareTo(MAX_TTL) > 0 ? MAX_TTL : ttl;
+  }
+
+  /**
+   * Checks that the calling thread holds the lock, and restarts its TTL.
+   *
+   * @param ttl the new TTL, or null for the one that the hold has, if any
+   */
+  void renew(@Nullable Duration ttl) {
+    Hold hold = locks.mutex(name).asLock().currentHold();
+    if (hold instanceof HeldLock own) {
+      Duration next = ttl == null ? own.maximum() : inRange(ttl);
+      if (next != null) {
+        restart(own, next);
+      }
+    }
+    HoldState state = hold.state();
+    if (state instanceof HoldState.Lost lost) {
+      throw new LockOwnershipException(name, hold.token(), lost.reason());
+    } else if (state instanceof HoldState.Released) {
+      throw new LockOwnershipException(name);
+    }
+  }
+
+  private static void restart(HeldLock hold, Duration ttl) {
+    try {
+      Waiting.on(hold.restartMaximumAsync(ttl));
+    } catch (InterruptedException e) {
+      // The restart sends no request, and completes without this thread.
+      Thread.currentThread().interrupt();
+    } catch (LockLostException ended) {
+      // The caller reports the state of the hold.
+    }
+  }
+}

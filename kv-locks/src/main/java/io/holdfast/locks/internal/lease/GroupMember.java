@@ -239,6 +239,7 @@ final class GroupMember implements Group.Membership, LeaseClient.Activity {
         "cannot update a member that has left group '%s'; join again".formatted(keys.name()));
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // The futures are compared by identity.
   private void finish(List<CompletableFuture<Void>> waiting, @Nullable Throwable error) {
     waiting.stream().filter(updates::remove).forEach(updated -> client.finish(updated, error));
   }

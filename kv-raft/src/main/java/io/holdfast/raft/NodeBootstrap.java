@@ -3,7 +3,6 @@ package io.holdfast.raft;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.holdfast.kv.Capabilities.Durability;
 import io.holdfast.kv.HoldfastException;
-import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.time.Scheduler;
 import io.holdfast.raft.cluster.AddressBook;
 import io.holdfast.raft.cluster.Birth;
@@ -22,6 +21,7 @@ import io.holdfast.raft.internal.node.AddressSharingLink;
 import io.holdfast.raft.internal.node.LogContext;
 import io.holdfast.raft.internal.node.NodeIdentity;
 import io.holdfast.raft.internal.node.PeerLinks;
+import io.holdfast.raft.internal.node.PeerListenAddress;
 import io.holdfast.raft.internal.node.Rejoining;
 import io.holdfast.raft.link.Belonging;
 import io.holdfast.raft.link.NoPeers;
@@ -141,13 +141,7 @@ final class NodeBootstrap {
 
   private static PeerLink link(ClusterOptions cluster, NodeIdentity place, Belonging belonging) {
     InetSocketAddress own = cluster.own();
-    var listen = new InetSocketAddress(own.getHostString(), own.getPort());
-    if (listen.isUnresolved()) {
-      throw new InvalidArgumentException(
-          ("node '%s' cannot resolve its peer address %s: use a host name or address of "
-                  + "this machine")
-              .formatted(cluster.self(), own));
-    }
+    InetSocketAddress listen = PeerListenAddress.of(cluster);
     var self = new ClusterNode(cluster.self(), place.self(), own.getHostString(), own.getPort(), 0);
     return new AddressSharingLink(
         PeerLinks.open(cluster, place.self(), listen, place.book(), belonging), self, place.book());

@@ -39,6 +39,7 @@ public final class ConsoleExtension implements HttpExtension {
           "console.css",
           "diff.js",
           "dom.js",
+          "groups.js",
           "icon.svg",
           "jobs.js",
           "keys.js",
@@ -80,25 +81,18 @@ public final class ConsoleExtension implements HttpExtension {
     FILES.forEach(name -> pages.put("/ui/" + name, file(node, name)));
     pages.put("/ui/api/cluster", authenticated(node, new ClusterView(node, traffic)::render));
     pages.put("/ui/api/problems", authenticated(node, query -> problems(node, query)));
-    Map.<String, View>of(
-            "buckets",
-            KeyViews::buckets,
-            "keys",
-            new KeyViews()::keys,
-            "key",
-            KeyViews::history,
-            "locks",
-            LockViews::all,
-            "lock",
-            LockViews::one,
-            "leases",
-            LeasesView::render,
-            "jobs",
-            JobsView::all,
-            "job",
-            JobsView::one,
-            "config",
-            FleetView::render)
+    Map.<String, View>ofEntries(
+            Map.entry("buckets", KeyViews::buckets),
+            Map.entry("keys", new KeyViews()::keys),
+            Map.entry("key", KeyViews::history),
+            Map.entry("locks", LockViews::all),
+            Map.entry("lock", LockViews::one),
+            Map.entry("leases", LeasesView::render),
+            Map.entry("groups", GroupsView::all),
+            Map.entry("group", GroupsView::one),
+            Map.entry("jobs", JobsView::all),
+            Map.entry("job", JobsView::one),
+            Map.entry("config", FleetView::render))
         .forEach(
             (name, view) ->
                 pages.put(

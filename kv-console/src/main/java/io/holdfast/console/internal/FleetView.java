@@ -33,10 +33,12 @@ final class FleetView {
             .toList();
     return JsonBody.of(
         body -> {
-          query.page(body, rows, (row, each) -> instance(row, each, fleet.isCurrent(each)));
+          query.page(body, rows, (row, each) -> instance(row, each, fleet));
           body.text("revision", Long.toString(revision))
               .number("instances", fleet.instances().size())
-              .number("current", fleet.instances().stream().filter(fleet::isCurrent).count())
+              .number(
+                  "current",
+                  fleet.instances().stream().filter(each -> isUpToDate(each, fleet)).count())
               .number(
                   "rejecting",
                   fleet.instances().stream().filter(each -> !each.refusals().isEmpty()).count())
@@ -48,12 +50,18 @@ final class FleetView {
         });
   }
 
-  private static void instance(JsonBody row, InstanceReport report, boolean current) {
+  /** An instance that rejects a value has seen the latest revision, but does not run it. */
+  private static boolean isUpToDate(InstanceReport report, Fleet fleet) {
+    return fleet.isCurrent(report) && report.refusals().isEmpty();
+  }
+
+  private static void instance(JsonBody row, InstanceReport report, Fleet fleet) {
     row.text("name", report.instance().name())
         .texts("labels", labels(report.instance().labels()))
         .text("revision", Long.toString(report.revision()))
         .text("state", report.state().name())
-        .flag("current", current)
+        .flag("current", isUpToDate(report, fleet))
+        .flag("behind", !fleet.isCurrent(report))
         .flag("staged", report.staged() > 0)
         .objects(
             "rejected",

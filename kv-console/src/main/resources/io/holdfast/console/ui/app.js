@@ -2,13 +2,14 @@
 import {cluster} from './cluster.js';
 import {config} from './config.js';
 import {h, href, notice, patch} from './dom.js';
+import {groups} from './groups.js';
 import {jobs} from './jobs.js';
 import {keys} from './keys.js';
 import {leases} from './leases.js';
 import {elections, locks} from './locks.js';
 import {problems} from './problems.js';
 
-const VIEWS = new Map(Object.entries({problems, cluster, locks, elections, leases, jobs, config, keys}));
+const VIEWS = new Map(Object.entries({problems, cluster, locks, elections, leases, groups, jobs, config, keys}));
 const WITHOUT_BUCKET = ['problems', 'cluster'];
 const POLL_MILLIS = 1500;
 const SLOW_MILLIS = 2000;
@@ -39,6 +40,7 @@ const show = content => patch(byId('content'), [h('div', {}, content)]);
 
 /** Picks a bucket by its name. The instances of a configuration report to `<bucket>-instances`. */
 function defaultBucket(view, names) {
+  if (view === 'groups') return defaultBucket('leases', names);
   const viewOf = name => name.match(/^(locks|elections|leases|jobs)(-|$)/)?.[1] ?? (name.endsWith('-instances') ? '' : 'keys');
   const first = wanted => names.find(name => viewOf(name) === wanted);
   if (view === 'config') return names.find(name => names.includes(`${name}-instances`)) ?? first('keys') ?? names[0];
@@ -114,7 +116,7 @@ function navigate() {
   Object.assign(byId('search'), {
     value: route.q ?? '',
     hidden: ['keys', 'jobs'].includes(route.view) && 'name' in route,
-    placeholder: route.name ? 'Search owners and hosts' : `Search ${route.view === 'config' ? 'instances' : route.view}`,
+    placeholder: route.name ? `Search owners${route.view === 'groups' ? '' : ' and hosts'}` : `Search ${route.view === 'config' ? 'instances' : route.view}`,
   });
   freshness('warn', 'Loading');
   poll();

@@ -28,7 +28,10 @@ export async function config(route, load) {
     paged(route, page, 'No named instance follows this bucket.', {
       Instance: each => [each.name, each.labels.map(label => [' ', badge('', label)])],
       Revision: each => [each.revision, each.staged && [' ', badge('', 'staged')]],
-      State: each => each.current ? badge('good', 'current') : badge('warn', STATES[each.state]),
+      State: each => each.current ? badge('good', 'current') : [
+        each.rejected.length > 0 && [badge('bad', 'rejects a value'), ' '],
+        each.behind && badge('warn', STATES[each.state]),
+      ],
       'Rejected values': each => each.rejected.map(({revision, reason}) =>
         h('div', {}, badge('bad', `revision ${revision}`), ' ', h('code', {}, reason))),
     }),

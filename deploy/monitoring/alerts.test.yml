@@ -102,3 +102,15 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 25m
         exp_samples: [{labels: '{alertname="HoldfastAbsent"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'holdfast_cluster_has_leader', values: 1x41}
+      - {series: 'holdfast_certificate_remaining_seconds{kind="node"}', values: 2600000x10 2500000x19 -1x10}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 10m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{labels: '{alertname="HoldfastCertificateExpiring"}', value: 1}]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{labels: '{alertname="HoldfastCertificateExpired"}', value: 1}]

@@ -68,3 +68,15 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Replicas have different data. The leader's log names the nodes to replace.
+      - alert: HoldfastCertificateExpiring
+        expr: holdfast_certificate_remaining_seconds < 30 * 86400 > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of this node or its CA expires within 30 days. Run 'holdfast cluster renew', or ask your CA.
+      - alert: HoldfastCertificateExpired
+        expr: holdfast_certificate_remaining_seconds <= 0
+        for: 0s
+        labels: {severity: critical}
+        annotations:
+          summary: The certificate of this node or its CA has expired, so new connections fail. Run 'holdfast cluster renew', or ask your CA.

@@ -16,8 +16,19 @@
         <include>LICENSE</include>
         <include>README.md</include>
         <include>CHANGELOG.md</include>
+        <include>CONTRIBUTING.md</include>
+        <include>SECURITY.md</include>
         <include>docs/**</include>
         <include>deploy/**</include>
+        <!-- What the manual links to. -->
+        <include>samples/src/main/**</include>
+        <include>samples/order-service/pom.xml</include>
+        <include>samples/order-service/src/main/**</include>
+        <include>integrations/kv-shedlock/src/test/java/io/holdfast/shedlock/spring/*</include>
+        <include>verification/interop/commands.txt</include>
+        <include>build/bench-chart</include>
+        <include>build/compatibility/released-surface.txt</include>
+        <include>kv-net/src/test/java/io/holdfast/net/conformance/requirements.md</include>
       </includes>
       <excludes>
         <exclude>**/secrets/**</exclude>

@@ -100,7 +100,7 @@ class SecuredClusterTest {
     Files.move(directory.resolve("orders.properties"), directory.resolve("app.properties"));
     String users = Files.readString(directory.resolve("n1/users.conf"));
     assertEquals(
-        8,
+        10,
         Pattern.compile("`([\\w-]+: (manage|write))`")
             .matcher(Files.readString(Path.of("../docs/security.md")))
             .results()

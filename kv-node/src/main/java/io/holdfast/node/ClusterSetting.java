@@ -6,17 +6,10 @@ import io.holdfast.kv.time.DurationText;
 import io.holdfast.net.ListenAddress;
 import io.holdfast.raft.ClusterOptions;
 import io.holdfast.raft.PeerTls;
-import io.holdfast.raft.link.LinkTls;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -138,31 +131,9 @@ record ClusterSetting(ClusterOptions options) {
     peerAddress(insecure).check();
   }
 
-  /** Checks the peer address without binding it, and that peers would accept the certificate. */
+  /** Checks the peer address without binding it. */
   void checkSettings(boolean insecure) {
     var unused = peerAddress(insecure);
-    PeerTls tls = options.tls();
-    if (tls != null) {
-      LinkTls.load(tls.authorities(), tls.certificate(), tls.key());
-      checkName(tls.certificate());
-    }
-  }
-
-  private void checkName(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      var certificate =
-          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-      var names = certificate.getSubjectAlternativeNames();
-      if (names == null
-          || names.stream()
-              .noneMatch(name -> options.self().equalsIgnoreCase(String.valueOf(name.get(1))))) {
-        throw new InvalidArgumentException(
-            "certificate %s does not have the DNS name '%s', so peers would reject this node: use its own certificate"
-                .formatted(file, options.self()));
-      }
-    } catch (IOException | CertificateException e) {
-      log.warn("Cannot check the names in {}: {}", file, e.getMessage());
-    }
   }
 
   private ListenAddress peerAddress(boolean insecure) {

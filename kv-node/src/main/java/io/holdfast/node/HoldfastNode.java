@@ -54,6 +54,7 @@ public final class HoldfastNode implements AutoCloseable {
   private final @Nullable ClusterControl cluster;
   private final @Nullable NatsServer server;
   private final @Nullable MonitoringServer http;
+  private final NodeReloader reloader;
   private final Runnable cutOff;
   private final Runnable removeMeters;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -63,8 +64,7 @@ public final class HoldfastNode implements AutoCloseable {
       ThreadScheduler scheduler,
       DurableNode node,
       QuotaControl quota,
-      @Nullable NatsServer server,
-      @Nullable MonitoringServer http,
+      NodeReloader reloader,
       Runnable removeMeters) {
     this.removeMeters = removeMeters;
     this.place = place;
@@ -73,8 +73,9 @@ public final class HoldfastNode implements AutoCloseable {
     this.quota = quota;
     this.cluster = node.cluster().orElse(null);
     this.cutOff = node.cutOff();
-    this.server = server;
-    this.http = http;
+    this.reloader = reloader;
+    this.server = reloader.server();
+    this.http = reloader.http();
   }
 
   static String version() {
@@ -140,25 +141,24 @@ public final class HoldfastNode implements AutoCloseable {
    * Returns the HTTP base URL, such as {@code http://127.0.0.1:8222}, or empty if HTTP is disabled.
    */
   public Optional<String> httpUrl() {
-    return httpAddress().map(at -> "http://" + hostOf(at) + ":" + at.getPort());
+    return Optional.ofNullable(http)
+        .map(
+            pages ->
+                pages.scheme() + "://" + hostOf(pages.address()) + ":" + pages.address().getPort());
   }
 
   /**
    * Replaces the access rules and reloads certificates, blocking on file I/O. Clients whose access
-   * was revoked or changed are disconnected. Does nothing if the server is disabled.
+   * was revoked or changed are disconnected.
    *
    * @param access the new rules
    * @param encryption the TLS options, which may differ from startup only in file names, or null if
    *     TLS is off
-   * @throws InvalidArgumentException if a file is unusable; nothing is changed
+   * @throws InvalidArgumentException if {@link Builder#check} would refuse a certificate or key,
+   *     including those for peers; nothing is changed
    */
   public void reload(AccessRules access, @Nullable TlsOptions encryption) {
-    if (server != null) {
-      server.reload(access, encryption);
-    }
-    if (http != null) {
-      http.reload(access);
-    }
+    reloader.reload(access, encryption);
   }
 
   /** Stops serving, then closes the store. Idempotent; bounded in time. */
@@ -179,6 +179,7 @@ public final class HoldfastNode implements AutoCloseable {
     if (http != null) {
       http.close();
     }
+    reloader.certificates().close();
     scheduler.close();
     removeMeters.run();
     log.info(
@@ -341,7 +342,20 @@ public final class HoldfastNode implements AutoCloseable {
      * @return this builder
      */
     public Builder http(String httpHost, int httpPort) {
-      http = new HttpSettings(httpHost, httpPort);
+      http = new HttpSettings(httpHost, httpPort, false);
+      return this;
+    }
+
+    /**
+     * Serves the HTTP endpoints over TLS instead, with the certificate of {@link #tls}. On a node
+     * with {@link #access users}, other machines may then use the console.
+     *
+     * @param httpsHost the host to bind
+     * @param httpsPort the port, or 0 for a free one
+     * @return this builder
+     */
+    public Builder https(String httpsHost, int httpsPort) {
+      http = new HttpSettings(httpsHost, httpsPort, true);
       return this;
     }
 
@@ -555,7 +569,7 @@ public final class HoldfastNode implements AutoCloseable {
 
     /**
      * Validates the settings and certificates without binding a port or opening the data directory,
-     * so the node may be running.
+     * so the node may be running. Logs a warning for a certificate that expires within 30 days.
      *
      * @throws InvalidArgumentException if they are invalid
      */

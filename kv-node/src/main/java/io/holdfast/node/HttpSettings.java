@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /** The HTTP listen address. Port 0 picks a free port. */
-record HttpSettings(String host, int port) {
+record HttpSettings(String host, int port, boolean encrypted) {
   HttpSettings {
     if (host.isBlank()) {
       throw new InvalidArgumentException("HTTP host is empty; specify an address of this machine");
@@ -25,11 +25,16 @@ record HttpSettings(String host, int port) {
           "HTTP host '" + host + "' is unknown; use a name or address of this machine", e);
     }
     if (!address.isLoopbackAddress() && !exposed) {
+      if (encrypted) {
+        throw new InvalidArgumentException(
+            "HTTPS host '%s' can be reached from other machines, and the server has no users: add some, or listen on 127.0.0.1"
+                .formatted(host));
+      }
       throw new InvalidArgumentException(
           "HTTP host '"
               + host
               + "' can be reached from other machines, and the endpoints have no "
-              + "encryption; listen on 127.0.0.1, pass --expose-metrics to publish only probes and"
+              + "encryption; listen on 127.0.0.1, use --https, pass --expose-metrics to publish only probes and"
               + " metrics, or pass --insecure on a trusted network");
     }
     return address;

@@ -10,11 +10,14 @@ import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.Page;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.server.NatsServer;
+import io.holdfast.node.internal.NodeCertificates;
 import io.holdfast.raft.StorageView;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -30,6 +33,7 @@ final class MonitoringEndpoints {
   private final LocalStore store;
   private final @Nullable StorageView storage;
   private final @Nullable NatsServer server;
+  private final NodeCertificates certificates;
   private final Supplier<String> metrics;
 
   private volatile boolean closing;
@@ -38,7 +42,9 @@ final class MonitoringEndpoints {
       LocalStore store,
       @Nullable StorageView storage,
       @Nullable NatsServer server,
+      NodeCertificates certificates,
       Supplier<String> metrics) {
+    this.certificates = certificates;
     this.store = store;
     this.storage = storage;
     this.server = server;
@@ -70,6 +76,10 @@ final class MonitoringEndpoints {
   private CompletionStage<Answer> readiness() {
     if (closing) {
       return now(Answer.text(503, "not ready: the node is closing"));
+    }
+    Optional<String> expired = certificates.refusal(Instant.now());
+    if (expired.isPresent()) {
+      return now(Answer.text(503, "not ready: " + expired.get()));
     }
     CompletionStage<Void> ready = store.readiness();
     return ready.handle(

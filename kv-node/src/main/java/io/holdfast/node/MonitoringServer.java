@@ -3,7 +3,9 @@ package io.holdfast.node;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.HttpEndpoint;
+import io.holdfast.net.http.Page;
 import io.holdfast.net.http.internal.RequestPage;
+import io.holdfast.net.tls.ServerTls;
 import io.holdfast.node.internal.BackgroundPage;
 import io.holdfast.node.internal.HttpAccess;
 import io.holdfast.node.internal.HttpExtension;
@@ -16,6 +18,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,8 +47,9 @@ final class MonitoringServer {
   }
 
   /** Opens the port before the store, so that a liveness probe does not end a long replay. */
-  static HttpEndpoint bind(InetAddress host, int port, Liveness liveness) {
-    return HttpEndpoint.bind(host, port, LIFETIME, liveness.startupPages());
+  static HttpEndpoint bind(
+      InetAddress host, int port, Liveness liveness, @Nullable Supplier<ServerTls> tls) {
+    return HttpEndpoint.bind(host, port, LIFETIME, liveness.startupPages(), tls);
   }
 
   /** Starts the server, which closes {@code owned} when it stops. */
@@ -53,6 +58,7 @@ final class MonitoringServer {
       Liveness liveness,
       MonitoringEndpoints pages,
       boolean insecure,
+      boolean exposeMetrics,
       HttpExtension.Node node,
       List<AutoCloseable> owned) {
     var byPath = new HashMap<>(pages.byPath());
@@ -62,7 +68,7 @@ final class MonitoringServer {
     var resources = new ArrayList<AutoCloseable>(List.of(node.access()));
     var metrics =
         new BackgroundPage("holdfast-metrics", Objects.requireNonNull(byPath.get("/metrics")));
-    byPath.put("/metrics", metrics);
+    byPath.put("/metrics", insecure || exposeMetrics ? metrics : unexposed(metrics));
     resources.add(metrics);
     for (HttpExtension extension : ServiceLoader.load(HttpExtension.class)) {
       byPath.putAll(extension.start(node));
@@ -81,6 +87,20 @@ final class MonitoringServer {
             : CompletableFuture.completedStage(
                 Answer.text(
                     403, "only /healthz, /readyz and /metrics are served to other machines"));
+  }
+
+  /** HTTPS alone opens the port to other machines, but the metrics need no login. */
+  static RequestPage unexposed(Page metrics) {
+    return request ->
+        request.from().isLoopbackAddress()
+            ? metrics.answer()
+            : CompletableFuture.completedStage(
+                Answer.text(
+                    403, "/metrics is served to other machines only with --expose-metrics"));
+  }
+
+  String scheme() {
+    return endpoint.scheme();
   }
 
   void reload(AccessRules rules) {

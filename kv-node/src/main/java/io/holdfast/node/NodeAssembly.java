@@ -12,12 +12,13 @@ import io.holdfast.net.extension.ExtensionService;
 import io.holdfast.net.http.HttpEndpoint;
 import io.holdfast.net.server.NatsServer;
 import io.holdfast.net.server.ServerOptions;
-import io.holdfast.net.tls.ServerTls;
 import io.holdfast.net.tls.TlsOptions;
 import io.holdfast.node.internal.ClusterMeters;
 import io.holdfast.node.internal.ClusterStatusPoller;
+import io.holdfast.node.internal.CredentialReports;
 import io.holdfast.node.internal.HttpAccess;
 import io.holdfast.node.internal.HttpExtension;
+import io.holdfast.node.internal.NodeCertificates;
 import io.holdfast.node.internal.QuotaManager;
 import io.holdfast.raft.DurableNode;
 import io.holdfast.raft.DurableStore;
@@ -29,6 +30,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -85,7 +87,6 @@ final class NodeAssembly {
     var unusedHost = settings.httpHost();
     if (settings.serving()) {
       var unused = NatsServer.listenAddress(settings.server(null));
-      Optional.ofNullable(settings.tls()).ifPresent(ServerTls::load);
     }
     ClusterSetting cluster = settings.cluster();
     if (cluster != null) {
@@ -93,6 +94,9 @@ final class NodeAssembly {
       cluster.checkSettings(settings.insecure());
       cluster.warn();
     }
+    NodeCertificates certificates = settings.certificates();
+    var unused = certificates.check(settings.tlsInUse(settings.tls()));
+    certificates.warn(Instant.now());
   }
 
   private void check(ClusterSetting cluster) {
@@ -121,7 +125,9 @@ final class NodeAssembly {
   }
 
   private HoldfastNode openParts() {
-    HttpEndpoint endpoint = bindHttp();
+    NodeCertificates certificates = settings.certificates();
+    opened.push(certificates);
+    HttpEndpoint endpoint = bindHttp(certificates);
     NodeMeters shown = settings.http() == null ? null : NodeMeters.beside(settings.meters());
     MeterRegistry registry = shown == null ? settings.meters() : shown.registry();
     if (shown != null) {
@@ -137,14 +143,25 @@ final class NodeAssembly {
     quota.start();
     Optional<ClusterStatusPoller> poller =
         node.cluster().map(cluster -> new ClusterStatusPoller(cluster, scheduler));
-    NatsServer server = settings.serving() ? serve(node, quota, scheduler, poller, registry) : null;
+    var reports =
+        new CredentialReports(settings.name(), certificates, store, node.link().orElse(null));
+    NatsServer server =
+        settings.serving() ? serve(node, quota, scheduler, poller, reports, registry) : null;
     if (server != null) {
       opened.push(server);
     }
     Runnable removeMeters = registry == null ? () -> {} : clusterMeters(registry, poller);
     opened.push(removeMeters::run);
-    MonitoringServer pages = shown == null ? null : pages(endpoint, node, server, shown);
-    return new HoldfastNode(place(), scheduler, node, quota, server, pages, removeMeters);
+    certificates.start(scheduler, registry);
+    MonitoringServer pages =
+        shown == null ? null : pages(endpoint, node, server, shown, certificates, reports);
+    return new HoldfastNode(
+        place(),
+        scheduler,
+        node,
+        quota,
+        new NodeReloader(settings, certificates, reports, server, pages),
+        removeMeters);
   }
 
   private Runnable clusterMeters(MeterRegistry registry, Optional<ClusterStatusPoller> poller) {
@@ -196,10 +213,11 @@ final class NodeAssembly {
       QuotaControl quota,
       ThreadScheduler scheduler,
       Optional<ClusterStatusPoller> poller,
+      CredentialReports reports,
       @Nullable MeterRegistry registry) {
     ServerOptions options = settings.server(registry);
     var services = new ArrayList<RequestService>();
-    node.cluster().map(ClusterService::new).ifPresent(services::add);
+    services.add(new ClusterService(node.cluster().orElse(null), reports::collect));
     services.add(new AdminService(node.store(), quota, scheduler, options.maxPayload()));
     var advertiser = new PeerAdvertiser();
     services.add(
@@ -212,8 +230,8 @@ final class NodeAssembly {
                 advertiser::leader,
                 advertiser::cluster));
     NatsServer server =
-        NatsServer.start(
-            options, node.store(), node.clusterSize(), node.link().orElse(null), services);
+        NatsServer.start(options, node.store(), node.clusterSize(), reports.link(), services);
+    reports.serving(server, settings.access());
     poller.ifPresent(cluster -> cluster.subscribe(server::clusterStatus));
     String own = settings.advertised(server.address());
     node.announce().accept(own);
@@ -222,13 +240,15 @@ final class NodeAssembly {
     return server;
   }
 
-  private @Nullable HttpEndpoint bindHttp() {
+  private @Nullable HttpEndpoint bindHttp(NodeCertificates certificates) {
     HttpSettings http = settings.http();
     InetAddress host = settings.httpHost();
     if (http == null || host == null) {
       return null;
     }
-    HttpEndpoint endpoint = MonitoringServer.bind(host, http.port(), liveness);
+    HttpEndpoint endpoint =
+        MonitoringServer.bind(
+            host, http.port(), liveness, http.encrypted() ? certificates::current : null);
     opened.push(endpoint);
     return endpoint;
   }
@@ -237,22 +257,29 @@ final class NodeAssembly {
       @Nullable HttpEndpoint endpoint,
       DurableNode node,
       @Nullable NatsServer server,
-      NodeMeters shown) {
+      NodeMeters shown,
+      NodeCertificates certificates,
+      CredentialReports reports) {
     HttpSettings http = settings.http();
     return http == null || endpoint == null
         ? null
         : MonitoringServer.start(
             endpoint,
             liveness,
-            new MonitoringEndpoints(node.store(), storage.view(), server, shown.page()),
+            new MonitoringEndpoints(
+                node.store(), storage.view(), server, certificates, shown.page()),
             settings.insecure(),
-            extensionNode(node, server, http, shown.registry()),
+            settings.exposeMetrics(),
+            extensionNode(node, server, http, shown.registry(), reports),
             shown.ours());
   }
 
   private HttpExtension.Node extensionNode(
-      DurableNode node, @Nullable NatsServer server, HttpSettings http, MeterRegistry registry) {
-    ClusterSetting cluster = settings.cluster();
+      DurableNode node,
+      @Nullable NatsServer server,
+      HttpSettings http,
+      MeterRegistry registry,
+      CredentialReports reports) {
     TlsOptions tls = settings.tls();
     var names = new ArrayList<>(List.of(http.host(), settings.host()));
     if (server != null) {
@@ -263,11 +290,13 @@ final class NodeAssembly {
             settings.insecure(),
             server != null && !server.address().getAddress().isLoopbackAddress(),
             tls != null && tls.authorities() != null,
-            List.copyOf(names));
+            List.copyOf(names),
+            http.encrypted());
     return new HttpExtension.Node(
-        cluster == null ? "standalone" : cluster.options().self(),
+        settings.name(),
         node.store(),
         node.cluster(),
+        reports::collect,
         registry,
         new HttpAccess(settings.access(), exposure));
   }

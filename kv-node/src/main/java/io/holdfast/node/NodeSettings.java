@@ -1,8 +1,10 @@
 package io.holdfast.node;
 
+import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.server.ServerOptions;
 import io.holdfast.net.tls.TlsOptions;
+import io.holdfast.node.internal.NodeCertificates;
 import io.holdfast.raft.DiskLimits;
 import io.holdfast.raft.ScrubOptions;
 import io.holdfast.raft.StorageView;
@@ -45,7 +47,28 @@ record NodeSettings(
 
   /** Returns the resolved HTTP host, or null if HTTP is disabled. */
   @Nullable InetAddress httpHost() {
-    return http == null ? null : http.address(insecure || exposeMetrics);
+    if (http == null) {
+      return null;
+    }
+    if (http.encrypted() && tls == null) {
+      throw new InvalidArgumentException(
+          "HTTPS uses the certificate for clients, and there is none: configure TLS, or use HTTP");
+    }
+    return http.address(insecure || exposeMetrics || (http.encrypted() && access.requireLogin()));
+  }
+
+  /** Loads the certificates that the node would use. */
+  NodeCertificates certificates() {
+    return new NodeCertificates(tlsInUse(tls), cluster == null ? null : cluster.options());
+  }
+
+  /** Returns {@code options}, or null if the node has no port that would use them. */
+  @Nullable TlsOptions tlsInUse(@Nullable TlsOptions options) {
+    return serving || (http != null && http.encrypted()) ? options : null;
+  }
+
+  String name() {
+    return cluster == null ? "standalone" : cluster.options().self();
   }
 
   /** Returns the client address to advertise for a server bound to {@code at}. */

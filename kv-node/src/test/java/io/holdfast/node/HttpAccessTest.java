@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.net.access.AccessRules;
+import io.holdfast.net.access.Permissions;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.http.internal.PageRequest;
 import io.holdfast.node.internal.HttpAccess;
@@ -43,7 +44,8 @@ class HttpAccessTest {
     try (var access =
         new HttpAccess(
             AccessRules.OPEN,
-            new HttpAccess.Exposure(insecure, remote, certificates, List.of("node.example")))) {
+            new HttpAccess.Exposure(
+                insecure, remote, certificates, List.of("node.example"), false))) {
       assertEquals(allowed, access.rejection(request(from, host)).isEmpty());
     }
   }
@@ -57,9 +59,30 @@ class HttpAccessTest {
     assertEquals(status, Waiting.on(page.answer(request(from, "localhost"))).status());
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, true, true", "false, true, false", "true, false, false"})
+  void shouldServeOtherMachinesOverHttpsOnlyWithUsersAndAnOpenClientPort(
+      boolean users, boolean remote, boolean allowed) throws Exception {
+    try (var access =
+        new HttpAccess(
+            users ? AccessRules.ofToken("secret", Permissions.ALL) : AccessRules.OPEN,
+            new HttpAccess.Exposure(false, remote, false, List.of(), true))) {
+      assertEquals(allowed, access.rejection(request("192.0.2.1", "kv.example")).isEmpty());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"127.0.0.1, 200", "192.0.2.1, 403"})
+  void shouldKeepTheMetricsLocalUnlessExposed(String from, int status) throws Exception {
+    var page =
+        MonitoringServer.unexposed(
+            () -> CompletableFuture.completedStage(Answer.text(200, "up 1")));
+    assertEquals(status, Waiting.on(page.answer(request(from, "localhost"))).status());
+  }
+
   @Test
   void shouldAcceptAnotherAddressOnlyIfExposed() {
-    var settings = new HttpSettings("192.0.2.1", 0);
+    var settings = new HttpSettings("192.0.2.1", 0, false);
     assertEquals("192.0.2.1", settings.address(true).getHostAddress());
     assertThrows(InvalidArgumentException.class, () -> settings.address(false));
   }

@@ -18,6 +18,7 @@ import io.holdfast.net.access.Permissions;
 import io.holdfast.net.access.User;
 import io.holdfast.net.http.Answer;
 import io.holdfast.net.json.JsonFields;
+import io.holdfast.node.internal.NodeCertificates;
 import io.holdfast.testkit.OwnAddress;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -183,13 +184,15 @@ class MonitoringEndpointsTest {
   @Test
   void shouldNotBeReadyOnceTheStoreIsClosedOrTheNodeIsAboutTo() {
     LocalStore store = InMemoryStore.open();
-    var pages = new MonitoringEndpoints(store, null, null, () -> "");
+    var pages =
+        new MonitoringEndpoints(store, null, null, new NodeCertificates(null, null), () -> "");
     assertEquals(200, ready(pages).status());
 
     pages.closing();
     assertEquals(503, ready(pages).status());
 
-    var others = new MonitoringEndpoints(store, null, null, () -> "");
+    var others =
+        new MonitoringEndpoints(store, null, null, new NodeCertificates(null, null), () -> "");
     store.close();
     Answer closed = ready(others);
     assertEquals(503, closed.status());

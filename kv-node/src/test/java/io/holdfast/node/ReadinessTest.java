@@ -11,6 +11,7 @@ import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.http.Answer;
+import io.holdfast.node.internal.NodeCertificates;
 import io.holdfast.raft.DurableStore;
 import io.holdfast.raft.DurableStoreOptions;
 import io.holdfast.raft.StorageListener;
@@ -54,7 +55,8 @@ class ReadinessTest {
   }
 
   private MonitoringEndpoints pages(LocalStore store) {
-    return new MonitoringEndpoints(store, storage, null, () -> "");
+    return new MonitoringEndpoints(
+        store, storage, null, new NodeCertificates(null, null), () -> "");
   }
 
   private double diskFull() {

@@ -1,6 +1,10 @@
 package io.holdfast.cli.cluster;
 
+import io.holdfast.cli.cluster.init.AddAppCommand;
+import io.holdfast.cli.cluster.init.AddNodeCommand;
 import io.holdfast.cli.cluster.init.InitCommand;
+import io.holdfast.cli.cluster.init.PasswordCommand;
+import io.holdfast.cli.cluster.init.RenewCommand;
 import io.holdfast.cli.cluster.local.KillCommand;
 import io.holdfast.cli.cluster.local.RestartCommand;
 import io.holdfast.cli.cluster.local.StartCommand;
@@ -16,11 +20,15 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Inspect and change a cluster's membership through any of its nodes.",
-      "With --dir, start, stop and restart a trial cluster on this machine."
+      "With --dir, write and maintain a secured cluster's files, or run a trial cluster on this machine."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       InitCommand.class,
+      RenewCommand.class,
+      AddAppCommand.class,
+      PasswordCommand.class,
+      AddNodeCommand.class,
       StatusCommand.class,
       AddCommand.class,
       HealCommand.class,

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,6 +27,7 @@ final class ConfigParser {
   private final Path file;
   private final String text;
   private final UnaryOperator<@Nullable String> environment;
+  private final Collection<Path> opened;
   private final int depth;
 
   /** The open sections, innermost first, including those of the including files. */
@@ -39,8 +41,10 @@ final class ConfigParser {
       Path file,
       String text,
       UnaryOperator<@Nullable String> environment,
+      Collection<Path> opened,
       int depth,
       Deque<Node.Section> scopes) {
+    this.opened = opened;
     this.scopes = scopes;
     this.file = file;
     this.text = text;
@@ -52,18 +56,25 @@ final class ConfigParser {
    * Parses a file and its includes.
    *
    * @param environment returns a variable's value, or null
+   * @param opened collects the files that are read
    * @throws InvalidArgumentException if the syntax is invalid; the message names the file and line
    * @throws IOException if a file cannot be read
    */
-  static Node.Section read(Path file, UnaryOperator<@Nullable String> environment)
+  static Node.Section read(
+      Path file, UnaryOperator<@Nullable String> environment, Collection<Path> opened)
       throws IOException {
-    return read(file, environment, 0, new ArrayDeque<>());
+    return read(file, environment, opened, 0, new ArrayDeque<>());
   }
 
   private static Node.Section read(
-      Path file, UnaryOperator<@Nullable String> environment, int depth, Deque<Node.Section> scopes)
+      Path file,
+      UnaryOperator<@Nullable String> environment,
+      Collection<Path> opened,
+      int depth,
+      Deque<Node.Section> scopes)
       throws IOException {
-    return new ConfigParser(file, ConfigFiles.read(file), environment, depth, scopes).all();
+    opened.add(file);
+    return new ConfigParser(file, ConfigFiles.read(file), environment, opened, depth, scopes).all();
   }
 
   private Node.Section all() throws IOException {
@@ -141,7 +152,7 @@ final class ConfigParser {
           "includes are nested more than " + MAX_DEPTH + " deep: check for a circular include");
     }
     Node.Section included =
-        read(ConfigFiles.resolveSibling(file, name.text()), environment, depth + 1, scopes);
+        read(ConfigFiles.resolveSibling(file, name.text()), environment, opened, depth + 1, scopes);
     scopes.element().variables().addAll(included.variables());
     included.entries().forEach((key, node) -> put(entries, key, node));
   }

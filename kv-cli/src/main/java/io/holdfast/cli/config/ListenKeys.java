@@ -31,6 +31,20 @@ record ListenKeys(@Nullable String host, @Nullable Integer port) {
     return http == null ? new ListenKeys(null, port) : whole(fields, "http");
   }
 
+  /** Reads the HTTPS address from {@code https}, or its port from {@code https_port}. */
+  static ListenKeys forHttps(SectionReader fields, ListenKeys http) {
+    Node https = fields.node("https");
+    Integer port = fields.numberOr(0, 0, MAX_PORT, "https_port");
+    if (https != null && port != null) {
+      fields.report(https, "https", "conflicts with https_port: remove one of them");
+    }
+    Node given = https == null ? fields.node("https_port") : https;
+    if (given != null && http.port() != null) {
+      fields.report(given, "https", "conflicts with http: a node serves one of them");
+    }
+    return https == null ? new ListenKeys(null, port) : whole(fields, "https");
+  }
+
   private static ListenKeys whole(SectionReader fields, String key) {
     ListenKeys found = fields.optional(node -> parse(fields, node, key), key);
     return found == null ? new ListenKeys(null, null) : found;

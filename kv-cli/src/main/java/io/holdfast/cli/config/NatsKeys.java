@@ -83,7 +83,6 @@ final class NatsKeys {
         accounts operator operators root roots root_operator root_operators resolver account_resolver
         accounts_resolver resolver_tls resolver_preload resolver_pinned_accounts trusted trusted_keys
         no_auth_user default_sentinel authorization.auth_callout authorization.auth_hook""");
-    add(REFUSED, "", "use http behind a TLS proxy", "https https_port");
     add(REFUSED, "", "use default_permissions", "authorization.permissions");
     add(
         REFUSED,

@@ -21,15 +21,21 @@ import org.jspecify.annotations.Nullable;
  * @param access the users and their permissions
  * @param tls the TLS settings for clients, or null for none
  * @param warnings messages about valid but unsafe settings
+ * @param files the file and those that it includes
  */
 public record ServerConfig(
-    Settings settings, AccessRules access, @Nullable TlsOptions tls, List<String> warnings) {
+    Settings settings,
+    AccessRules access,
+    @Nullable TlsOptions tls,
+    List<String> warnings,
+    List<Path> files) {
   /** The configuration used when no file is given. */
   public static final ServerConfig NONE =
-      new ServerConfig(Settings.NONE, AccessRules.OPEN, null, List.of());
+      new ServerConfig(Settings.NONE, AccessRules.OPEN, null, List.of(), List.of());
 
   public ServerConfig {
     warnings = List.copyOf(warnings);
+    files = List.copyOf(files);
   }
 
   /**
@@ -48,6 +54,8 @@ public record ServerConfig(
    * @param hungDiskAfter the timeout for one disk operation
    * @param cluster the cluster settings
    * @param limits the limits on clients
+   * @param https whether the HTTP port uses TLS
+   * @param watchFiles whether changed files are reloaded without a signal
    */
   public record Settings(
       @Nullable String host,
@@ -62,7 +70,9 @@ public record ServerConfig(
       @Nullable Duration scrubEvery,
       @Nullable Duration hungDiskAfter,
       ClusterKeys cluster,
-      LimitKeys limits) {
+      LimitKeys limits,
+      boolean https,
+      boolean watchFiles) {
     static final Settings NONE =
         new Settings(
             null,
@@ -77,7 +87,9 @@ public record ServerConfig(
             null,
             null,
             ClusterKeys.NONE,
-            new LimitKeys(null, null, null, null, null, null, null, null, null, null));
+            new LimitKeys(null, null, null, null, null, null, null, null, null, null),
+            false,
+            false);
 
     /** Applies the client limits to {@code options}. */
     public void limit(ServerOptions.Builder options) {
@@ -102,7 +114,8 @@ public record ServerConfig(
   static ServerConfig read(Path file, UnaryOperator<@Nullable String> environment)
       throws IOException {
     var findings = new Findings();
-    var fields = new SectionReader(ConfigParser.read(file, environment), "", findings);
+    var files = new ArrayList<Path>();
+    var fields = new SectionReader(ConfigParser.read(file, environment, files), "", findings);
     Settings settings = settings(fields);
     TlsKeys tls = fields.attempt(() -> TlsKeys.of(fields), new TlsKeys(null, false));
     var clear = new LinkedHashSet<Path>();
@@ -113,12 +126,14 @@ public record ServerConfig(
     findings.throwErrors();
     var warnings = new ArrayList<>(warnings(clear));
     findings.warning().ifPresent(warnings::add);
-    return new ServerConfig(settings, access, tls.options(), warnings);
+    return new ServerConfig(settings, access, tls.options(), warnings, files);
   }
 
   private static Settings settings(SectionReader fields) {
     ListenKeys clients = ListenKeys.forClients(fields);
-    ListenKeys pages = ListenKeys.forHttp(fields);
+    ListenKeys http = ListenKeys.forHttp(fields);
+    ListenKeys https = ListenKeys.forHttps(fields, http);
+    ListenKeys pages = https.port() == null ? http : https;
     return new Settings(
         clients.host(),
         clients.port(),
@@ -132,7 +147,9 @@ public record ServerConfig(
         fields.duration(Duration.ofMillis(1), "scrub_every"),
         fields.duration(Duration.ofMillis(10), "hung_disk_after"),
         fields.attempt(() -> ClusterKeys.of(fields), ClusterKeys.NONE),
-        fields.attempt(() -> LimitKeys.of(fields), Settings.NONE.limits()));
+        fields.attempt(() -> LimitKeys.of(fields), Settings.NONE.limits()),
+        https.port() != null,
+        fields.flag("watch_files"));
   }
 
   private static @Nullable Path directory(SectionReader fields) {

@@ -11,12 +11,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** Parses the {@code authorization} section: a token, one user or a list of users. Single-use. */
 final class UserKeys {
   private final SectionReader fields;
   private final boolean mapped;
   private final Set<Path> clear = new LinkedHashSet<>();
+
+  private final List<UnaryOperator<AccessRules>> previousPasswords = new ArrayList<>();
 
   private UserKeys(SectionReader fields, boolean mapped) {
     this.fields = fields;
@@ -82,6 +85,9 @@ final class UserKeys {
         }
       }
       rules = top.at(node, "authorization", () -> AccessRules.ofUsers(users));
+      for (var previous : previousPasswords) {
+        rules = previous.apply(rules);
+      }
     }
     fields.rejectUnknownKeys();
     return timeout == null ? rules : rules.timeout(timeout);
@@ -119,6 +125,13 @@ final class UserKeys {
           name, "password", "is missing: add one, preferably hashed with 'holdfast hash'");
     }
     String secret = secret(password, "password", each);
+    Node previous = each.node("previous_password");
+    if (previous != null) {
+      String before = secret(previous, "previous_password", each);
+      previousPasswords.add(
+          rules ->
+              each.at(previous, "previous_password", () -> rules.previousPassword(text, before)));
+    }
     return each.at(password, "password", () -> User.withPassword(text, secret, permissions));
   }
 

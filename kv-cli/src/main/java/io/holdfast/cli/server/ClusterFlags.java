@@ -77,7 +77,7 @@ final class ClusterFlags {
               + " (default: 1500ms).")
   private @Nullable Duration electionTimeout;
 
-  private @Nullable PeerTls tls(@Nullable PeerTls file) {
+  @Nullable PeerTls tls(@Nullable PeerTls file) {
     if (certificate == null && key == null && authorities == null) {
       return file;
     }

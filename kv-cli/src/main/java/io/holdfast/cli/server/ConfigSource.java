@@ -3,10 +3,14 @@ package io.holdfast.cli.server;
 import io.holdfast.cli.config.ServerConfig;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.net.tls.TlsOptions;
+import io.holdfast.raft.PeerTls;
 import io.holdfast.raft.storage.PlainReason;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param file the configuration file, or null
  * @param tls the flags that override the file's TLS section
+ * @param cluster the flags that override its cluster section
  */
-record ConfigSource(@Nullable Path file, TlsFlags tls) {
+record ConfigSource(@Nullable Path file, TlsFlags tls, ClusterFlags cluster) {
   /**
    * Parses the file.
    *
@@ -36,6 +41,21 @@ record ConfigSource(@Nullable Path file, TlsFlags tls) {
   /** Returns the effective TLS settings from the flags and {@code config}. */
   @Nullable TlsOptions tls(ServerConfig config) {
     return tls.or(config.tls());
+  }
+
+  /** Returns the files that a reload reads. */
+  List<Path> files(ServerConfig config) {
+    var files = new LinkedHashSet<>(config.files());
+    TlsOptions clients = tls(config);
+    if (clients != null) {
+      files.addAll(List.of(clients.certificate(), clients.key()));
+      Optional.ofNullable(clients.authorities()).ifPresent(files::add);
+    }
+    PeerTls peers = cluster.tls(config.settings().cluster().tls());
+    if (peers != null) {
+      files.addAll(List.of(peers.certificate(), peers.key(), peers.authorities()));
+    }
+    return List.copyOf(files);
   }
 
   /** Returns whether there is a configuration file or certificate to reload. */

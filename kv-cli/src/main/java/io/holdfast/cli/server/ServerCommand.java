@@ -17,6 +17,7 @@ import io.holdfast.raft.storage.StorageFaultException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,12 @@ public final class ServerCommand implements Callable<Integer> {
   private @Nullable Integer httpPort;
 
   @Option(
+      names = "--https",
+      paramLabel = "PORT",
+      description = "Like --http, but over TLS with the certificate for clients.")
+  private @Nullable Integer httpsPort;
+
+  @Option(
       names = "--http-host",
       paramLabel = "HOST",
       description = "Address for the HTTP endpoints (default: 127.0.0.1).")
@@ -162,7 +169,7 @@ public final class ServerCommand implements Callable<Integer> {
     // Peers get new addresses when they are rescheduled. The JVM's defaults are 30 and 10 seconds.
     Security.setProperty("networkaddress.cache.ttl", "5");
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
-    var setup = new ConfigSource(configFile, tls);
+    var setup = new ConfigSource(configFile, tls, cluster);
     SighupHandler hangUp = setup.reloadable() && !checkOnly ? SighupHandler.install() : null;
     ServerConfig config = setup.read();
     Settings settings = config.settings();
@@ -185,11 +192,16 @@ public final class ServerCommand implements Callable<Integer> {
     }
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> threadDied(thread, failure, directory));
+    var files = FileVersions.of(settings.watchFiles() ? setup.files(config) : List.of());
     HoldfastNode node = start(builder(setup, config, directory));
     // Warn only after a successful start, so that a failed start prints just its error.
     warn(config);
     if (hangUp != null) {
-      hangUp.onSignal(new ConfigReloader(node, setup, config));
+      var reloader = new ConfigReloader(node, setup, config, files);
+      hangUp.onSignal(reloader);
+      if (settings.watchFiles()) {
+        reloader.watch();
+      }
     }
     var closed = new CountDownLatch(1);
     Runtime.getRuntime()
@@ -242,9 +254,13 @@ public final class ServerCommand implements Callable<Integer> {
       builder.noQuota();
     }
     cluster.apply(settings.cluster(), builder);
-    Integer pages = httpPort == null ? settings.httpPort() : httpPort;
-    if (pages != null) {
-      builder.http(firstOf(httpHost, settings.httpHost(), LOOPBACK), pages);
+    Integer pagesFlag = httpsPort == null ? httpPort : httpsPort;
+    Integer pages = pagesFlag == null ? settings.httpPort() : pagesFlag;
+    String pagesHost = firstOf(httpHost, settings.httpHost(), LOOPBACK);
+    if (pages != null && (pagesFlag == null ? settings.https() : httpsPort != null)) {
+      builder.https(pagesHost, pages);
+    } else if (pages != null) {
+      builder.http(pagesHost, pages);
     }
     return builder;
   }
@@ -268,7 +284,13 @@ public final class ServerCommand implements Callable<Integer> {
     if (port != null) {
       Limits.check("--port", port, 0, MAX_PORT);
     }
-    if (httpHost != null && httpPort != null) {
+    if (httpPort != null && httpsPort != null) {
+      throw new InvalidArgumentException("--http and --https cannot be used together: choose one");
+    }
+    if (httpsPort != null) {
+      Limits.check("--https", httpsPort, 0, MAX_PORT);
+    }
+    if (httpHost != null && (httpPort != null || httpsPort != null)) {
       Limits.checkNamed("--http-host", httpHost, "an address of this machine");
     }
     if (httpPort != null) {

@@ -75,6 +75,7 @@ public final class StatusCommand implements Callable<Integer> {
     try (var scheduler = ThreadScheduler.create("holdfast-client");
         var cluster = client.cluster(scheduler)) {
       boolean mayMonitor = checkNodes(cluster, problems);
+      checkCredentials(cluster, problems);
       available = problems.list().stream().noneMatch(each -> each.kind() == Problem.Kind.NO_LEADER);
       if (!available) {
         problems.skip("quota and buckets: there is no leader");
@@ -111,6 +112,15 @@ public final class StatusCommand implements Callable<Integer> {
     } catch (UnauthorisedException denied) {
       problems.skip("nodes: they need 'monitor: true'");
       return false;
+    }
+  }
+
+  private static void checkCredentials(RemoteCluster cluster, Problems problems)
+      throws InterruptedException {
+    try {
+      problems.checkCredentials(Waiting.on(cluster.credentials()), Instant.now());
+    } catch (NotFoundException | UnauthorisedException unreported) {
+      // An older server, or the same missing right as for the nodes.
     }
   }
 

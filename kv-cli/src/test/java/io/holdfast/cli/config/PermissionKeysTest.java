@@ -8,6 +8,7 @@ import io.holdfast.net.access.Permissions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +21,8 @@ class PermissionKeysTest {
   private Permissions of(String user) throws IOException {
     Path file = Files.writeString(folder.resolve("u.conf"), user);
     var findings = new Findings();
-    var fields = new SectionReader(ConfigParser.read(file, name -> null), "", findings);
+    var fields =
+        new SectionReader(ConfigParser.read(file, name -> null, new ArrayList<>()), "", findings);
     Permissions found = PermissionKeys.of(fields, Permissions.ALL);
     fields.rejectUnknownKeys();
     findings.throwErrors();

@@ -123,7 +123,9 @@ class ServerConfigTest {
   void shouldSayNothingWhereTheFileSaysNothing() throws IOException {
     ServerConfig config = read("\n# only a comment");
 
-    assertEquals(ServerConfig.NONE, config);
+    assertEquals(ServerConfig.NONE.settings(), config.settings());
+    assertNull(config.tls());
+    assertEquals(List.of(), config.warnings());
     assertNull(config.settings().host());
     assertFalse(config.access().requireLogin());
   }

@@ -15,9 +15,9 @@ record ClusterView(HttpExtension.Node node, TrafficHistory traffic) {
   CompletionStage<Bytes> render(Query query) {
     query.requireMonitoring();
     var problems = new ProblemsView(node);
-    return problems
-        .status()
-        .thenApply(status -> json(status.orElse(null), problems.ofCluster(status)));
+    var status = problems.status();
+    return status.thenCombine(
+        problems.ofCluster(status), (nodes, found) -> json(nodes.orElse(null), found));
   }
 
   private Bytes json(@Nullable ClusterStatus status, Problems problems) {

@@ -4,10 +4,12 @@ import io.holdfast.console.internal.inspect.Problem;
 import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.kv.watch.StateUsage;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.node.internal.HttpExtension;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,9 +24,14 @@ record ProblemsView(HttpExtension.Node node) {
         .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
   }
 
-  /** Checks the nodes and the quota. */
-  Problems ofCluster(Optional<ClusterStatus> status) {
+  /** Checks the nodes, their credentials and the quota. */
+  CompletionStage<Problems> ofCluster(CompletionStage<Optional<ClusterStatus>> status) {
+    return status.thenCombine(node.credentials().get(), this::ofCluster);
+  }
+
+  private Problems ofCluster(Optional<ClusterStatus> status, List<NodeCredentials> credentials) {
     var problems = new Problems();
+    problems.checkCredentials(credentials, Instant.now());
     status.ifPresent(problems::checkNodes);
     if (status.isEmpty()) {
       node.store()
@@ -39,7 +46,7 @@ record ProblemsView(HttpExtension.Node node) {
   /** Starts the list with the cluster's problems, if the user may see them. */
   CompletionStage<Problems> begin(Query query) {
     if (query.mayMonitor()) {
-      return status().thenApply(this::ofCluster);
+      return ofCluster(status());
     }
     var problems = new Problems();
     problems.skip("nodes and quota: they need 'monitor: true'");

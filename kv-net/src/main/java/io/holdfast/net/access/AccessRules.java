@@ -2,12 +2,19 @@ package io.holdfast.net.access;
 
 import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
@@ -21,25 +28,37 @@ public final class AccessRules {
   public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** Rules that accept every client without authentication. */
-  public static final AccessRules OPEN = new AccessRules(Map.of(), null, false, TIMEOUT);
+  public static final AccessRules OPEN = new AccessRules(Map.of(), Map.of(), null, false, TIMEOUT);
 
   private static final List<String> ANY_INBOX = List.of("_INBOX.*", "_INBOX.*.*");
 
   private final Map<String, User> users;
+
+  /** Users with the password that they had before, by the same key as in {@link #users}. */
+  private final Map<String, User> previous;
+
   private final @Nullable User tokenUser;
   private final boolean byCertificate;
   private final Duration timeout;
   private final int maxBcryptCost;
 
   private AccessRules(
-      Map<String, User> users, @Nullable User tokenUser, boolean byCertificate, Duration timeout) {
+      Map<String, User> users,
+      Map<String, User> previous,
+      @Nullable User tokenUser,
+      boolean byCertificate,
+      Duration timeout) {
     this.users = users;
+    this.previous = previous;
     this.tokenUser = tokenUser;
     this.byCertificate = byCertificate;
     this.timeout = timeout;
     this.maxBcryptCost =
         tokenUser == null
-            ? users.values().stream().mapToInt(AccessRules::cost).max().orElse(0)
+            ? Stream.concat(users.values().stream(), previous.values().stream())
+                .mapToInt(AccessRules::cost)
+                .max()
+                .orElse(0)
             : cost(tokenUser);
   }
 
@@ -66,7 +85,7 @@ public final class AccessRules {
             "user '" + user.name() + "' is defined twice: remove or rename one");
       }
     }
-    return new AccessRules(byName, null, false, TIMEOUT);
+    return new AccessRules(byName, Map.of(), null, false, TIMEOUT);
   }
 
   /**
@@ -80,6 +99,7 @@ public final class AccessRules {
   public static AccessRules ofToken(String token, Permissions permissions) {
     return new AccessRules(
         Map.of(),
+        Map.of(),
         new User("token", new Proof.Password(Secret.of(token)), permissions),
         false,
         TIMEOUT);
@@ -87,7 +107,7 @@ public final class AccessRules {
 
   /** {@return a copy that identifies users by the names in their TLS client certificates} */
   public AccessRules byCertificate() {
-    return new AccessRules(users, tokenUser, true, timeout);
+    return new AccessRules(users, previous, tokenUser, true, timeout);
   }
 
   /**
@@ -97,7 +117,89 @@ public final class AccessRules {
    * @return the new rules
    */
   public AccessRules timeout(Duration limit) {
-    return new AccessRules(users, tokenUser, byCertificate, limit);
+    return new AccessRules(users, previous, tokenUser, byCertificate, limit);
+  }
+
+  /**
+   * Returns a copy in which a user may also log in with its previous password. Clients that used it
+   * stay connected, so a password can be changed without interrupting them.
+   *
+   * @param name a user with a password
+   * @param password the previous password, as it was configured: in plain text or as a bcrypt hash
+   * @return the new rules
+   * @throws InvalidArgumentException if there is no such user, or the password is malformed
+   */
+  public AccessRules previousPassword(String name, String password) {
+    User user = user(name);
+    if (user == null || !(user.proof() instanceof Proof.Password)) {
+      throw new InvalidArgumentException(
+          "user '"
+              + name
+              + "' has no password, so it cannot have a previous one: add the user first");
+    }
+    var changed = new LinkedHashMap<>(previous);
+    changed.put(canonical(name), User.withPassword(user.name(), password, user.permissions()));
+    return new AccessRules(users, changed, tokenUser, byCertificate, timeout);
+  }
+
+  /**
+   * {@return a digest of the users, their rights and their password hashes} It omits plain-text
+   * passwords, which could be guessed from it.
+   */
+  @Internal
+  public String digest() {
+    String text =
+        Stream.of(users.values().stream(), previous.values().stream(), Stream.ofNullable(tokenUser))
+            .flatMap(
+                group -> Stream.concat(group.map(AccessRules::describe).sorted(), Stream.of("")))
+            .collect(Collectors.joining("\n"));
+    try {
+      byte[] hash =
+          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(hash, 0, 8);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  private static String describe(User user) {
+    String hash =
+        user.proof() instanceof Proof.Password password && password.secret().isSlow()
+            ? new String(password.secret().bytes(), StandardCharsets.UTF_8)
+            : "";
+    Permissions rights = user.permissions();
+    return user.name()
+        + hash
+        + Stream.of(rights.publish(), rights.subscribe())
+            .flatMap(rules -> Stream.of(rules.allow(), rules.deny()))
+            .map(TreeSet::new)
+            .toList();
+  }
+
+  /**
+   * {@return whether a client logged in with its user's previous password}
+   *
+   * @param identity the client's identity
+   */
+  @Internal
+  public boolean isPrevious(Identity identity) {
+    User before = previous.get(canonical(identity.name()));
+    return before != null && before.identity().equals(identity);
+  }
+
+  /** Returns the user once for each of its passwords, the current one first. */
+  List<User> withPasswords(String name) {
+    return (tokenUser == null
+            ? Stream.of(users, previous)
+                .flatMap(each -> Stream.ofNullable(each.get(canonical(name))))
+            : Stream.of(tokenUser))
+        .filter(user -> user.proof() instanceof Proof.Password)
+        .toList();
+  }
+
+  /** Returns how many passwords a user can have under these rules. */
+  int maxPasswords() {
+    return previous.isEmpty() ? 1 : 2;
   }
 
   /** {@return whether clients must authenticate} */
@@ -156,7 +258,9 @@ public final class AccessRules {
   /** Returns the hashed passwords or token. */
   List<Secret> hashes() {
     var hashes = new ArrayList<Secret>();
-    for (User user : tokenUser == null ? users.values() : List.of(tokenUser)) {
+    var all = new ArrayList<>(tokenUser == null ? users.values() : List.of(tokenUser));
+    all.addAll(previous.values());
+    for (User user : all) {
       if (user.proof() instanceof Proof.Password password && password.secret().isSlow()) {
         hashes.add(password.secret());
       }
@@ -180,7 +284,7 @@ public final class AccessRules {
     }
     return identity.proof() instanceof Proof.Certificate
         ? byCertificate && now.name().equals(identity.name())
-        : !byCertificate && now.identity().equals(identity);
+        : !byCertificate && (now.identity().equals(identity) || isPrevious(identity));
   }
 
   /** Normalizes X.500 distinguished names, which have several equivalent spellings. */

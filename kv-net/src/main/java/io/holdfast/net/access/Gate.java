@@ -184,13 +184,20 @@ public final class Gate implements AutoCloseable {
           ? null
           : new Identity(user.name(), user.permissions(), new Proof.Certificate());
     }
-    User named = named(current, login);
-    if (named != null && login.nkey().isEmpty() && named.proof() instanceof Proof.Password known) {
-      Secret secret = known.secret();
-      String presented = presented(current, login);
-      boolean right =
-          secret.isSlow() ? verified.contains(secret, presented) : secret.matches(presented);
-      return right ? named.identity() : null;
+    User user = login.nkey().isEmpty() ? withoutHashing(current, login) : null;
+    return user == null ? null : user.identity();
+  }
+
+  /** Returns the user if its password is in plain text or has been verified before. */
+  private @Nullable User withoutHashing(AccessRules current, Login login) {
+    String presented = presented(current, login);
+    for (User user : current.withPasswords(login.user())) {
+      if (user.proof() instanceof Proof.Password known) {
+        Secret secret = known.secret();
+        if (secret.isSlow() ? verified.contains(secret, presented) : secret.matches(presented)) {
+          return user;
+        }
+      }
     }
     return null;
   }
@@ -214,19 +221,25 @@ public final class Gate implements AutoCloseable {
           ? user
           : null;
     }
-    User named = named(current, login);
-    String presented = presented(current, login);
-    if (named != null && named.proof() instanceof Proof.Password known && known.secret().isSlow()) {
-      if (verified.contains(known.secret(), presented)) {
-        return named; // Verified while this check was queued, perhaps by another node.
-      }
-      if (!matches(known.secret(), presented)) {
-        return null;
-      }
-      verified.add(known.secret(), presented);
-      return named;
+    User meanwhile = withoutHashing(current, login);
+    if (meanwhile != null) {
+      return meanwhile; // Verified while this check was queued, perhaps by another node.
     }
-    matches(Secret.decoy(current.maxBcryptCost()), presented);
+    String presented = presented(current, login);
+    int decoys = current.maxPasswords();
+    for (User user : current.withPasswords(login.user())) {
+      if (user.proof() instanceof Proof.Password known && known.secret().isSlow()) {
+        decoys--;
+        if (matches(known.secret(), presented)) {
+          verified.add(known.secret(), presented);
+          return user;
+        }
+      }
+    }
+    // Every refusal costs the same, whether the user has two passwords, one, or does not exist.
+    for (; decoys > 0; decoys--) {
+      matches(Secret.decoy(current.maxBcryptCost()), presented);
+    }
     return null;
   }
 
@@ -238,11 +251,6 @@ public final class Gate implements AutoCloseable {
   /** Returns the total number of bcrypt rounds computed. */
   long hashWork() {
     return hashWork.get();
-  }
-
-  private static @Nullable User named(AccessRules current, Login login) {
-    User holder = current.tokenUser();
-    return holder == null ? current.user(login.user()) : holder;
   }
 
   private static String presented(AccessRules current, Login login) {

@@ -1,11 +1,13 @@
 package io.holdfast.net.connection;
 
+import io.holdfast.net.access.AccessRules;
 import io.holdfast.net.access.Gate;
 import io.holdfast.net.access.Identity;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,6 +46,18 @@ public final class Clients {
   /** Returns the number of connected clients. */
   public int count() {
     return all.size();
+  }
+
+  /** Counts, by user, the clients that logged in with a previous password. */
+  public Map<String, Long> withPreviousPassword(AccessRules rules) {
+    var counts = new HashMap<String, Long>();
+    for (Client client : all) {
+      Identity identity = client.connection().identity();
+      if (identity != null && rules.isPrevious(identity)) {
+        counts.merge(identity.name(), 1L, Long::sum);
+      }
+    }
+    return counts;
   }
 
   /** Returns whether a connection limit is exceeded. {@code client} must already be registered. */

@@ -42,7 +42,7 @@ final class Connection implements Receiver {
   private final Set<Runnable> writableCallbacks = ConcurrentHashMap.newKeySet();
 
   private volatile ConnectOptions options = ConnectOptions.DEFAULT;
-  private @Nullable Identity identity;
+  private volatile @Nullable Identity identity;
   private String client = "an unauthenticated client";
   private volatile boolean closed;
   private boolean flushScheduled;
@@ -90,7 +90,7 @@ final class Connection implements Receiver {
     handshakeCompleted = true;
   }
 
-  /** Returns the client's identity, or null before authentication. Event loop only. */
+  /** Returns the client's identity, or null before authentication. Thread-safe. */
   @Nullable Identity identity() {
     return identity;
   }

@@ -4,9 +4,14 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.kv.cluster.ClusterStatus.Role;
+import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.net.json.JsonFields;
+import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the JSON replies of {@link ClusterService}. */
 public final class ClusterReply {
@@ -67,6 +72,54 @@ public final class ClusterReply {
       }
     }
     return Role.UNKNOWN;
+  }
+
+  /** Encodes the nodes' credentials. */
+  public static Bytes ofCredentials(List<NodeCredentials> nodes) {
+    return JsonBody.of(
+        body ->
+            body.objects(
+                "credentials",
+                nodes,
+                (out, node) ->
+                    out.text("node", node.node())
+                        .optionalNumber("certificate_end", seconds(node.certificateEnd()), 0)
+                        .optionalNumber("ca_end", seconds(node.authorityEnd()), 0)
+                        .text("users", node.users())
+                        .objects(
+                            "previous_passwords",
+                            node.previousPasswords().entrySet(),
+                            (row, each) ->
+                                row.text("user", each.getKey())
+                                    .number("clients", each.getValue()))));
+  }
+
+  /** Decodes the nodes' credentials. An earlier release replies without them. */
+  public static List<NodeCredentials> credentials(JsonFields fields) {
+    if (!fields.has("credentials")) {
+      return List.of();
+    }
+    return fields.objects("credentials").stream()
+        .map(
+            node ->
+                new NodeCredentials(
+                    node.text("node"),
+                    instant(node, "certificate_end"),
+                    instant(node, "ca_end"),
+                    node.text("users"),
+                    node.objects("previous_passwords").stream()
+                        .collect(
+                            Collectors.toMap(
+                                row -> row.text("user"), row -> row.number("clients"), Long::sum))))
+        .toList();
+  }
+
+  private static long seconds(@Nullable Instant time) {
+    return time == null ? 0 : time.getEpochSecond();
+  }
+
+  private static @Nullable Instant instant(JsonFields fields, String name) {
+    return fields.has(name) ? Instant.ofEpochSecond(fields.number(name)) : null;
   }
 
   static Bytes token(String token) {

@@ -4,6 +4,7 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.net.access.internal.AuditLog;
 import io.holdfast.net.access.internal.ExtensionAuthorizer;
 import io.holdfast.net.connection.Reply;
@@ -11,8 +12,11 @@ import io.holdfast.net.connection.Request;
 import io.holdfast.net.connection.RequestService;
 import io.holdfast.net.json.JsonFields;
 import io.holdfast.net.json.MalformedJsonException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles cluster status and membership requests. Must be registered before {@link
@@ -23,11 +27,23 @@ import java.util.concurrent.CompletionStage;
  */
 public final class ClusterService implements RequestService {
 
-  private final ClusterControl cluster;
+  private final @Nullable ClusterControl cluster;
+  private final Supplier<CompletionStage<List<NodeCredentials>>> credentials;
 
   /** Creates a service that delegates to {@code cluster}. */
   public ClusterService(ClusterControl cluster) {
+    this(cluster, () -> CompletableFuture.completedStage(List.of()));
+  }
+
+  /**
+   * Creates a service that also reports the nodes' credentials, which is all that it does if {@code
+   * cluster} is null.
+   */
+  public ClusterService(
+      @Nullable ClusterControl cluster,
+      Supplier<CompletionStage<List<NodeCredentials>>> credentials) {
     this.cluster = cluster;
+    this.credentials = credentials;
   }
 
   @Override
@@ -38,7 +54,7 @@ public final class ClusterService implements RequestService {
   @Override
   public void handle(Request request, Reply reply) {
     var verb = ClusterVerb.parse(request.subject());
-    if (verb.isEmpty()) {
+    if (verb.isEmpty() || (cluster == null && !asksForCredentials(verb.get(), request))) {
       reply.noResponders();
       return;
     }
@@ -48,12 +64,23 @@ public final class ClusterService implements RequestService {
                 reply.send(failure == null ? body : ExtensionService.refusal(request, failure)));
   }
 
+  private static boolean asksForCredentials(ClusterVerb verb, Request request) {
+    try {
+      return verb == ClusterVerb.STATUS && JsonFields.parse(request.payload()).flag("credentials");
+    } catch (MalformedJsonException e) {
+      return false;
+    }
+  }
+
   private CompletionStage<Bytes> answer(ClusterVerb verb, Request request) {
     try {
       authorize(verb, request);
       var fields = JsonFields.parse(request.payload());
       if (!Version.isSupported(fields)) {
         return CompletableFuture.completedFuture(Version.refusal(fields).toReply());
+      }
+      if (cluster == null || asksForCredentials(verb, request)) {
+        return credentials.get().thenApply(ClusterReply::ofCredentials);
       }
       if (verb == ClusterVerb.STATUS) {
         return cluster.status().thenApply(ClusterReply::of);

@@ -2,11 +2,14 @@ package io.holdfast.net.http;
 
 import io.holdfast.net.ListenAddress;
 import io.holdfast.net.http.internal.HttpListener;
+import io.holdfast.net.tls.ServerTls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,14 +25,21 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HttpEndpoint.class);
 
   private final HttpListener listener;
+  private final String scheme;
   private volatile Map<String, Page> pages;
 
-  private HttpEndpoint(ListenAddress address, Duration lifetime, Map<String, Page> provisional) {
+  private HttpEndpoint(
+      ListenAddress address,
+      Duration lifetime,
+      Map<String, Page> provisional,
+      @Nullable Supplier<ServerTls> tls) {
+    this.scheme = tls == null ? "http" : "https";
     this.pages = new TreeMap<>(provisional);
     this.listener =
         HttpListener.bind(
             address,
             MAX_CONNECTIONS,
+            tls,
             tooMany -> new PageHandler(pages, lifetime.toMillis(), tooMany));
   }
 
@@ -53,7 +63,22 @@ public final class HttpEndpoint implements AutoCloseable {
   /** Like {@link #start}, with provisional pages that {@link #serve} will replace. */
   public static HttpEndpoint bind(
       InetAddress host, int port, Duration lifetime, Map<String, Page> pages) {
-    return new HttpEndpoint(listenAddress(host, port), lifetime, pages);
+    return bind(host, port, lifetime, pages, null);
+  }
+
+  /** Binds for HTTPS if {@code tls} supplies the certificate of each connection. */
+  public static HttpEndpoint bind(
+      InetAddress host,
+      int port,
+      Duration lifetime,
+      Map<String, Page> pages,
+      @Nullable Supplier<ServerTls> tls) {
+    return new HttpEndpoint(listenAddress(host, port), lifetime, pages, tls);
+  }
+
+  /** Returns {@code http} or {@code https}. */
+  public String scheme() {
+    return scheme;
   }
 
   /** Serves {@code pages} to new connections, and logs their address. */
@@ -62,10 +87,11 @@ public final class HttpEndpoint implements AutoCloseable {
     InetSocketAddress at = address();
     String text = at.getAddress().getHostAddress();
     log.info(
-        "Serving {} on http://{}:{}",
+        "Serving {} on {}://{}:{}",
         String.join(
             ", ",
             pages.keySet().stream().filter(path -> path.lastIndexOf('/') == 0).sorted().toList()),
+        scheme,
         text.indexOf(':') >= 0 ? "[" + text + "]" : text,
         at.getPort());
   }

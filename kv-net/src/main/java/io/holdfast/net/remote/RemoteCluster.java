@@ -3,6 +3,7 @@ package io.holdfast.net.remote;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.IndeterminateException;
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Names;
 import io.holdfast.kv.NotFoundException;
@@ -12,6 +13,7 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.kv.cluster.ProgressListener;
 import io.holdfast.kv.cluster.QuotaControl;
 import io.holdfast.kv.cluster.QuotaStatus;
@@ -42,6 +44,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -83,6 +86,15 @@ public final class RemoteCluster implements ClusterControl, QuotaControl, AutoCl
   public CompletableFuture<ClusterStatus> status() {
     var message = new Outgoing(ClusterVerb.STATUS.subject(), body(fields -> {}));
     return make(Call.read("get cluster status", message)).thenApply(ClusterReply::status);
+  }
+
+  /** {@return the credentials of the nodes that respond and run a release that reports them} */
+  @Internal
+  public CompletableFuture<List<NodeCredentials>> credentials() {
+    var message =
+        new Outgoing(
+            ClusterVerb.STATUS.subject(), body(fields -> fields.flag("credentials", true)));
+    return make(Call.read("check the certificates", message)).thenApply(ClusterReply::credentials);
   }
 
   @Override

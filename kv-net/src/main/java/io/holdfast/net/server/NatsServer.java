@@ -34,6 +34,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -209,6 +210,12 @@ public final class NatsServer implements AutoCloseable {
   /** {@return the number of connected clients} */
   public int connections() {
     return clients.count();
+  }
+
+  /** {@return by user, the number of clients that logged in with a previous password} */
+  @Internal
+  public Map<String, Long> previousPasswords() {
+    return clients.withPreviousPassword(gate.rules());
   }
 
   /**

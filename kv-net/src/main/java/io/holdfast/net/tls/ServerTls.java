@@ -1,5 +1,6 @@
 package io.holdfast.net.tls;
 
+import io.holdfast.kv.Internal;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.tls.PemFiles;
 import io.netty.buffer.ByteBufAllocator;
@@ -58,8 +59,15 @@ public final class ServerTls {
     return options;
   }
 
-  /** Creates the TLS handler for one connection. The caller limits the time of its handshake. */
-  SslHandler handler(ByteBufAllocator allocator, Executor computations) {
+  /**
+   * Creates the TLS handler for one connection. The caller limits the time of its handshake.
+   *
+   * @param allocator the connection's allocator
+   * @param computations runs the handshake's cryptography
+   * @return the handler
+   */
+  @Internal
+  public SslHandler handler(ByteBufAllocator allocator, Executor computations) {
     SslHandler handler = context.newHandler(allocator, computations);
     handler.setHandshakeTimeoutMillis(0);
     return handler;

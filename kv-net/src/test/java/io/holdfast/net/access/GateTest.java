@@ -191,6 +191,33 @@ class GateTest {
   }
 
   @Test
+  void shouldAcceptAPreviousPasswordUntilItIsRemoved() {
+    Identity connected = User.withPassword("hashed", HASHED, READER).identity();
+    var changed = AccessRules.ofUsers(List.of(User.withPassword("hashed", "new", READER)));
+
+    gate.rules(changed.previousPassword("hashed", HASHED));
+    assertTrue(gate.mayStay(connected));
+    assertTrue(admits(password("hashed", "new")));
+    assertTrue(admits(password("hashed", "correct horse")));
+    assertFalse(admits(password("other", "correct horse")));
+
+    gate.rules(changed);
+    assertFalse(gate.mayStay(connected));
+    assertFalse(admits(password("hashed", "correct horse")));
+  }
+
+  @Test
+  void shouldNotRevealWhichUserHasTwoPasswords() {
+    gate.rules(RULES.previousPassword("hashed", HASHED.replace("abc", "cba")));
+
+    for (String user : List.of("hashed", "clear", "unknown")) {
+      long before = gate.hashWork();
+      assertFalse(admits(password(user, "wrong")));
+      assertEquals(2 << 4, gate.hashWork() - before, user);
+    }
+  }
+
+  @Test
   void shouldLeaveOutWhoHasGone() {
     var told = new CompletableFuture<Verdict>();
     gate.check(password("hashed", "correct horse"), () -> false, told::complete);

@@ -39,12 +39,14 @@ public final class HttpAccess implements AutoCloseable {
    * @param remoteClients whether the NATS port accepts other machines
    * @param clientCertificates whether the NATS port requires client certificates
    * @param hostNames the node's configured host names
+   * @param encrypted whether the port serves HTTPS
    */
   public record Exposure(
       boolean insecure,
       boolean remoteClients,
       boolean clientCertificates,
-      List<String> hostNames) {}
+      List<String> hostNames,
+      boolean encrypted) {}
 
   public HttpAccess(AccessRules rules, Exposure exposure) {
     this.gate = new Gate(rules);
@@ -58,9 +60,10 @@ public final class HttpAccess implements AutoCloseable {
 
   /** Returns why a request is forbidden regardless of its credentials. */
   public Optional<String> rejection(PageRequest request) {
-    if (!request.from().isLoopbackAddress() && !(exposure.insecure() && exposure.remoteClients())) {
+    boolean shared = exposure.insecure() || (exposure.encrypted() && gate.rules().requireLogin());
+    if (!request.from().isLoopbackAddress() && !(shared && exposure.remoteClients())) {
       return Optional.of(
-          "this page is served only to local clients: use an SSH tunnel or port forwarding");
+          "this page is served only to local clients: use an SSH tunnel or port forwarding, or serve HTTPS");
     }
     if (exposure.clientCertificates()) {
       return Optional.of(
@@ -71,9 +74,11 @@ public final class HttpAccess implements AutoCloseable {
 
   /** Returns why the request's {@code Host} header is not accepted. */
   public Optional<String> hostRejection(PageRequest request) {
-    // A foreign name means that another site points its DNS record at this machine.
+    // A foreign name means that another site points its DNS record at this machine. With HTTPS,
+    // the browser has compared the name with the certificate.
     String host = request.host().toLowerCase(Locale.ROOT).replaceFirst(":[0-9]+$", "");
-    return host.equals("localhost")
+    return exposure.encrypted()
+            || host.equals("localhost")
             || ADDRESS.matcher(host).matches()
             || exposure.hostNames().stream().anyMatch(host::equalsIgnoreCase)
         ? Optional.empty()

@@ -1,11 +1,15 @@
 package io.holdfast.node.internal;
 
 import io.holdfast.kv.cluster.ClusterControl;
+import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.kv.store.LocalStore;
 import io.holdfast.net.http.Page;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Adds pages to a node's HTTP server. Found through {@link java.util.ServiceLoader}, so that the
@@ -17,11 +21,13 @@ public interface HttpExtension extends AutoCloseable {
    *
    * @param name the node's name
    * @param cluster empty for a standalone node
+   * @param credentials asks the nodes about their certificates and users
    */
   record Node(
       String name,
       LocalStore store,
       Optional<ClusterControl> cluster,
+      Supplier<CompletionStage<List<NodeCredentials>>> credentials,
       MeterRegistry meters,
       HttpAccess access) {}
 

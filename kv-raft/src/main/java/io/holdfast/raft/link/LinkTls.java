@@ -1,6 +1,7 @@
 package io.holdfast.raft.link;
 
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.kv.tls.KeyFiles;
 import io.holdfast.kv.tls.PemFiles;
 import io.netty.buffer.ByteBuf;
@@ -13,9 +14,12 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.nio.file.Path;
+import java.security.cert.CertificateParsingException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLException;
 
 /**
@@ -48,6 +52,49 @@ public final class LinkTls {
             List.of(authorities, certificate, key), () -> read(authorities, certificate, key)));
   }
 
+  /**
+   * Like {@link #load(Path, Path, Path)}, but changed files must also pass {@link #check}.
+   *
+   * @param node the name of this node
+   */
+  public static LinkTls load(Path authorities, Path certificate, Path key, String node) {
+    var loaded = new AtomicBoolean();
+    return new LinkTls(
+        new KeyFiles<>(
+            List.of(authorities, certificate, key),
+            () ->
+                loaded.getAndSet(true)
+                    ? readChecked(authorities, certificate, key, node)
+                    : read(authorities, certificate, key)));
+  }
+
+  /**
+   * Checks that peers would accept these files from {@code node}, and that the CA is valid.
+   *
+   * @throws InvalidArgumentException if not
+   */
+  public static void check(Path authorities, Path certificate, Path key, String node) {
+    var unused = readChecked(authorities, certificate, key, node);
+  }
+
+  private static Contexts readChecked(Path authorities, Path certificate, Path key, String node) {
+    Contexts contexts = read(authorities, certificate, key);
+    CertificateExpiry.read(certificate, authorities)
+        .forEach(each -> each.requireValid(Instant.now()));
+    try {
+      var names = CertificateExpiry.certificates(certificate).get(0).getSubjectAlternativeNames();
+      if (names == null
+          || names.stream().noneMatch(name -> node.equalsIgnoreCase(String.valueOf(name.get(1))))) {
+        throw new InvalidArgumentException(
+            "certificate %s does not have the DNS name '%s', so peers would reject this node: use its own certificate"
+                .formatted(certificate, node));
+      }
+    } catch (CertificateParsingException e) {
+      throw PemFiles.unusable(e, certificate);
+    }
+    return contexts;
+  }
+
   private static Contexts read(Path authorities, Path certificate, Path key) {
     PemFiles.require("authorities", authorities);
     PemFiles.require("certificate", certificate);
@@ -72,6 +119,8 @@ public final class LinkTls {
       selfTest(accepting, connecting);
       return new Contexts(accepting, connecting);
     } catch (IllegalArgumentException | SSLException e) {
+      // The handshake's own error does not name the dates.
+      CertificateExpiry.read(certificate, null).forEach(each -> each.requireValid(Instant.now()));
       throw PemFiles.unusable(e, certificate, key, authorities);
     }
   }

@@ -7,26 +7,34 @@ import static io.holdfast.cli.cluster.init.Der.value;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 
-/** A new certificate authority that issues X.509 certificates (RFC 5280) for P-256 keys. */
+/** A certificate authority that issues X.509 certificates (RFC 5280) for P-256 keys. */
 final class CertificateAuthority {
   /** The longest validity that all common TLS clients accept from a private authority. */
   static final Duration NODE_VALIDITY = Duration.ofDays(825);
 
   private static final Duration OWN_VALIDITY = Duration.ofDays(3650);
   private static final Duration CLOCK_SKEW = Duration.ofHours(1);
+  private static final String ALGORITHM = "SHA256withECDSA";
   private static final String NAME = "Holdfast CA";
 
   private static final String ECDSA_WITH_SHA256 = "2a8648ce3d040302";
@@ -49,45 +57,105 @@ final class CertificateAuthority {
   record Issued(String certificate, String key) {}
 
   private final SecureRandom random = new SecureRandom();
-  private final Instant start = Instant.now().minus(CLOCK_SKEW);
-  private final KeyPair keys = newKeys();
-  private final Issued own;
+  private final Instant start;
+  private final X500Principal name;
+  private final KeyPair keys;
 
-  CertificateAuthority() throws GeneralSecurityException {
+  /** Creates an authority with a new key, whose certificates are issued as of {@code now}. */
+  CertificateAuthority(Instant now) throws GeneralSecurityException {
+    this(new X500Principal("CN=" + NAME), newKeys(), now);
+  }
+
+  private CertificateAuthority(X500Principal name, KeyPair keys, Instant now) {
+    this.name = name;
+    this.keys = keys;
+    this.start = now.minus(CLOCK_SKEW);
+  }
+
+  /**
+   * Resumes an authority that this class created.
+   *
+   * @throws GeneralSecurityException if it is another's, or {@code key} is not its key
+   */
+  static CertificateAuthority load(X509Certificate certificate, String key, Instant now)
+      throws GeneralSecurityException {
+    var encoded =
+        new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(key.replaceAll("-----.*-----", "")));
+    var keys =
+        new KeyPair(
+            certificate.getPublicKey(), KeyFactory.getInstance("EC").generatePrivate(encoded));
+    var authority = new CertificateAuthority(certificate.getSubjectX500Principal(), keys, now);
+    byte[] keyId = value(Der.OCTET_STRING, value(Der.OCTET_STRING, id(keys.getPublic())));
+    if (!Arrays.equals(keyId, certificate.getExtensionValue("2.5.29.14"))) {
+      throw new CertificateException("another tool created the CA");
+    }
+    var check = Signature.getInstance(ALGORITHM);
+    check.initVerify(keys.getPublic());
+    check.update(keyId);
+    if (!check.verify(authority.signature(keyId))) {
+      throw new InvalidKeyException("the key does not match the certificate");
+    }
+    return authority;
+  }
+
+  /** Returns when the node certificates that are issued now will expire. */
+  Instant nodeEnd() {
+    return start.plus(NODE_VALIDITY).truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /** Issues the authority's own certificate. Those with the same key are interchangeable. */
+  Issued own() throws GeneralSecurityException {
     byte[] signsCertificatesAndLists = {1, 0x06};
-    own =
+    return new Issued(
         sign(
-            NAME,
-            keys,
+            name,
+            keys.getPublic(),
             OWN_VALIDITY,
             sequence(
                 critical(BASIC_CONSTRAINTS, sequence(yes())),
                 critical(KEY_USAGE, value(Der.BIT_STRING, signsCertificatesAndLists)),
-                extension(SUBJECT_KEY_ID, value(Der.OCTET_STRING, id(keys)))));
-  }
-
-  Issued own() {
-    return own;
+                extension(SUBJECT_KEY_ID, value(Der.OCTET_STRING, id(keys.getPublic()))))),
+        pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
   }
 
   /** Issues a certificate for a node's client port and both ends of its peer connections. */
   Issued issue(String node, List<String> hosts) throws GeneralSecurityException {
-    byte[] signsHandshakes = {7, (byte) 0x80};
     byte[][] names =
         hosts.stream().distinct().map(CertificateAuthority::host).toArray(byte[][]::new);
+    KeyPair own = newKeys();
+    return new Issued(
+        signNode(
+            new X500Principal("CN=" + node),
+            own.getPublic(),
+            value(Der.OCTET_STRING, sequence(names))),
+        pem("PRIVATE KEY", own.getPrivate().getEncoded()));
+  }
+
+  /** Issues a node's certificate again, with the same key and names. */
+  String renew(X509Certificate node) throws GeneralSecurityException {
+    byte[] names = node.getExtensionValue("2.5.29.17");
+    if (names == null) {
+      throw new CertificateException("the certificate has no alternative names");
+    }
+    return signNode(node.getSubjectX500Principal(), node.getPublicKey(), names);
+  }
+
+  private String signNode(X500Principal subject, PublicKey key, byte[] wrappedNames)
+      throws GeneralSecurityException {
+    byte[] signsHandshakes = {7, (byte) 0x80};
     return sign(
-        node,
-        newKeys(),
+        subject,
+        key,
         NODE_VALIDITY,
         sequence(
             critical(BASIC_CONSTRAINTS, sequence()),
             critical(KEY_USAGE, value(Der.BIT_STRING, signsHandshakes)),
             extension(EXTENDED_KEY_USAGE, sequence(oid(SERVER_AUTH), oid(CLIENT_AUTH))),
-            extension(SUBJECT_ALT_NAME, sequence(names)),
-            extension(AUTHORITY_KEY_ID, sequence(value(KEY_ID_TAG, id(keys))))));
+            sequence(oid(SUBJECT_ALT_NAME), wrappedNames),
+            extension(AUTHORITY_KEY_ID, sequence(value(KEY_ID_TAG, id(keys.getPublic()))))));
   }
 
-  private Issued sign(String subject, KeyPair subjectKeys, Duration validity, byte[] extensions)
+  private String sign(X500Principal subject, PublicKey key, Duration validity, byte[] extensions)
       throws GeneralSecurityException {
     byte[] algorithm = sequence(oid(ECDSA_WITH_SHA256));
     byte[] body =
@@ -95,18 +163,20 @@ final class CertificateAuthority {
             value(VERSION_TAG, value(Der.INTEGER, new byte[] {2})),
             value(Der.INTEGER, new BigInteger(127, random).setBit(126).toByteArray()),
             algorithm,
-            new X500Principal("CN=" + NAME).getEncoded(),
+            name.getEncoded(),
             sequence(Der.time(start), Der.time(start.plus(validity))),
-            new X500Principal("CN=" + subject).getEncoded(),
-            subjectKeys.getPublic().getEncoded(),
+            subject.getEncoded(),
+            key.getEncoded(),
             value(EXTENSIONS_TAG, extensions));
-    var signature = Signature.getInstance("SHA256withECDSA");
+    byte[] signed = value(Der.BIT_STRING, new byte[] {0}, signature(body));
+    return pem("CERTIFICATE", sequence(body, algorithm, signed));
+  }
+
+  private byte[] signature(byte[] body) throws GeneralSecurityException {
+    var signature = Signature.getInstance(ALGORITHM);
     signature.initSign(keys.getPrivate());
     signature.update(body);
-    byte[] signed = value(Der.BIT_STRING, new byte[] {0}, signature.sign());
-    return new Issued(
-        pem("CERTIFICATE", sequence(body, algorithm, signed)),
-        pem("PRIVATE KEY", subjectKeys.getPrivate().getEncoded()));
+    return signature.sign();
   }
 
   private static byte[] host(String host) {
@@ -128,8 +198,8 @@ final class CertificateAuthority {
     return value(Der.BOOLEAN, new byte[] {(byte) 0xFF});
   }
 
-  private static byte[] id(KeyPair pair) throws GeneralSecurityException {
-    byte[] digest = MessageDigest.getInstance("SHA-256").digest(pair.getPublic().getEncoded());
+  private static byte[] id(PublicKey key) throws GeneralSecurityException {
+    byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
     return Arrays.copyOf(digest, 20);
   }
 

@@ -1,68 +1,80 @@
 package io.holdfast.cli.cluster.init;
 
-import io.holdfast.config.PropertiesText;
 import io.holdfast.kv.AlreadyExistsException;
-import io.holdfast.net.access.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
-import java.util.HexFormat;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Prepares a cluster's files in memory, and then writes them. Single-use. */
 final class ClusterFiles {
   private final Path directory;
   private final String application;
-  private final CertificateAuthority authority = new CertificateAuthority();
-  private final String adminPassword = password();
-  private final String applicationPassword = password();
+  private final CertificateAuthority authority;
+  private final CertificateAuthority.Issued own;
+  private final Account admin = new Account(Account.ADMIN);
+  private final Account account;
   private final Map<String, String> files = new LinkedHashMap<>();
 
-  ClusterFiles(Path directory, String application) throws GeneralSecurityException {
+  /** Creates the CA, whose certificates are issued as of {@code now}. */
+  ClusterFiles(Path directory, String application, Instant now) throws GeneralSecurityException {
     this.directory = directory.toAbsolutePath().normalize();
     this.application = application;
-    files.put("ca.key", authority.own().key());
-    files.put("ca.pem", authority.own().certificate());
+    this.account = new Account(application);
+    this.authority = new CertificateAuthority(now);
+    this.own = authority.own();
+    files.put("ca.key", own.key());
+    files.put("ca.pem", own.certificate());
   }
 
   /** Adds a self-contained directory for each node, and returns the cluster's URLs. */
   String addNodes(List<NodeAddress> nodes) throws GeneralSecurityException {
-    String users = users();
-    String peers =
-        nodes.stream()
-            .map(node -> node.name() + ": \"" + node.peer() + "\"")
-            .collect(Collectors.joining(", "));
+    String users = UsersFile.of(users());
     for (NodeAddress node : nodes) {
-      var issued = authority.issue(node.name(), List.of(node.name(), node.host()));
-      files.put(node.name() + "/node.pem", issued.certificate());
-      files.put(node.name() + "/node.key", issued.key());
-      files.put(node.name() + "/ca.pem", authority.own().certificate());
-      files.put(node.name() + "/users.conf", users);
-      files.put(
-          node.name() + "/holdfast.conf",
-          """
-          listen: "%s"
-          http: "127.0.0.1:%s"
-          jetstream { store_dir: data }
-          tls { cert_file: node.pem, key_file: node.key }
-          cluster {
-            node: %s
-            nodes { %s }
-            tls { cert_file: node.pem, key_file: node.key, ca_file: ca.pem }
-          }
-          include users.conf
-          """
-              .formatted(node.client(), node.httpPort(), node.name(), peers));
+      files.putAll(ofNode(node, nodes, authority, own.certificate(), users));
     }
     return nodes.stream().map(node -> "tls://" + node.client()).collect(Collectors.joining(","));
+  }
+
+  /** Returns the files of one of {@code members}, by their path in the cluster's directory. */
+  static Map<String, String> ofNode(
+      NodeAddress node,
+      List<NodeAddress> members,
+      CertificateAuthority authority,
+      String trusted,
+      String users)
+      throws GeneralSecurityException {
+    String peers =
+        members.stream()
+            .map(member -> member.name() + ": \"" + member.peer() + "\"")
+            .collect(Collectors.joining(", "));
+    var issued = authority.issue(node.name(), List.of(node.name(), node.host()));
+    String config =
+        """
+        listen: "%s"
+        http: "127.0.0.1:%s"
+        jetstream { store_dir: data }
+        tls { cert_file: node.pem, key_file: node.key }
+        cluster {
+          node: %s
+          nodes { %s }
+          tls { cert_file: node.pem, key_file: node.key, ca_file: ca.pem }
+        }
+        watch_files: true
+        include users.conf
+        """
+            .formatted(node.listen(), node.httpPort(), node.name(), peers);
+    return Map.of(
+        node.name() + "/node.pem", issued.certificate(),
+        node.name() + "/node.key", issued.key(),
+        node.name() + "/ca.pem", trusted,
+        node.name() + "/users.conf", users,
+        node.name() + "/holdfast.conf", config);
   }
 
   /** Adds the secret that the Kubernetes manifest mounts, and returns the service's URL. */
@@ -84,69 +96,35 @@ final class ClusterFiles {
       files.put("server/" + pod + ".pem", issued.certificate());
       files.put("server/" + pod + ".key", issued.key());
     }
-    files.put("server/ca.pem", authority.own().certificate());
-    files.put("server/holdfast.conf", users());
-    files.put("admin.password", adminPassword + "\n");
+    files.put("server/ca.pem", own.certificate());
+    String users = users();
+    if (!application.equals(Account.BACKUP)) {
+      var backup = new Account(Account.BACKUP);
+      users +=
+          backup.entry("monitor: true, permissions { publish: \"$HOLDFAST.API.ADMIN.BACKUP\" }");
+      files.put("server/" + Account.BACKUP + ".password", backup.passwordFile());
+    }
+    files.put("server/holdfast.conf", "watch_files: true\n" + UsersFile.of(users));
     return "tls://" + service + ".svc:4222";
   }
 
   private String users() {
-    return """
-        authorization {
-          users [
-            { user: admin, password: "%s" }
-            { user: "%s", password: "%s"
-              buckets {
-                locks: manage
-                elections: manage
-                leases: manage
-                jobs: manage
-                jobs-%s: manage
-                settings: write
-                settings-instances: manage
-              }
-            }
-          ]
-        }
-        """
-        .formatted(
-            Secret.hashOf(adminPassword),
-            application,
-            Secret.hashOf(applicationPassword),
-            application);
+    return admin.entry() + account.entry(account.defaultBuckets());
   }
 
-  /** Adds the logins for shells and for Spring Boot. */
+  /** Adds the logins for shells, for {@code --password-file} and for Spring Boot. */
   void addLogins(String url) {
-    files.put("admin.env", environment(url, "admin", adminPassword));
-    files.put(application + ".env", environment(url, application, applicationPassword));
-    files.put(application + ".properties", properties(url, applicationPassword));
+    Path trusted = directory.resolve("ca.pem");
+    files.put("admin.env", admin.environment(url, trusted));
+    files.put("admin.password", admin.passwordFile());
+    files.put(application + ".env", account.environment(url, trusted));
+    files.put(application + ".password", account.passwordFile());
+    files.put(application + ".properties", account.properties(url, trusted));
   }
 
-  String properties(String url, String password) {
-    String ca = directory.resolve("ca.pem").toString();
-    String escaped =
-        PropertiesText.write(new TreeMap<>(Map.of("holdfast.tls.ca", ca)))
-            .chars()
-            .mapToObj(c -> c < 0x7F ? Character.toString(c) : "\\u%04X".formatted(c))
-            .collect(Collectors.joining());
-    return """
-        holdfast.url=%s
-        %sholdfast.user=%s
-        holdfast.password=%s
-        holdfast.jobs.bucket=jobs-%s
-        """
-        .formatted(url, escaped, application, password, application);
-  }
-
-  private String environment(String url, String user, String password) {
-    return """
-        export HOLDFAST_URL=%s
-        export HOLDFAST_TLS_CA=%s
-        export HOLDFAST_USER=%s
-        export HOLDFAST_PASSWORD=%s
-        """
-        .formatted(quoted(url), quoted(directory.resolve("ca.pem")), user, password);
+  /** Returns the application's properties without its password. */
+  String maskedProperties(String url) {
+    return account.masked(account.properties(url, directory.resolve("ca.pem")));
   }
 
   /** Quotes a word for a POSIX shell if necessary. */
@@ -166,23 +144,7 @@ final class ClusterFiles {
       }
     }
     for (var each : files.entrySet()) {
-      Path file = directory.resolve(each.getKey());
-      Files.createDirectories(file.getParent(), mode("rwx------"));
-      Files.writeString(Files.createFile(file, mode("rw-------")), each.getValue());
+      PrivateFiles.create(directory.resolve(each.getKey()), each.getValue());
     }
-  }
-
-  private FileAttribute<?>[] mode(String permissions) {
-    return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
-        ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-        }
-        : new FileAttribute<?>[0];
-  }
-
-  private static String password() {
-    var bytes = new byte[24];
-    new SecureRandom().nextBytes(bytes);
-    return HexFormat.of().formatHex(bytes);
   }
 }

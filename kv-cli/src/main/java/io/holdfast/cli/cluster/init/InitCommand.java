@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--kubernetes",
       paramLabel = "NAMESPACE",
-      description = "Write the secret for deploy/kubernetes/holdfast.yaml instead of node files.")
+      description = "Write the secret for deploy/kubernetes instead of node files.")
   private @Nullable String namespace;
 
   @Option(names = "--json", description = "Print JSON.")
@@ -68,7 +69,7 @@ public final class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, GeneralSecurityException {
     check();
-    var files = new ClusterFiles(directory, application);
+    var files = new ClusterFiles(directory, application, Instant.now());
     String url;
     List<String> start;
     if (namespace == null) {
@@ -81,7 +82,7 @@ public final class InitCommand implements Callable<Integer> {
       start =
           List.of(
               kubectl + " create secret generic holdfast --from-file=" + path("server"),
-              kubectl + " apply -f deploy/kubernetes/holdfast.yaml");
+              kubectl + " apply -k deploy/kubernetes");
     }
     files.addLogins(url);
     files.write();
@@ -90,11 +91,7 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private void check() {
-    if (!application.matches("\\w[\\w-]{0,63}") || application.equalsIgnoreCase("admin")) {
-      throw new InvalidArgumentException(
-          "--app '%s' is invalid: use up to 64 letters, digits, '-' or '_', and not 'admin'"
-              .formatted(application));
-    }
+    Account.checkApplication("--app", application);
     if (namespace != null && !namespace.matches("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")) {
       throw new InvalidArgumentException(
           "--kubernetes '%s' is not a namespace: use lowercase letters, digits and '-'"
@@ -124,7 +121,7 @@ public final class InitCommand implements Callable<Integer> {
       return;
     }
     out.printf(
-        "Wrote %s. The node certificates expire in %d days; keep ca.key to renew them.%n%n",
+        "Wrote %s. The node certificates expire in %d days; keep it for 'holdfast cluster renew'.%n%n",
         directory, CertificateAuthority.NODE_VALIDITY.toDays());
     out.println(
         namespace == null
@@ -138,6 +135,6 @@ public final class InitCommand implements Callable<Integer> {
     out.printf(
         "%nFor a Spring Boot service, %s has these properties:%n",
         path(application + ".properties"));
-    files.properties(url, "(see the file)").lines().forEach(line -> out.println("  " + line));
+    files.maskedProperties(url).lines().forEach(line -> out.println("  " + line));
   }
 }

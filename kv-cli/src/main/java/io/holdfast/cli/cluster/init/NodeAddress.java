@@ -2,9 +2,9 @@ package io.holdfast.cli.cluster.init;
 
 import io.holdfast.kv.InvalidArgumentException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,39 +25,49 @@ record NodeAddress(String name, String host, int port) {
   /** Parses {@code HOST[:PORT]} for each node. Nodes on one host get consecutive default ports. */
   static List<NodeAddress> parse(List<String> arguments) {
     var nodes = new ArrayList<NodeAddress>();
-    var used = new HashSet<String>();
-    for (String text : arguments) {
-      Matcher form = FORM.matcher(text);
-      if (!form.matches()) {
-        throw invalid(text);
-      }
-      String host = form.group(1) == null ? form.group(2) : form.group(1);
-      int earlier =
-          (int) nodes.stream().filter(node -> machine(node.host).equals(machine(host))).count();
-      int port = form.group(3) == null ? DEFAULT_PORT + earlier : Integer.parseInt(form.group(3));
-      boolean numeric = form.group(1) != null || host.matches("[\\d.]+");
-      if (port < 1
-          || port > MAX_PORT
-          || (numeric && (literal(host) == null || host.matches("[0:.]+")))) {
-        throw invalid(text);
-      }
-      var node = new NodeAddress("n" + (nodes.size() + 1), host, port);
-      // A certificate for that host would also identify its holder as the other node.
-      if (host.matches("(?i)n\\d+") && !host.equalsIgnoreCase(node.name)) {
-        throw new InvalidArgumentException(
-            "host '%s' would be node %s: list the hosts in the order n1, n2, n3, or use full names"
-                .formatted(host, node.name));
-      }
-      for (String address :
-          List.of(node.client(), node.peer(), machine(host) + ":" + node.httpPort())) {
-        if (!used.add(address)) {
-          throw new InvalidArgumentException(
-              "two nodes would use " + address + ": give them different ports");
-        }
-      }
-      nodes.add(node);
-    }
+    arguments.forEach(text -> nodes.add(parse(text, "n" + (nodes.size() + 1), nodes)));
     return nodes;
+  }
+
+  /** Parses the address of a node that must not collide with {@code others}. */
+  static NodeAddress parse(String text, String name, List<NodeAddress> others) {
+    Matcher form = FORM.matcher(text);
+    if (!form.matches()) {
+      throw invalid(text);
+    }
+    String host = form.group(1) == null ? form.group(2) : form.group(1);
+    int earlier =
+        (int) others.stream().filter(node -> machine(node.host).equals(machine(host))).count();
+    int port = form.group(3) == null ? DEFAULT_PORT + earlier : Integer.parseInt(form.group(3));
+    boolean numeric = form.group(1) != null || host.matches("[\\d.]+");
+    if (port < 1
+        || port > MAX_PORT
+        || (numeric && (literal(host) == null || host.matches("[0:.]+")))) {
+      throw invalid(text);
+    }
+    var node = new NodeAddress(name, host, port);
+    // A certificate for that host would also identify its holder as the other node.
+    if (host.matches("(?i)n\\d+") && !host.equalsIgnoreCase(node.name)) {
+      throw new InvalidArgumentException(
+          "host '%s' would be node %s: list the hosts in the order n1, n2, n3, or use full names"
+              .formatted(host, node.name));
+    }
+    for (String address : node.addresses()) {
+      if (others.stream().anyMatch(other -> other.addresses().contains(address))) {
+        throw new InvalidArgumentException(
+            "two nodes would use " + address + ": give them different ports");
+      }
+    }
+    return node;
+  }
+
+  /** Returns the node with this entry in a generated member list. */
+  static NodeAddress ofPeer(String name, InetSocketAddress peer) {
+    return new NodeAddress(name, peer.getHostString(), peer.getPort() - PEER_OFFSET);
+  }
+
+  private List<String> addresses() {
+    return List.of(client(), peer(), machine(host) + ":" + httpPort());
   }
 
   /** Nodes on different loopback addresses still share the address of their consoles. */
@@ -85,6 +95,13 @@ record NodeAddress(String name, String host, int port) {
 
   String client() {
     return at(port);
+  }
+
+  /** Returns the address to bind. A host may map its own name to loopback, as Debian does. */
+  String listen() {
+    return literal(host) == null && !host.equalsIgnoreCase("localhost")
+        ? "0.0.0.0:" + port
+        : client();
   }
 
   String peer() {

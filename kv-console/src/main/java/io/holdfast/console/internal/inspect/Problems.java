@@ -6,6 +6,7 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.cluster.ClusterStatus;
+import io.holdfast.kv.cluster.NodeCredentials;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.schedule.internal.model.JobReport;
 import java.time.Duration;
@@ -40,6 +41,11 @@ public final class Problems {
   /** Checks the leader and the nodes. */
   public void checkNodes(ClusterStatus status) {
     ClusterProblems.of(status).forEach(this::add);
+  }
+
+  /** Checks the nodes' certificates and users. */
+  public void checkCredentials(List<NodeCredentials> nodes, Instant now) {
+    CredentialProblems.of(nodes, now).forEach(this::add);
   }
 
   /** Checks the usage of the quota, which is negative if there is none. */

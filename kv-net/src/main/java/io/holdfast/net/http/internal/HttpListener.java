@@ -1,6 +1,7 @@
 package io.holdfast.net.http.internal;
 
 import io.holdfast.net.ListenAddress;
+import io.holdfast.net.tls.ServerTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -12,10 +13,13 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.ImmediateExecutor;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Accepts HTTP connections on its own thread and decodes one request head on each. Thread-safe. */
 public final class HttpListener implements AutoCloseable {
@@ -42,13 +46,22 @@ public final class HttpListener implements AutoCloseable {
    * @throws io.holdfast.kv.UnavailableException if the address cannot be bound
    */
   public static HttpListener bind(ListenAddress address, int maxConnections, Handlers handlers) {
+    return bind(address, maxConnections, null, handlers);
+  }
+
+  /** Starts listening, for HTTPS if {@code tls} supplies the certificate of each connection. */
+  public static HttpListener bind(
+      ListenAddress address,
+      int maxConnections,
+      @Nullable Supplier<ServerTls> tls,
+      Handlers handlers) {
     var loop = eventLoop();
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loop)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
-            .childHandler(new Pipeline(maxConnections, handlers))
+            .childHandler(new Pipeline(maxConnections, tls, handlers))
             .bind(address.socket())
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
@@ -83,10 +96,12 @@ public final class HttpListener implements AutoCloseable {
   /** Sets up each connection and counts them. */
   private static final class Pipeline extends ChannelInitializer<Channel> {
     private final int maxConnections;
+    private final @Nullable Supplier<ServerTls> tls;
     private final Handlers handlers;
     private final AtomicInteger connections = new AtomicInteger();
 
-    Pipeline(int maxConnections, Handlers handlers) {
+    Pipeline(int maxConnections, @Nullable Supplier<ServerTls> tls, Handlers handlers) {
+      this.tls = tls;
       this.maxConnections = maxConnections;
       this.handlers = handlers;
     }
@@ -95,6 +110,13 @@ public final class HttpListener implements AutoCloseable {
     protected void initChannel(Channel channel) {
       boolean tooMany = connections.incrementAndGet() > maxConnections;
       channel.closeFuture().addListener(closed -> connections.decrementAndGet());
+      if (tls != null) {
+        if (tooMany) {
+          var unused = channel.close(); // A refusal would cost a handshake.
+          return;
+        }
+        channel.pipeline().addLast(tls.get().handler(channel.alloc(), ImmediateExecutor.INSTANCE));
+      }
       ChannelHandler handler = handlers.create(tooMany);
       channel
           .pipeline()

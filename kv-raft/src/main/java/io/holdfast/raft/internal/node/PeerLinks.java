@@ -32,6 +32,7 @@ public final class PeerLinks {
             ? options
             : options.secured(
                 new LinkSecurity(
-                    LinkTls.load(tls.authorities(), tls.certificate(), tls.key()), book)));
+                    LinkTls.load(tls.authorities(), tls.certificate(), tls.key(), cluster.self()),
+                    book)));
   }
 }

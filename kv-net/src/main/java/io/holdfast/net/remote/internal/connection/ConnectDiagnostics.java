@@ -3,6 +3,7 @@ package io.holdfast.net.remote.internal.connection;
 import io.holdfast.kv.HoldfastException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.CertificateExpiry;
 import io.holdfast.kv.time.DurationText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +15,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -103,12 +105,27 @@ record ConnectDiagnostics(
           : REFUSED + ", or requires one: specify a valid certificate and its key";
     } catch (IOException e) {
       String detail = String.valueOf(e.getMessage());
+      String expired = expiry(e);
+      if (expired != null) {
+        return expired;
+      }
       return detail.contains("alert") && detail.contains("certificate")
           ? REFUSED + ", or requires one (" + detail + "): specify a valid certificate and its key"
           : "the TLS handshake failed: "
               + detail
               + "; check the CA file and the host name in the server's certificate";
     }
+  }
+
+  /** Explains a handshake that failed because the server's certificate has expired. */
+  static @Nullable String expiry(IOException failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateExpiredException) {
+        return "the server's certificate has expired (%s): %s"
+            .formatted(cause.getMessage(), CertificateExpiry.REMEDY);
+      }
+    }
+    return null;
   }
 
   /**

@@ -328,10 +328,13 @@ final class JnatsConnection implements ServerConnection {
 
     @Override
     public void handshakeFailed(SSLException failure) {
+      String why =
+          Objects.requireNonNullElse(
+              ConnectDiagnostics.expiry(failure),
+              failure.getMessage() + "; check its certificate and the trusted CAs");
       opened.completeExceptionally(
           new UntrustedServerException(
-              "the TLS handshake with %s failed: %s; check its certificate and the trusted CAs"
-                  .formatted(endpoint.url(), failure.getMessage())));
+              "the TLS handshake with %s failed: %s".formatted(endpoint.url(), why)));
     }
 
     /** Reports the end behind the server's last error, which may explain it. */

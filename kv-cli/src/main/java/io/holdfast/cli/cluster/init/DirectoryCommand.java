@@ -1,0 +1,114 @@
+package io.holdfast.cli.cluster.init;
+
+import static io.holdfast.cli.cluster.init.ClusterFiles.quoted;
+
+import io.holdfast.cli.support.DirectoryConverter;
+import io.holdfast.cli.support.ExitCode;
+import io.holdfast.cli.support.Json;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The base class of commands that change the files of {@code cluster init}, not a running node. */
+abstract class DirectoryCommand implements Callable<Integer> {
+  private static final Pattern WATCHES =
+      Pattern.compile("(?m)^\\s*watch_files[\\s:=]+(true|yes|on)");
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--dir",
+      required = true,
+      paramLabel = "DIR",
+      converter = DirectoryConverter.class,
+      description = "The directory that 'cluster init' wrote.")
+  private Path directory;
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
+
+  /** Something that the operator does next. */
+  record Step(String text, List<String> commands) {
+    Step(String text, String... commands) {
+      this(text, List.of(commands));
+    }
+  }
+
+  /** The files to write, by their path in the directory, and what to print afterwards. */
+  record Change(String summary, Map<String, String> files, List<Step> next) {}
+
+  /** Plans the change without writing anything. */
+  abstract Change plan(ClusterDirectory cluster) throws IOException, GeneralSecurityException;
+
+  @Override
+  public final Integer call() throws IOException, GeneralSecurityException {
+    try (var cluster = ClusterDirectory.open(directory)) {
+      List<String> finished = cluster.finishPending();
+      if (!finished.isEmpty()) {
+        spec.commandLine()
+            .getErr()
+            .println("holdfast: finished an interrupted change of " + String.join(", ", finished));
+      }
+      Change change = plan(cluster);
+      cluster.write(change.files());
+      print(change, spec.commandLine().getOut());
+    }
+    return ExitCode.DONE;
+  }
+
+  /** Returns how the nodes get the changed files. */
+  static Step deliver(ClusterDirectory cluster) throws IOException {
+    boolean watch = true;
+    for (String folder : cluster.folders()) {
+      watch &= WATCHES.matcher(cluster.read(folder + "/holdfast.conf")).find();
+    }
+    String reload =
+        watch
+            ? "The nodes reload them by themselves"
+            : "Then send SIGHUP to each node, because 'watch_files: true' is not set";
+    if (!cluster.isKubernetes()) {
+      return new Step(
+          "Copy each node's changed files to its host, unless it runs here. " + reload + ".");
+    }
+    String kubectl =
+        "kubectl -n "
+            + quoted(cluster.url().replaceFirst(".*holdfast\\.([a-z0-9-]+)\\.svc.*", "$1"));
+    return new Step(
+        "Update the Secret, whose files reach the pods within about two minutes. " + reload + ":",
+        "%s create secret generic holdfast --from-file=%s --dry-run=client -o yaml | %s replace -f -"
+            .formatted(kubectl, quoted(cluster.path("server")), kubectl));
+  }
+
+  /** Returns a command line that runs {@code holdfast} with the login of {@code user}. */
+  static String as(ClusterDirectory cluster, String user, String arguments) {
+    return ". " + quoted(cluster.path(user + ".env")) + " && holdfast " + arguments;
+  }
+
+  private void print(Change change, PrintWriter out) {
+    List<String> files = List.copyOf(new TreeSet<>(change.files().keySet()));
+    if (json) {
+      var fields = new LinkedHashMap<String, Object>();
+      fields.put("directory", directory.toString());
+      fields.put("files", files);
+      fields.put("next", change.next().stream().flatMap(step -> step.commands().stream()).toList());
+      out.println(Json.line(fields));
+      return;
+    }
+    out.printf("%s%nWrote %s in %s.%n", change.summary(), String.join(", ", files), directory);
+    for (int i = 0; i < change.next().size(); i++) {
+      Step step = change.next().get(i);
+      out.printf("%n%d. %s%n", i + 1, step.text());
+      step.commands().forEach(command -> out.println("     " + command));
+    }
+  }
+}

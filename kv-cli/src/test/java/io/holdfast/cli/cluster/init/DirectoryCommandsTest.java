@@ -1,0 +1,195 @@
+package io.holdfast.cli.cluster.init;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.config.PropertiesText;
+import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.UnauthorisedException;
+import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.locks.Locks;
+import io.holdfast.locks.LocksOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class DirectoryCommandsTest {
+  @TempDir Path directory;
+
+  @Test
+  void shouldRenewOnlyTheNodeCertificatesAndKeepTheirNamesAndPermissions() throws Exception {
+    var cluster = GeneratedCluster.write(directory, 2, Duration.ofDays(400));
+    Path file = directory.resolve("n2/node.pem");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+    var old = CertificateExpiry.certificates(file).get(0);
+    Map<String, String> before = contents();
+
+    cluster.run(0, "cluster renew --dir DIR");
+
+    assertEquals(List.of("n1/node.pem", "n2/node.pem"), changedSince(before));
+    var renewed = CertificateExpiry.certificates(file).get(0);
+    assertTrue(renewed.getNotAfter().after(old.getNotAfter()));
+    assertEquals(
+        List.copyOf(old.getSubjectAlternativeNames()),
+        List.copyOf(renewed.getSubjectAlternativeNames()));
+    assertEquals("rw-r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+    cluster.run(0, "server --check -c DIR/n2/holdfast.conf");
+  }
+
+  @Test
+  void shouldGiveAnApplicationItsOwnBucketsAndKeepEditsByHand() throws Exception {
+    var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
+    String edits = "users [ # { user: billing }\n{ user: ops, password: \"a#b\", monitor: true }\n";
+    cluster.write("n1/users.conf", cluster.read("n1/users.conf").replace("users [\n", edits));
+
+    String printed = cluster.run(0, "cluster add-app --dir DIR billing");
+
+    Map<String, String> login = PropertiesText.read("login", cluster.read("billing.properties"));
+    assertEquals(cluster.password("billing"), login.get("holdfast.password"));
+    assertFalse(printed.contains(cluster.password("billing")), printed);
+    assertTrue(cluster.read("n1/users.conf").contains(edits.substring(8)));
+    try (var node = cluster.standalone().start();
+        var store = cluster.connect(node, "billing", cluster.password("billing"));
+        var other = cluster.connect(node, "orders", cluster.password("orders"));
+        var locks =
+            Locks.on(
+                store,
+                (LocksOptions options) -> options.bucket(login.get("holdfast.locks.bucket")))) {
+      assertTrue(locks.mutex("deploy").tryAcquire().isPresent());
+      for (String recipe : List.of("leader", "leases", "jobs", "config")) {
+        store.createBucket(BucketConfig.of(login.get("holdfast." + recipe + ".bucket")));
+      }
+      assertThrows(UnauthorisedException.class, () -> store.createBucket(BucketConfig.of("locks")));
+      assertThrows(UnauthorisedException.class, () -> other.bucket("locks-billing").status());
+    }
+  }
+
+  @Test
+  void shouldWriteANodeThatPassesTheCheck() throws Exception {
+    var cluster = GeneratedCluster.write(directory, 3, Duration.ZERO);
+    cluster.run(0, "cluster add-app --dir DIR billing");
+    Map<String, String> before = contents();
+
+    String printed = cluster.run(0, "cluster add-node --dir DIR localhost:5000");
+
+    assertTrue(printed.contains("holdfast cluster add n4 localhost:7000"), printed);
+    assertTrue(changedSince(before).stream().allMatch(file -> file.startsWith("n4/")));
+    assertEquals(cluster.read("n1/users.conf"), cluster.read("n4/users.conf"));
+    cluster.run(0, "server --check -c DIR/n4/holdfast.conf");
+  }
+
+  @Test
+  void shouldListenOnAllAddressesIfTheHostIsAName() throws Exception {
+    var cluster = new GeneratedCluster(directory, "127.0.0.1");
+    cluster.run(0, "cluster init --dir DIR kv1 192.0.2.2");
+
+    assertEquals("0.0.0.0", cluster.config("n1").settings().host());
+    assertEquals("192.0.2.2", cluster.config("n2").settings().host());
+    assertTrue(cluster.config("n1").settings().watchFiles());
+    assertTrue(cluster.run(1, "cluster add-node --dir DIR kv1").contains("n1 is already on kv1"));
+  }
+
+  @Test
+  void shouldChangeNothingWhenItRefuses() throws Exception {
+    var cluster = GeneratedCluster.write(directory.resolve("ours"), 2, Duration.ZERO);
+    var stranger = GeneratedCluster.write(directory.resolve("theirs"), 1, Duration.ZERO);
+    cluster.run(0, "cluster password --dir DIR orders");
+    cluster.write("taken.env", "");
+    cluster.write("n2/node.pem", stranger.read("n1/node.pem"));
+    stranger.write("ca.key", cluster.read("ca.key"));
+    Map<String, String> before = contents();
+
+    """
+    2 | renew --dir DIR/n1 | set --dir to the directory
+    2 | renew --dir DIR | which ca.pem did not sign
+    2 | renew --dir DIR/../theirs | the key does not match
+    1 | add-app --dir DIR orders | is already in
+    1 | add-app --dir DIR instances | has the bucket 'settings-instances'
+    1 | add-app --dir DIR taken | never replaced
+    2 | add-app --dir DIR ../up | is invalid
+    1 | password --dir DIR orders | --finish first
+    1 | password --dir DIR admin --finish | nothing to finish
+    1 | password --dir DIR order | is not in
+    2 | add-node --dir DIR HOST:4222 | two nodes would use
+    """
+        .lines()
+        .map(line -> line.replace("HOST", cluster.host()).split(" \\| ", 3))
+        .forEach(
+            row -> {
+              String printed = cluster.run(Integer.parseInt(row[0]), "cluster " + row[1]);
+              assertTrue(printed.contains(row[2]), row[1] + ": " + printed);
+            });
+    assertEquals(List.of(), changedSince(before));
+  }
+
+  @Test
+  void shouldFinishAChangeThatWasInterrupted() throws Exception {
+    var cluster = GeneratedCluster.write(directory, 2, Duration.ZERO);
+    String previous = cluster.password("orders");
+    Path obstacle = Files.createDirectories(directory.resolve(".orders.env.draft/obstacle"));
+
+    cluster.run(7, "cluster password --dir DIR orders");
+    assertEquals(previous, cluster.password("orders"));
+    Files.delete(obstacle);
+    assertTrue(
+        cluster
+            .run(1, "cluster password --dir DIR orders")
+            .contains("finished an interrupted change"));
+
+    assertNotEquals(previous, cluster.password("orders"));
+    assertTrue(cluster.read("orders.env").contains(cluster.password("orders")));
+    assertFalse(Files.exists(directory.resolve(ClusterDirectory.JOURNAL)));
+    try (var node = cluster.standalone().start()) {
+      cluster.connect(node, "orders", cluster.password("orders")).close();
+    }
+  }
+
+  @Test
+  void shouldMaintainAKubernetesSecret() throws Exception {
+    var cluster = new GeneratedCluster(directory, "127.0.0.1");
+    cluster.run(0, "cluster init --dir DIR --kubernetes shop");
+    Map<String, String> before = contents();
+
+    assertTrue(cluster.run(0, "cluster renew --dir DIR").contains("kubectl -n shop create secret"));
+    cluster.run(0, "cluster password --dir DIR holdfast-backup");
+    cluster.run(2, "cluster add-node --dir DIR kv4");
+
+    assertEquals(
+        List.of(
+            "server/holdfast-0.pem",
+            "server/holdfast-1.pem",
+            "server/holdfast-2.pem",
+            "server/holdfast-backup.password",
+            "server/holdfast.conf"),
+        changedSince(before));
+  }
+
+  private Map<String, String> contents() throws IOException {
+    var found = new TreeMap<String, String>();
+    try (var files = Files.walk(directory)) {
+      for (Path file :
+          files.filter(each -> Files.isRegularFile(each) && !each.endsWith(".lock")).toList()) {
+        found.put(directory.relativize(file).toString(), Files.readString(file));
+      }
+    }
+    return found;
+  }
+
+  private List<String> changedSince(Map<String, String> before) throws IOException {
+    Map<String, String> now = contents();
+    assertTrue(now.keySet().containsAll(before.keySet()));
+    return now.keySet().stream().filter(file -> !now.get(file).equals(before.get(file))).toList();
+  }
+}

@@ -1,0 +1,194 @@
+package io.holdfast.node.internal;
+
+import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.internal.CertificateExpiry;
+import io.holdfast.kv.time.Repeating;
+import io.holdfast.kv.time.Scheduler;
+import io.holdfast.kv.tls.PemFiles;
+import io.holdfast.net.tls.ServerTls;
+import io.holdfast.net.tls.TlsOptions;
+import io.holdfast.raft.ClusterOptions;
+import io.holdfast.raft.PeerTls;
+import io.holdfast.raft.link.LinkTls;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks a node's certificate files, and reports when the certificates in use expire. Changes are
+ * synchronized; readers see an immutable value and never block.
+ */
+public final class NodeCertificates implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(NodeCertificates.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final Duration REMINDER = Duration.ofDays(1);
+
+  /** The certificate for clients, with its dates. */
+  public record Loaded(@Nullable ServerTls tls, List<CertificateExpiry> dates) {}
+
+  private final @Nullable ClusterOptions cluster;
+  private final List<Runnable> onClose = new ArrayList<>();
+  private volatile Loaded clients;
+  private volatile List<CertificateExpiry> peers;
+  private List<String> logged = List.of();
+  private Instant loggedAt = Instant.MIN;
+
+  /**
+   * Reads the files of a node that is starting.
+   *
+   * @throws InvalidArgumentException if one is unusable
+   */
+  public NodeCertificates(@Nullable TlsOptions tls, @Nullable ClusterOptions cluster) {
+    this.cluster = cluster;
+    this.clients = load(tls);
+    this.peers = peerDates();
+  }
+
+  private static Loaded load(@Nullable TlsOptions tls) {
+    return tls == null
+        ? new Loaded(null, List.of())
+        : new Loaded(
+            ServerTls.load(tls), CertificateExpiry.read(tls.certificate(), tls.authorities()));
+  }
+
+  private List<CertificateExpiry> peerDates() {
+    PeerTls tls = cluster == null ? null : cluster.tls();
+    if (tls == null) {
+      return List.of();
+    }
+    PemFiles.require("authorities", tls.authorities());
+    return CertificateExpiry.read(tls.certificate(), tls.authorities());
+  }
+
+  /**
+   * Checks the files for clients and peers as they are now, and changes nothing.
+   *
+   * @throws InvalidArgumentException if one is unusable, has expired or is not this node's
+   */
+  public Loaded check(@Nullable TlsOptions tls) {
+    Loaded loaded = load(tls);
+    loaded.dates().forEach(each -> each.requireValid(Instant.now()));
+    checkPeerFiles();
+    return loaded;
+  }
+
+  private void checkPeerFiles() {
+    if (cluster != null && cluster.tls() != null) {
+      PeerTls tls = cluster.tls();
+      LinkTls.check(tls.authorities(), tls.certificate(), tls.key(), cluster.self());
+    }
+  }
+
+  /** Records that the server now uses the result of {@link #check}. */
+  public synchronized void install(Loaded checked) {
+    clients = checked;
+    refresh();
+  }
+
+  /** Starts the warnings and the meters. */
+  public synchronized void start(Scheduler scheduler, @Nullable MeterRegistry registry) {
+    if (registry != null) {
+      for (boolean authority : List.of(false, true)) {
+        Gauge gauge =
+            Gauge.builder("holdfast.certificate.remaining", () -> remainingSeconds(authority))
+                .tag("kind", authority ? "ca" : "node")
+                .baseUnit("seconds")
+                .description("Time until the first certificate in use expires")
+                .register(registry);
+        onClose.add(() -> registry.remove(gauge));
+      }
+    }
+    if (all().findAny().isPresent()) {
+      warn(Instant.now());
+      var timer = new Repeating("check the certificates", scheduler, INTERVAL, this::refresh);
+      timer.start();
+      onClose.add(timer::close);
+    }
+  }
+
+  /** Follows the peer connections, which take changed files by themselves if they are valid. */
+  private synchronized void refresh() {
+    try {
+      List<CertificateExpiry> dates = peerDates();
+      if (!dates.equals(peers)) {
+        checkPeerFiles();
+        peers = dates;
+      }
+    } catch (InvalidArgumentException e) {
+      log.debug("The peer connections keep their certificate", e);
+    }
+    warn(Instant.now());
+  }
+
+  /** Logs the certificates that expire soon: once a day, and whenever that changes. */
+  public synchronized void warn(Instant now) {
+    List<CertificateExpiry> due = all().distinct().filter(each -> each.isDue(now)).toList();
+    List<String> lines = due.stream().map(each -> each.advice(now)).toList();
+    if (lines.equals(logged) && now.isBefore(loggedAt.plus(REMINDER))) {
+      return;
+    }
+    logged = lines;
+    loggedAt = now;
+    for (CertificateExpiry each : due) {
+      if (each.isExpired(now)) {
+        log.error("TLS: {}", each.advice(now));
+      } else {
+        log.warn("TLS: {}", each.advice(now));
+      }
+    }
+  }
+
+  /** Returns the certificate for clients. The node must have one. */
+  public ServerTls current() {
+    return Objects.requireNonNull(clients.tls());
+  }
+
+  /** Returns when the first of the node's certificates, or of their CAs, expires. */
+  public Optional<Instant> end(boolean authority) {
+    return all()
+        .filter(each -> each.authority() == authority)
+        .map(CertificateExpiry::end)
+        .min(Comparator.naturalOrder());
+  }
+
+  /** Returns why no new client can connect, if the certificate is to blame. */
+  public Optional<String> refusal(Instant now) {
+    Loaded loaded = clients;
+    ServerTls tls = loaded.tls();
+    return tls == null || tls.options().start() == TlsOptions.Start.OFFERED
+        ? Optional.empty()
+        : Optional.of(loaded.dates().get(0))
+            .filter(own -> own.isExpired(now))
+            .map(
+                own ->
+                    "the node's certificate expired at "
+                        + own.end()
+                        + ": "
+                        + CertificateExpiry.REMEDY);
+  }
+
+  private double remainingSeconds(boolean authority) {
+    return end(authority)
+        .map(end -> (double) Duration.between(Instant.now(), end).toSeconds())
+        .orElse(Double.NaN);
+  }
+
+  private Stream<CertificateExpiry> all() {
+    return Stream.concat(clients.dates().stream(), peers.stream());
+  }
+
+  @Override
+  public synchronized void close() {
+    onClose.forEach(Runnable::run);
+  }
+}

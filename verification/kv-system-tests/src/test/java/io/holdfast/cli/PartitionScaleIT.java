@@ -2,11 +2,17 @@ package io.holdfast.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.election.PartitionSet;
+import io.holdfast.election.Leadership;
 import io.holdfast.election.Partitions;
+import io.holdfast.election.Revocation;
+import io.holdfast.election.internal.TermHandler;
+import io.holdfast.election.internal.TermLoop;
+import io.holdfast.election.internal.partition.PartitionClient;
+import io.holdfast.election.internal.partition.PartitionKeys;
+import io.holdfast.election.internal.partition.WorkerSpec;
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.time.ThreadScheduler;
-import io.holdfast.locks.Hold;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.net.remote.RemoteOptions;
 import io.holdfast.net.remote.RemoteStore;
@@ -16,10 +22,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,8 +51,8 @@ class PartitionScaleIT {
 
   @TempDir Path directory;
   private final ThreadScheduler threads = ThreadScheduler.create("members");
-  private final List<String> names =
-      IntStream.range(0, PARTITIONS).mapToObj(i -> "tenant-" + i).toList();
+  private final Set<String> names =
+      IntStream.range(0, PARTITIONS).mapToObj(i -> "tenant-" + i).collect(Collectors.toSet());
   private final List<Member> members = new ArrayList<>();
   private final Map<String, String> owners = new ConcurrentHashMap<>();
   private final AtomicInteger moves = new AtomicInteger();
@@ -118,25 +126,48 @@ class PartitionScaleIT {
 
   private void start(String name, Duration restartDelay) throws InterruptedException {
     var store = RemoteStore.connect(RemoteOptions.to(url).build());
-    var client = Partitions.on(store, LocksOptions.on(threads));
-    var tasks = new AtomicInteger();
-    PartitionSet set = client.of("tenants", names).as(name, restartDelay);
-    set.run((partition, hold) -> work(name, tasks, partition, hold));
-    members.add(new Member(name, store, client, tasks));
+    var client = new PartitionClient(store, LocksOptions.on(threads), () -> {});
+    var member = new Member(name, store, client, new AtomicInteger());
+    var spec =
+        new WorkerSpec(
+            name, restartDelay, Bytes.EMPTY, names, partition -> new Task(member, partition));
+    client.newWorker(PartitionKeys.of("tenants"), spec).start();
+    members.add(member);
   }
 
-  private void work(String member, AtomicInteger tasks, String partition, Hold hold)
-      throws InterruptedException {
-    String before = owners.put(partition, member);
-    if (before != null && !before.equals(member)) {
-      moves.incrementAndGet();
+  /** Takes no thread, because all members share this process. */
+  private final class Task implements TermHandler {
+    private final Member member;
+    private final String partition;
+    private final AtomicBoolean running = new AtomicBoolean();
+
+    Task(Member member, String partition) {
+      this.member = member;
+      this.partition = partition;
     }
-    hold.onLost(reason -> losses.incrementAndGet());
-    tasks.incrementAndGet();
-    try {
-      new CountDownLatch(1).await();
-    } finally {
-      tasks.decrementAndGet();
+
+    @Override
+    public void elected(TermLoop loop, Leadership term) {
+      String before = owners.put(partition, member.name);
+      if (before != null && !before.equals(member.name)) {
+        moves.incrementAndGet();
+      }
+      running.set(true);
+      member.tasks.incrementAndGet();
+    }
+
+    @Override
+    public void revoked(Leadership term, Revocation reason, Runnable afterwards) {
+      if (running.getAndSet(false)) {
+        losses.addAndGet(reason instanceof Revocation.Lost ? 1 : 0);
+        member.tasks.decrementAndGet();
+      }
+      afterwards.run();
+    }
+
+    @Override
+    public boolean isWorker() {
+      return false;
     }
   }
 

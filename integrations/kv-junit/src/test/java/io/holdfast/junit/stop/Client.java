@@ -1,6 +1,7 @@
 package io.holdfast.junit.stop;
 
 import io.holdfast.election.Elections;
+import io.holdfast.election.Partitions;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
@@ -17,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class Client implements AutoCloseable {
   final Locks locks;
   final Elections elections;
+  final Partitions partitions;
   private final KeyValueStore store;
   private final LocksOptions options;
   private final List<Jobs> jobs = new CopyOnWriteArrayList<>();
@@ -33,6 +35,7 @@ final class Client implements AutoCloseable {
             .closeTimeout(Duration.ofSeconds(30));
     this.locks = Locks.on(store, options);
     this.elections = Elections.on(store, options);
+    this.partitions = Partitions.on(store, options);
   }
 
   Jobs newJobs() {
@@ -62,6 +65,7 @@ final class Client implements AutoCloseable {
   /** Closes the clients but not their threads. */
   void closeClients() {
     jobs.forEach(Jobs::close);
+    partitions.close();
     elections.close();
     locks.close();
   }

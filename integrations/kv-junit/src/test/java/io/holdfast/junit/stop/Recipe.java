@@ -10,8 +10,10 @@ import io.holdfast.locks.Hold;
 import io.holdfast.locks.ThreadOwnedLock;
 import io.holdfast.locks.ThreadOwnedReadWriteLock;
 import io.holdfast.schedule.Job;
+import io.holdfast.schedule.JobOptions;
 import io.holdfast.testkit.Eventually;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -37,6 +39,8 @@ enum Recipe {
   CANDIDACY,
   LEADER_TASK,
   JOBS,
+  SPREAD_JOBS,
+  PARTITION,
   LATCH,
   BARRIER;
 
@@ -62,6 +66,11 @@ enum Recipe {
     return this == LATCH || this == BARRIER;
   }
 
+  /** Returns whether work that fails keeps its hold, and runs again. */
+  boolean retries() {
+    return this == JOBS || this == SPREAD_JOBS || this == PARTITION;
+  }
+
   /** Lets the waiter of a latch or barrier pass. */
   CompletableFuture<?> arrive(Client client) {
     return this == LATCH
@@ -85,9 +94,16 @@ enum Recipe {
       case CAMPAIGN -> owning(election.campaignAsync(Bytes.EMPTY), work);
       case CANDIDACY -> closing(election.startCandidacy(Bytes.EMPTY, onElected(work))::close);
       case LEADER_TASK -> closing(election.runWhileLeader(Bytes.EMPTY, term -> block(work))::close);
-      case JOBS -> {
+      case PARTITION -> {
+        // Workers with one name share an assignment, so the second queues behind the first.
+        var set = client.partitions.of("set", List.of(NAME)).as("worker", Duration.ZERO);
+        yield closing(set.run((partition, hold) -> block(work))::close);
+      }
+      case JOBS, SPREAD_JOBS -> {
         var jobs = client.newJobs();
-        jobs.start(Job.every(NAME, Duration.ofSeconds(1), run -> block(work)));
+        jobs.start(
+            this == JOBS ? JobOptions.DEFAULT : JobOptions.DEFAULT.spread(),
+            Job.every(NAME, Duration.ofSeconds(1), run -> block(work)));
         yield closing(jobs::close);
       }
       case LATCH -> owning(locks.latch(NAME, 1).awaitAsync(LONG), work);

@@ -97,8 +97,7 @@ record StopScenario(Recipe recipe, Stop stop, Stage stage) {
       }
       if (stop == Stop.THROWING_CALLBACK) {
         Eventually.within(BOUND, granted);
-        // A failed run does not cost the leader its other jobs.
-        if (recipe != Recipe.JOBS) {
+        if (!recipe.retries()) {
           serveNext(other);
         }
         // Candidates keep campaigning until they are closed.

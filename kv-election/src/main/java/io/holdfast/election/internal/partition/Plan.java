@@ -2,8 +2,10 @@ package io.holdfast.election.internal.partition;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -69,7 +71,8 @@ record Plan(Map<String, PartitionList> shares, Map<String, PartitionList> member
     var next = reserved();
     var known = partitionsOf(members);
     var partitions = new HashSet<String>();
-    known.values().forEach(partitions::addAll);
+    Set<Set<String>> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
+    known.values().stream().filter(distinct::add).forEach(partitions::addAll);
     next.values().forEach(share -> share.partitions().forEach(partitions::remove));
     var assigned = Assignment.of(partitions, known, partitionsOf(shares));
     members.forEach(

@@ -1,6 +1,7 @@
 package io.holdfast.election.internal.partition;
 
 import io.holdfast.election.Leadership;
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Headers;
 import io.holdfast.kv.Operation;
 import io.holdfast.kv.Transaction;
@@ -28,6 +29,7 @@ final class Planner implements Group.Observer {
   private final WorkerContext context;
   private final Leadership term;
   private final Map<String, PartitionList> members = new HashMap<>();
+  private final Map<String, Bytes> values = new HashMap<>();
   private final PlanWatch plan;
   private final Retry retry;
   private @Nullable Observation observation;
@@ -73,8 +75,7 @@ final class Planner implements Group.Observer {
 
   @Override
   public void onJoin(Group.Member member) {
-    Runnable update = () -> update(member.id(), PartitionList.read(member.value()));
-    context.supervisor().guard(() -> context.run(update)).run();
+    context.supervisor().guard(() -> context.run(() -> update(member.id(), member.value()))).run();
   }
 
   @Override
@@ -96,12 +97,24 @@ final class Planner implements Group.Observer {
         });
   }
 
-  private void update(String id, @Nullable PartitionList known) {
-    if (known == null) {
+  /** Members usually know the same partitions, so they share one parsed copy. */
+  private @Nullable PartitionList parse(Bytes value) {
+    for (var other : values.entrySet()) {
+      if (other.getValue().equals(value)) {
+        return members.get(other.getKey());
+      }
+    }
+    return PartitionList.read(value);
+  }
+
+  private void update(String id, @Nullable Bytes value) {
+    PartitionList known = value == null ? null : parse(value);
+    if (value == null || known == null) {
       members.remove(id);
+      values.remove(id);
     } else {
-      // Members usually know the same partitions, so they share one copy.
-      members.put(id, members.values().stream().filter(known::equals).findAny().orElse(known));
+      members.put(id, known);
+      values.put(id, value);
       lastChangeNanos = context.nanos();
       firstChangeNanos = unsettled ? firstChangeNanos : lastChangeNanos;
       unsettled = true;
@@ -142,7 +155,10 @@ final class Planner implements Group.Observer {
     }
   }
 
-  /** Waits for a pause in the changes, but for at most {@link #MAX_SETTLING} or one lease TTL in all. */
+  /**
+   * Waits for a pause in the changes, but for at most {@link #MAX_SETTLING} or one lease TTL in
+   * all.
+   */
   private Duration untilSettled() {
     long max = Math.min(context.options().leaseTtl().toNanos(), MAX_SETTLING.toNanos());
     long now = context.nanos();

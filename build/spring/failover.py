@@ -29,6 +29,7 @@ HOLDFAST = ["-cp", "kv-cli/target/classes:kv-cli/target/lib/*", "io.holdfast.cli
 HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 TIMEOUT_SECONDS = 120
 LEASE_SECONDS = 5
+LOSS = r"HeldLock.*lock 'order:1' with token \S+ was lost"
 SCHEMA = ["samples/order-service/src/main/resources/schema.sql",
           "integrations/holdfast-spring-boot-starter/src/main/resources/io/holdfast/spring/fence.sql"]
 
@@ -160,10 +161,14 @@ def exercise(instances, nodes, url, database, pool):
     receipts += waiting
     assert paused.result() is None, "a holder committed after its lease had ended"
     await_health(instances)
-    evicted = pool.submit(holder.add_item, 8000)
-    until("the hold to evict", lambda: holder.printed("for 8000 ms"))
-    assert holder.call("/actuator/holdfast")["holds"][0]["name"] == "order:1"
-    holdfast("lock", "evict", "order:1")
+    # The holder cannot write its row until it knows of the eviction, however long the command takes to start.
+    with database.read_only("cart"):
+        losses = len(holder.printed(LOSS))
+        evicted = pool.submit(holder.add_item, 21)
+        until("the hold to evict", lambda: holder.printed("for 21 ms"))
+        assert holder.call("/actuator/holdfast")["holds"][0]["name"] == "order:1"
+        holdfast("lock", "evict", "order:1")
+        until("the loss", lambda: len(holder.printed(LOSS)) > losses)
     receipts += pool.map(Process.add_item, others * 2)
     assert evicted.result() is None, "an evicted holder committed"
 

@@ -1,5 +1,6 @@
 """A throwaway PostgreSQL server on loopback."""
 
+import contextlib
 import glob
 import os
 import shutil
@@ -31,6 +32,16 @@ class Postgres:
             assert server.poll() is None and time.monotonic() < deadline, "PostgreSQL did not start"
             time.sleep(0.1)
 
+    def psql(self):
+        return [f"{self.bin}/psql", "-XAtq", "-h", "127.0.0.1", "-p", self.port, "-U", "orders", "-d", "postgres"]
+
     def sql(self, statement):
-        login = ["-h", "127.0.0.1", "-p", self.port, "-U", "orders", "-d", "postgres"]
-        return subprocess.check_output([f"{self.bin}/psql", "-XAtq", *login, "-c", statement], text=True).strip()
+        return subprocess.check_output([*self.psql(), "-c", statement], text=True).strip()
+
+    @contextlib.contextmanager
+    def read_only(self, table):
+        """Makes writes to a table wait until the block ends."""
+        with subprocess.Popen([*self.psql(), "-v", "ON_ERROR_STOP=1"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as session:
+            print(f"BEGIN; LOCK TABLE {table} IN SHARE MODE; SELECT 'locked';", file=session.stdin, flush=True)
+            assert session.stdout.readline().strip() == "locked", f"could not lock {table}"
+            yield

@@ -1,10 +1,10 @@
 package io.holdfast.cli;
 
-import java.util.Optional;
+import io.holdfast.kv.internal.Release;
 import picocli.CommandLine;
 import picocli.CommandLine.IVersionProvider;
 
-/** Supplies the output of {@code --version} from the jar's manifest. */
+/** Supplies the output of {@code --version}. */
 final class VersionText implements IVersionProvider {
   /** Installs the provider on every subcommand, since each accepts {@code --version}. */
   static void install(CommandLine line) {
@@ -16,9 +16,7 @@ final class VersionText implements IVersionProvider {
 
   @Override
   public String[] getVersion() {
-    String built =
-        Optional.ofNullable(VersionText.class.getPackage().getImplementationVersion())
-            .orElse("(development build)");
+    String built = Release.of(VersionText.class).orElse("(development build)");
     return new String[] {"holdfast " + built};
   }
 }

@@ -4,6 +4,7 @@ import io.holdfast.kv.DamagedException;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.command.Command;
+import io.holdfast.kv.internal.Release;
 import io.holdfast.raft.cluster.PeerQuestion.Answer;
 import io.holdfast.raft.engine.Member;
 import java.net.InetSocketAddress;
@@ -34,8 +35,7 @@ public final class ClusterDesk {
     this.coming = coming;
     this.log = log;
     this.edits = edits;
-    String version = ClusterDesk.class.getPackage().getImplementationVersion();
-    this.release = version == null ? "development" : version;
+    this.release = Release.of(ClusterDesk.class).orElse("development");
   }
 
   /** Handles an encoded {@link PeerQuestion}. The response may be delivered on any thread. */

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every command prints the fields that docs/json.md lists for it, no more and no fewer. */
 class JsonPageTest {
-  private static final Pattern QUOTED = Pattern.compile("`([a-z_0-9]+(?: [a-z]+)?(?: BUCKET)?)`");
+  private static final Pattern QUOTED = Pattern.compile("`([a-z_0-9]+(?: [a-z-]+)?(?: BUCKET)?)`");
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final Set<String> VALUES = Set.of("value", "value_base64");
 

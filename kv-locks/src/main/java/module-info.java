@@ -16,6 +16,9 @@ module io.holdfast.locks {
       io.holdfast.election,
       io.holdfast.schedule,
       io.holdfast.spring;
+  exports io.holdfast.locks.internal.inspect to
+      io.holdfast.cli,
+      io.holdfast.console;
   exports io.holdfast.locks.internal.mutex to
       io.holdfast.cli,
       io.holdfast.console;

@@ -1,26 +1,38 @@
 package io.holdfast.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.holdfast.cli.held.StoreBuckets;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.config.Audience;
 import io.holdfast.config.ConfigView;
 import io.holdfast.config.ConfigWriter;
 import io.holdfast.config.Rollout;
+import io.holdfast.console.internal.inspect.Problem;
+import io.holdfast.console.internal.inspect.Problem.Kind;
+import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
+import io.holdfast.kv.Condition;
+import io.holdfast.kv.LeaseRef;
+import io.holdfast.kv.Transaction;
+import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.locks.Locks;
+import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.schedule.Job;
 import io.holdfast.schedule.Jobs;
 import io.holdfast.testkit.Eventually;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -57,6 +69,7 @@ class StatusCommandTest {
   }
 
   @Test
+  @Repairs(Kind.DEADLOCK)
   void shouldEndADeadlockBetweenKindsOfLock() throws Exception {
     var one = Executors.newSingleThreadExecutor();
     var other = Executors.newSingleThreadExecutor();
@@ -75,11 +88,14 @@ class StatusCommandTest {
   }
 
   @Test
+  @Repairs({Kind.LOCK_LONG_HOLD, Kind.LOCK_LONG_WAIT})
   void shouldReportLongHoldsAndWaits() throws Exception {
     try (var locks = Locks.on(status.store())) {
       locks.semaphore("exports", 1).acquire(LONG);
       await();
-      await(List.of("--lock-threshold=1ms"), "lock-long-hold");
+      repair(await(List.of("--lock-threshold=1ms"), "lock-long-hold"));
+      await(List.of("--lock-threshold=0s"));
+      locks.semaphore("exports", 1).acquire(LONG);
       var waiter = locks.semaphore("exports", 1).acquireAsync(LONG);
       repair(await(List.of("--lock-threshold=1ms"), "lock-long-wait"));
       assertTrue(waiter.get().held());
@@ -103,6 +119,7 @@ class StatusCommandTest {
   }
 
   @Test
+  @Repairs({Kind.JOB_FAILING, Kind.JOB_NO_PROCESS})
   void shouldReportAFailingJobAndOneWithoutAProcess() throws Exception {
     var broken = new AtomicBoolean(true);
     try (var jobs = Jobs.on(status.store(), options -> options.bucket("jobs-orders"))) {
@@ -122,10 +139,140 @@ class StatusCommandTest {
       broken.set(false);
       repair(failing);
     }
-    repair(await("job-no-process"));
+    inspect(await("job-no-process"), "no process is running this job");
+    await("job-no-process");
+    try (var jobs = Jobs.on(status.store(), options -> options.bucket("jobs-orders"))) {
+      jobs.start(Job.every("report", Duration.ofDays(300), run -> {}));
+      await();
+    }
   }
 
   @Test
+  @Repairs({Kind.JOB_OVER_LIMIT, Kind.JOB_MISSED})
+  void shouldReportARunThatIgnoresItsTimeLimitAndThenItsLostResult() throws Exception {
+    var hang = new CompletableFuture<Void>();
+    try {
+      try (var jobs = Jobs.on(status.store(), options -> options.closeTimeout(Duration.ZERO))) {
+        jobs.start(
+            Job.every("export", Duration.ofDays(300), run -> hang.join())
+                .timeLimit(Duration.ofMillis(100)));
+        Eventually.until(LONG, "a leader", () -> !jobs.statuses().isEmpty());
+        jobs.trigger("export");
+        inspect(await("job-over-limit"), "still active after its time limit of 100ms");
+      }
+      try (var restarted = Jobs.on(status.store())) {
+        restarted.start(Job.every("export", Duration.ofDays(300), run -> {}));
+        repair(await("job-missed"));
+      }
+    } finally {
+      hang.complete(null);
+    }
+  }
+
+  @Test
+  @Repairs(Kind.JOB_OVERRUNNING)
+  void shouldShowTheRunsOfAnOverrunningJob() throws Exception {
+    var hang = new CompletableFuture<Void>();
+    try (var jobs = Jobs.on(status.store())) {
+      jobs.start(Job.every("poll", Duration.ofSeconds(1), run -> hang.get()));
+      inspect(await("job-overrunning"), "still active when the tick");
+      hang.complete(null);
+      await();
+    }
+  }
+
+  /** A tick is overdue after 30 s, so this checks the buckets at a later time. */
+  @Test
+  @Repairs(Kind.JOB_OVERDUE)
+  void shouldShowAJobThatTheLeaderDoesNotDefine() throws Exception {
+    try (var earlier = Jobs.on(status.store())) {
+      earlier.start(Job.every("retired", Duration.ofDays(1), run -> {}));
+      Eventually.until(LONG, "the job", () -> earlier.statuses().size() == 1);
+    }
+    try (var jobs = Jobs.on(status.store())) {
+      jobs.start(Job.every("other", Duration.ofDays(36_500), run -> {}));
+      Eventually.until(LONG, "a leader", () -> jobs.statuses().size() == 2);
+
+      Problem overdue = problemsInTwoDays().get(0);
+      assertEquals(Kind.JOB_OVERDUE, overdue.kind());
+      inspect(List.of(Map.of("command", overdue.command())), "retired: not paused");
+      assertEquals(1, problemsInTwoDays().size());
+      jobs.pause("retired");
+      assertEquals(List.of(), problemsInTwoDays());
+    }
+  }
+
+  private List<Problem> problemsInTwoDays() throws InterruptedException {
+    var problems = new Problems();
+    problems.checkBuckets(
+        StoreBuckets.all(status.store(), List.of()),
+        Instant.now().plus(Duration.ofDays(2)),
+        Problems.LOCK_THRESHOLD);
+    return problems.list();
+  }
+
+  @Test
+  void shouldReportAStuckLockInABucketOfJobs() throws Exception {
+    try (var jobs = Jobs.on(status.store());
+        var locks = Locks.on(status.store(), options -> options.bucket(Jobs.BUCKET))) {
+      jobs.start(Job.every("report", Duration.ofDays(300), run -> {}));
+      Eventually.until(LONG, "a leader", () -> !jobs.statuses().isEmpty());
+      locks.mutex("stuck").acquire(LONG);
+      await(List.of("--lock-threshold=0s"), "lock-long-hold");
+    }
+  }
+
+  @Test
+  @Repairs(Kind.LOCK_FOREIGN)
+  void shouldRemoveAForeignKeyThatBlocksAWaiter() throws Exception {
+    try (var locks = Locks.on(status.store())) {
+      locks.mutex("door").acquire(LONG).close();
+      status.store().bucket(Locks.BUCKET).put("lock.door", "by hand");
+      var waiter = locks.mutex("door").acquireAsync(LONG);
+
+      repair(await("lock-foreign"));
+
+      assertTrue(waiter.get().held());
+    }
+  }
+
+  @Test
+  @Repairs(Kind.ELECTION_NO_LEADER)
+  void shouldListAnElectionWhoseFirstCandidateHangs() throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.of("leaders"));
+    var lease = new LeaseRef("lease.1", bucket.put("lease.1", "hung"));
+    var ticket = new LockRecord("a".repeat(32), lease, "hung", Bytes.EMPTY, Purpose.ELECTION);
+    bucket.commit(
+        Transaction.when(new Condition.LeaseAlive(lease))
+            .then(ticket.put("queue.scheduler.1.a"))
+            .build());
+
+    inspect(await("election-no-leader"), "scheduler");
+
+    bucket.delete(lease.key());
+    await();
+  }
+
+  @Test
+  @Repairs(Kind.ROLLOUT_WITHDRAWN)
+  void shouldDiscardAWithdrawnChange() throws Exception {
+    var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
+    bucket.put("port", "25");
+    try (var view = ConfigView.on(status.store(), "app", options -> options.instance("web-1"))) {
+      var port = view.value("port", 1);
+      Rollout.on(bucket)
+          .stage(
+              ConfigWriter.on(bucket).edit().put("port", "few"),
+              Audience.percent(100).maxRejections(0));
+
+      repair(await("rollout-withdrawn"));
+
+      assertEquals(25, port.get());
+    }
+  }
+
+  @Test
+  @Repairs(Kind.SETTING_REJECTED)
   void shouldReportRejectedSettings() throws Exception {
     var bucket = status.store().createBucket(BucketConfig.builder("app").history(5).build());
     bucket.put("port", "25");
@@ -243,15 +390,25 @@ class StatusCommandTest {
   }
 
   @Test
+  @Repairs({Kind.STORE_FULL, Kind.STORE_NEARLY_FULL})
   void shouldReportAFullStore() throws Exception {
     status.store().createBucket(BucketConfig.of("data")).put("large", "x".repeat(100_000));
     assertEquals(0, Holdfast.run("quota", "110k", "--url", status.url()));
-    await("store-nearly-full");
+    repair(await("store-nearly-full"));
     assertEquals(0, Holdfast.run("quota", "80k", "--url", status.url()));
     var full = await("store-full");
     status.run("--timeout=20s");
     assertTrue(status.printed().startsWith("error: Full: writes are refused."), status.printed());
     repair(full);
+  }
+
+  @Test
+  void shouldWarnOfAQuotaAboveAThirdOfTheHeap() {
+    long third = Runtime.getRuntime().maxMemory() / 3;
+    assertEquals(0, Holdfast.run("quota", Long.toString(third), "--url", status.url()));
+    assertFalse(status.errors().contains("holdfast: warning"), status.errors());
+    assertEquals(0, Holdfast.run("quota", Long.toString(third + 1), "--url", status.url()));
+    assertTrue(status.errors().contains("holdfast: warning: a node can run out"), status.errors());
   }
 
   private List<Map<?, ?>> await(String... kinds) throws Exception {
@@ -280,12 +437,23 @@ class StatusCommandTest {
   }
 
   private void repair(List<Map<?, ?>> problems) throws Exception {
+    runCommand(problems);
+    await();
+  }
+
+  /** Runs a command that only shows more. */
+  private void inspect(List<Map<?, ?>> problems, String expected) {
+    int before = status.printed().length();
+    runCommand(problems);
+    assertTrue(status.printed().substring(before).contains(expected), status.printed());
+  }
+
+  private void runCommand(List<Map<?, ?>> problems) {
     String command = String.valueOf(problems.get(0).get("command"));
     var words =
         new ArrayList<>(List.of(command.replace("'", "").replace("=VALUE", "=7").split(" ", -1)));
-    words.add(3, "--url=" + status.url());
+    words.add(Math.min(3, words.size()), "--url=" + status.url());
     words.remove("holdfast");
     assertEquals(0, Holdfast.run(words.toArray(String[]::new)), command + ": " + status.errors());
-    await();
   }
 }

@@ -13,8 +13,9 @@ import io.holdfast.locks.internal.hold.Eviction;
 import io.holdfast.locks.internal.hold.HeldLock;
 import io.holdfast.locks.internal.hold.HoldRegistry;
 import io.holdfast.locks.internal.hold.HoldTimes;
+import io.holdfast.locks.internal.inspect.LockListing;
+import io.holdfast.locks.internal.inspect.LockTable;
 import io.holdfast.locks.internal.mutex.HolderWatch;
-import io.holdfast.locks.internal.mutex.LockListing;
 import io.holdfast.locks.internal.mutex.OrderedMultiLock;
 import io.holdfast.locks.internal.mutex.QueuedMutex;
 import io.holdfast.locks.internal.protocol.LockKeys;
@@ -123,7 +124,7 @@ final class LockClient implements Locks {
     var keys = LockKeys.of(name);
     return session.requestAsync(
         bucket -> bucket.entriesAsync(keys.lock(), keys.tickets()),
-        found -> new LockListing(found).status(keys));
+        found -> new LockListing(found).status(name));
   }
 
   @Override
@@ -137,8 +138,8 @@ final class LockClient implements Locks {
   public CompletableFuture<WaitChain> waitChainAsync(String name) {
     var keys = LockKeys.of(name);
     return session.requestAsync(
-        bucket -> bucket.entriesAsync(LockKeys.allFilters()),
-        found -> new LockListing(found).chain(keys));
+        bucket -> bucket.entriesAsync(LockTable.FILTERS.toArray(String[]::new)),
+        found -> new LockListing(found).chain(keys.name()));
   }
 
   @Deprecated

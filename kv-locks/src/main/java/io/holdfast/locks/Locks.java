@@ -183,8 +183,9 @@ public interface Locks extends AutoCloseable {
   }
 
   /**
-   * Explains why a mutex is unavailable by following each holder to the mutex that it waits for.
-   * Detects deadlocks. Reads all mutexes and waiters in the bucket.
+   * Explains why a mutex is unavailable by following each holder to the lock that it waits for.
+   * Detects deadlocks, also through read-write locks and semaphores. Reads all locks and waiters in
+   * the bucket.
    *
    * @param name the mutex name
    * @return a future with the chain; fails as {@link #statusAsync} does

@@ -63,6 +63,20 @@ class WaitChainTest {
   }
 
   @Test
+  void shouldFollowAWaitThroughAReadWriteLock() throws Exception {
+    assertTrue(on(first, () -> one.mutex("orders").acquire(LONG)).held());
+    assertTrue(on(second, () -> two.readWriteLock("stock").readLock().acquire(LONG)).held());
+    queued.add(queue(second, two, "orders"));
+    queued.add(first.submit(() -> one.readWriteLock("stock").writeLock().acquire(LONG)));
+
+    Eventually.until(LONG, "a deadlock", () -> one.waitChain("orders").deadlock().isPresent());
+
+    WaitChain chain = one.waitChain("orders");
+    assertEquals(List.of("orders", "stock"), names(chain));
+    assertEquals("two", chain.links().get(1).holder().orElseThrow().owner());
+  }
+
+  @Test
   void shouldDetectADeadlockBetweenTwoHolders() throws Exception {
     MutexHandle orders = on(first, () -> one.mutex("orders").acquire(LONG));
     var unused = on(second, () -> two.mutex("stock").tryAcquire().orElseThrow());

@@ -81,10 +81,9 @@ class AdministrationTest {
     HoldfastNode.builder().data(folder).noQuota().start().close();
 
     try (var node = HoldfastNode.builder().data(folder).start()) {
-      assertEquals(new QuotaStatus(0, -1, false), Waiting.on(node.quota().quota()));
-      assertEquals(
-          new QuotaStatus(0, Runtime.getRuntime().maxMemory() / 4, true),
-          Waiting.on(node.quota().resetQuota()));
+      long heap = Runtime.getRuntime().maxMemory();
+      assertEquals(new QuotaStatus(0, -1, false, heap), Waiting.on(node.quota().quota()));
+      assertEquals(new QuotaStatus(0, heap / 4, true, heap), Waiting.on(node.quota().resetQuota()));
     }
   }
 

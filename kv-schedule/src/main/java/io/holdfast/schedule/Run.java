@@ -62,7 +62,8 @@ public record Run(
   }
 
   /**
-   * {@return whether this run has no recorded end and was still active when a later tick was due}
+   * {@return whether this run has no recorded end and was still active when a later tick was due,
+   * or at its time limit}
    */
   public boolean isOverrunning() {
     return outcome == Outcome.BEGUN && !error.isEmpty();

@@ -98,6 +98,24 @@ class LongRunTest {
   }
 
   @Test
+  void shouldRecordAnIgnoredTimeLimitAtOnceAndFailTheRunWhenItEnds() {
+    var jobs = start("a", report(false).timeLimit(Duration.ofSeconds(1)));
+    for (int second = 0; second < 60 && reports.isEmpty(); second++) {
+      pass(1);
+    }
+
+    pass(2);
+    assertEquals(Outcome.BEGUN, run(jobs, 1).outcome());
+    assertEquals("still active after its time limit of 1s", run(jobs, 1).error());
+    pass(60);
+    assertEquals("still active after its time limit of 1s", run(jobs, 1).error());
+
+    work.get(0).ended().complete(null);
+    pass(1);
+    assertEquals(Outcome.FAILED, run(jobs, 1).outcome());
+  }
+
+  @Test
   void shouldRejectATimeLimitOfZero() {
     assertThrows(InvalidArgumentException.class, () -> poll.timeLimit(Duration.ZERO));
   }

@@ -11,6 +11,7 @@ import io.holdfast.kv.cluster.QuotaStatus;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.kv.watch.StateUsage;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -51,6 +52,7 @@ public final class QuotaCommand implements Callable<Integer> {
         var admin = client.cluster(scheduler)) {
       QuotaStatus status = Waiting.on(request.apply(admin));
       spec.commandLine().getOut().println(json ? json(status) : text(status));
+      warning(status).ifPresent(text -> spec.commandLine().getErr().println("holdfast: " + text));
     }
     return ExitCode.DONE;
   }
@@ -79,7 +81,27 @@ public final class QuotaCommand implements Callable<Integer> {
     }
   }
 
+  private Optional<String> warning(QuotaStatus status) {
+    if (size == null || status.isDefault()) {
+      return Optional.empty();
+    }
+    if (status.heap() == 0) {
+      return Optional.of(
+          "warning: not every node reported its heap; check that each has three times the quota");
+    }
+    return status.quota() == StateUsage.NO_QUOTA || status.quota() > status.maxSafeQuota()
+        ? Optional.of(
+            "warning: a node can run out of memory, because the smallest heap of %d MiB is safe for a quota of at most %dm; lower the quota, or restart the nodes with a larger heap"
+                .formatted(status.heap() >> 20, status.maxSafeQuota() >> 20))
+        : Optional.empty();
+  }
+
   private static String text(QuotaStatus status) {
+    return usage(status)
+        + (status.heap() == 0 ? "" : ", smallest heap " + status.heap() + " bytes");
+  }
+
+  private static String usage(QuotaStatus status) {
     return status.quota() == StateUsage.NO_QUOTA
         ? status.used() + " bytes used, no quota"
         : "%d of %d bytes used (%d%%), %s quota"
@@ -95,6 +117,7 @@ public final class QuotaCommand implements Callable<Integer> {
     fields.put("used", status.used());
     fields.put("quota", status.quota());
     fields.put("default", status.isDefault());
+    fields.put("heap", status.heap());
     return Json.line(fields);
   }
 }

@@ -2,10 +2,10 @@ package io.holdfast.cli.lock;
 
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
-import io.holdfast.console.internal.inspect.LockEntry;
-import io.holdfast.console.internal.inspect.LockState;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.LockStatus;
+import io.holdfast.locks.internal.inspect.LockEntry;
+import io.holdfast.locks.internal.inspect.LockState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

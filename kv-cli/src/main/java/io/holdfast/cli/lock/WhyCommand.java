@@ -4,11 +4,11 @@ import io.holdfast.cli.held.InspectCommand;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Json;
 import io.holdfast.cli.support.TerminalText;
-import io.holdfast.console.internal.inspect.LockState;
-import io.holdfast.console.internal.inspect.LockTable;
-import io.holdfast.console.internal.inspect.WaitGraph;
 import io.holdfast.locks.LockStatus.Grip;
 import io.holdfast.locks.Locks;
+import io.holdfast.locks.internal.inspect.LockState;
+import io.holdfast.locks.internal.inspect.LockTable;
+import io.holdfast.locks.internal.inspect.WaitGraph;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +40,7 @@ final class WhyCommand extends InspectCommand {
     List<LockState> named =
         table.locks().stream().filter(lock -> lock.name().equals(name)).toList();
     if (named.isEmpty()) {
-      named = List.of(new LockState(name, LockState.Kind.MUTEX, List.of(), List.of()));
+      named = List.of(table.mutex(name));
     }
     for (LockState lock : named) {
       WaitGraph.Chain chain = graph.chain(lock);

@@ -11,18 +11,20 @@ import io.holdfast.config.internal.rollout.InstanceReports;
 import io.holdfast.console.internal.inspect.Problem;
 import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.election.Elections;
+import io.holdfast.election.Partitions;
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
-import io.holdfast.kv.cluster.QuotaStatus;
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.net.remote.RemoteCluster;
+import io.holdfast.schedule.Jobs;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,7 +83,7 @@ public final class StatusCommand implements Callable<Integer> {
         problems.skip("quota and buckets: there is no leader");
       } else {
         try (var store = client.connect(scheduler)) {
-          checkQuota(cluster, problems);
+          checkQuota(cluster, store, problems);
           StoreBuckets selected = select(store, problems, mayMonitor);
           checkLockDelays(cluster, selected, problems);
           problems.checkBuckets(selected, Instant.now(), threshold);
@@ -124,15 +126,22 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private static void checkQuota(RemoteCluster cluster, Problems problems)
+  private static void checkQuota(RemoteCluster cluster, KeyValueStore store, Problems problems)
       throws InterruptedException {
     try {
-      QuotaStatus status = Waiting.on(cluster.quota());
-      problems.checkQuota(status.used(), status.quota());
+      problems.checkQuota(Waiting.on(cluster.quota()), listable(store));
     } catch (UnauthorisedException denied) {
       problems.skip("quota: it needs the right to run 'holdfast quota'");
     } catch (NotFoundException unsupported) {
       problems.skip("nodes and quota: this server does not report them");
+    }
+  }
+
+  private static List<BucketStatus> listable(KeyValueStore store) throws InterruptedException {
+    try {
+      return store.buckets();
+    } catch (UnauthorisedException denied) {
+      return List.of();
     }
   }
 
@@ -178,11 +187,16 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the buckets that {@code cluster init} grants an application. */
+  /** Returns the buckets that generated files grant an application. */
   private List<String> usualBuckets() {
-    var names = new ArrayList<>(List.of(Locks.BUCKET, Elections.BUCKET, Leases.BUCKET));
-    names.addAll(StoreBuckets.usualJobBuckets(client));
-    names.addAll(List.of("settings", InstanceReports.bucketName("settings")));
+    var names = new ArrayList<String>();
+    for (String bucket :
+        List.of(Locks.BUCKET, Elections.BUCKET, Leases.BUCKET, Partitions.BUCKET, Jobs.BUCKET)) {
+      names.addAll(StoreBuckets.usualNames(bucket, client));
+    }
+    for (String settings : StoreBuckets.usualNames("settings", client)) {
+      names.addAll(List.of(settings, InstanceReports.bucketName(settings)));
+    }
     return names;
   }
 

@@ -1,11 +1,11 @@
 package io.holdfast.console.internal;
 
-import io.holdfast.console.internal.inspect.LockEntry;
-import io.holdfast.console.internal.inspect.LockState;
-import io.holdfast.console.internal.inspect.LockTable;
-import io.holdfast.console.internal.inspect.WaitGraph;
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.LockStatus;
+import io.holdfast.locks.internal.inspect.LockEntry;
+import io.holdfast.locks.internal.inspect.LockState;
+import io.holdfast.locks.internal.inspect.LockTable;
+import io.holdfast.locks.internal.inspect.WaitGraph;
 import io.holdfast.net.json.JsonBody;
 import java.util.ArrayList;
 import java.util.Comparator;

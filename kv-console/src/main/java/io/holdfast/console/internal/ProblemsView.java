@@ -5,7 +5,11 @@ import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.kv.cluster.QuotaStatus;
+import io.holdfast.kv.watch.BucketView;
+import io.holdfast.kv.watch.QuotaSource;
 import io.holdfast.kv.watch.StateUsage;
+import io.holdfast.kv.watch.StoreView;
 import io.holdfast.net.json.JsonBody;
 import io.holdfast.node.internal.HttpExtension;
 import java.time.Instant;
@@ -13,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The first page: the problems in everything that the user may read. */
 record ProblemsView(HttpExtension.Node node) {
@@ -38,9 +43,22 @@ record ProblemsView(HttpExtension.Node node) {
           .writeRefusal()
           .ifPresent(why -> problems.addRefusal(node.name(), String.valueOf(why.getMessage())));
     }
-    StateUsage usage = node.store().view().usage();
-    problems.checkQuota(usage.bytes(), usage.quota());
+    checkQuota(problems, status.isEmpty());
     return problems;
+  }
+
+  private void checkQuota(Problems problems, boolean standalone) {
+    StoreView view = node.store().view();
+    StateUsage usage = view.usage();
+    boolean isDefault = view.quotaSource() == QuotaSource.DEFAULT;
+    // In a cluster, only the default quota reveals the smallest heap, of which it is a quarter.
+    long heap = standalone ? Runtime.getRuntime().maxMemory() : isDefault ? 4 * usage.quota() : 0;
+    problems.checkQuota(
+        new QuotaStatus(usage.bytes(), usage.quota(), isDefault, heap),
+        view.bucketNames().stream()
+            .flatMap(name -> Stream.ofNullable(view.bucket(name)))
+            .map(BucketView::status)
+            .toList());
   }
 
   /** Starts the list with the cluster's problems, if the user may see them. */

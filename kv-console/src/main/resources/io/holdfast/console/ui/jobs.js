@@ -6,6 +6,7 @@ const STATES = {
   paused: ['warn', 'paused'],
   'no-process': ['bad', 'no process is running this job'],
   overdue: ['bad', 'overdue'],
+  'over-limit': ['bad', 'over its time limit'],
   overrunning: ['warn', 'overrunning'],
   failing: ['bad', 'failing'],
   missed: ['warn', 'missed a tick'],

@@ -20,7 +20,7 @@ record LockDelays(long store, SortedMap<String, Long> buckets) {
     buckets = Collections.unmodifiableSortedMap(new TreeMap<>(buckets));
   }
 
-  /** Returns when {@code put} may have an owner. A member's key is unique and excludes nobody. */
+  /** Returns when {@code put} may have an owner. A group member excludes nobody. */
   long endFor(String bucket, Operation.Put put) {
     Long own = buckets.get(bucket);
     return own == null || LockLayout.isMember(put.key(), put.headers())

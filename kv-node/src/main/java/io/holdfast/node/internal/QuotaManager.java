@@ -15,6 +15,7 @@ import io.holdfast.raft.DurableNode;
 import io.holdfast.raft.cluster.Cluster;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,7 @@ public final class QuotaManager implements QuotaControl {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration HEAP_TIMEOUT = Duration.ofMillis(500);
   private static final int QUICK_RETRIES = 10;
 
   private final LocalStore store;
@@ -158,23 +160,37 @@ public final class QuotaManager implements QuotaControl {
   }
 
   /** Succeeds only if every node can apply {@link Command.DefaultQuota}. */
+  private CompletableFuture<Long> smallestHeap() {
+    return cluster == null
+        ? CompletableFuture.completedFuture(Runtime.getRuntime().maxMemory())
+        : cluster.smallestHeap();
+  }
+
   private CompletableFuture<Long> defaultBytes() {
+    return smallestHeap().thenApply(bytes -> bytes / HEAP_DIVISOR);
+  }
+
+  /** Adds the heap to a result. A node that does not answer soon leaves it unknown. */
+  private CompletableFuture<QuotaStatus> withHeap(CompletableFuture<QuotaStatus> result) {
     CompletableFuture<Long> heap =
-        cluster == null
-            ? CompletableFuture.completedFuture(Runtime.getRuntime().maxMemory())
-            : cluster.smallestHeap();
-    return heap.thenApply(bytes -> bytes / HEAP_DIVISOR);
+        smallestHeap()
+            .exceptionally(unreachable -> 0L)
+            .completeOnTimeout(0L, HEAP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    return onWorker(
+        result.thenCombine(
+            heap,
+            (now, bytes) -> new QuotaStatus(now.used(), now.quota(), now.isDefault(), bytes)));
   }
 
   @Override
   public CompletableFuture<QuotaStatus> quota() {
-    return onWorker(store.readBarrier().thenApply(passed -> status()));
+    return withHeap(store.readBarrier().thenApply(passed -> status()));
   }
 
   @Override
   public CompletableFuture<QuotaStatus> setQuota(long bytes) {
     long before = status().quota();
-    return submit(new Command.SetQuota(bytes))
+    return withHeap(submit(new Command.SetQuota(bytes)))
         .thenApply(
             now -> {
               log.info("Set the state quota to {} (was {})", text(bytes), text(before));
@@ -190,8 +206,9 @@ public final class QuotaManager implements QuotaControl {
 
   @Override
   public CompletableFuture<QuotaStatus> resetQuota() {
-    return onWorker(store.readBarrier().thenCompose(passed -> defaultBytes()))
-        .thenCompose(bytes -> submit(new Command.DefaultQuota(bytes, true)));
+    return withHeap(
+        onWorker(store.readBarrier().thenCompose(passed -> defaultBytes()))
+            .thenCompose(bytes -> submit(new Command.DefaultQuota(bytes, true))));
   }
 
   private CompletableFuture<QuotaStatus> submit(Command command) {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.cli.Repairs;
+import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.kv.InvalidArgumentException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.locks.Locks;
@@ -32,6 +34,7 @@ class CredentialRepairsTest {
   @TempDir Path directory;
 
   @Test
+  @Repairs(Kind.CERTIFICATE_EXPIRING)
   void shouldWarnOfAnExpiringCertificateUntilItIsRenewed() throws Exception {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ofDays(825 - 29));
     var meters = new SimpleMeterRegistry();
@@ -52,6 +55,7 @@ class CredentialRepairsTest {
   }
 
   @Test
+  @Repairs(Kind.CERTIFICATE_EXPIRED)
   void shouldReportAnExpiredCaAndRenewItForTheSameKey() throws Exception {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ofDays(3651));
     String expired = cluster.read("ca.pem");
@@ -129,6 +133,7 @@ class CredentialRepairsTest {
   }
 
   @Test
+  @Repairs(Kind.USERS_DIFFER)
   void shouldReportNodesWithDifferentUsersUntilAllAreReloaded() throws Exception {
     var cluster = GeneratedCluster.write(directory, 2, Duration.ZERO);
     try (var first = cluster.startMember("n1");
@@ -146,6 +151,7 @@ class CredentialRepairsTest {
   }
 
   @Test
+  @Repairs(Kind.PREVIOUS_PASSWORD)
   void shouldKeepAHolderAndReportItUntilItHasTheNewPassword() throws Exception {
     var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
     String previous = cluster.password("orders");

@@ -10,17 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Finds the problems of the nodes and the quota. */
+/** Finds the problems of the nodes, and the lock delay after a restore. */
 final class ClusterProblems {
   /** Nodes answer at slightly different times, so a busy cluster always shows some lag. */
   private static final long MAX_LAG_ENTRIES = 5_000;
 
-  private static final double NEARLY_FULL = 0.8;
-
-  /** A write that does not fit is refused, so a full store stays just below its quota. */
-  private static final long FULL_MARGIN_BYTES = 64 << 10;
-
-  private static final long MIB = 1 << 20;
   private static final String STATUS = "holdfast cluster status";
 
   private ClusterProblems() {}
@@ -84,22 +78,6 @@ final class ClusterProblems {
       }
     }
     return problems;
-  }
-
-  static List<Problem> ofQuota(long used, long quota) {
-    if (quota < 0 || used <= NEARLY_FULL * quota) {
-      return List.of();
-    }
-    boolean full = quota - used < Math.min(quota / 100, FULL_MARGIN_BYTES);
-    return List.of(
-        problem(
-            full ? Kind.STORE_FULL : Kind.STORE_NEARLY_FULL,
-            "",
-            (full ? "Full: writes are refused. The store uses " : "Nearly full: the store uses ")
-                + 100 * used / Math.max(1, quota)
-                + "% of its quota",
-            "Delete keys or, if the nodes have the heap for it, raise the quota",
-            "holdfast quota " + (2 * used / MIB + 1) + "m"));
   }
 
   static Problem ofLockDelay(String bucket, Duration left) {

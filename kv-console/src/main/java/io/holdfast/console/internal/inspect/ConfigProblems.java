@@ -28,7 +28,8 @@ final class ConfigProblems {
   private ConfigProblems() {}
 
   /** Returns one problem per rejected value, however many instances reject it. */
-  static List<Problem> of(String bucket, ConfigReport report) throws InterruptedException {
+  static List<Problem> of(String bucket, Buckets buckets) throws InterruptedException {
+    ConfigReport report = ConfigReport.read(buckets, bucket);
     var rejecting = new TreeMap<String, List<InstanceReport>>();
     for (InstanceReport instance : report.instances()) {
       for (String name : instance.refusals().keySet()) {
@@ -37,7 +38,7 @@ final class ConfigProblems {
     }
     var problems = new ArrayList<Problem>();
     boolean mayRollBack = report.instances().stream().anyMatch(each -> !each.accepted().isEmpty());
-    BucketHistory history = mayRollBack ? history(report.source(), bucket) : null;
+    BucketHistory history = mayRollBack ? history(buckets, bucket) : null;
     rejecting.forEach(
         (name, instances) -> problems.add(rejected(bucket, report, name, instances, history)));
     StagedChange staged = report.staged();

@@ -18,10 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param instances the reports, by instance name
  * @param malformed the number of reports and staged changes that could not be parsed
- * @param source where the bucket was read
  */
 public record ConfigReport(
-    List<InstanceReport> instances, @Nullable StagedChange staged, int malformed, Buckets source) {
+    List<InstanceReport> instances, @Nullable StagedChange staged, int malformed) {
   private static final String SUFFIX = InstanceReports.bucketName("");
 
   /** Returns the configuration bucket whose instances report to {@code bucket}, by its name. */
@@ -51,7 +50,7 @@ public record ConfigReport(
       }
     }
     instances.sort(Comparator.comparing(each -> each.instance().name()));
-    return new ConfigReport(List.copyOf(instances), staged, malformed, buckets);
+    return new ConfigReport(List.copyOf(instances), staged, malformed);
   }
 
   private static List<Entry> reports(Buckets buckets, String bucket) throws InterruptedException {

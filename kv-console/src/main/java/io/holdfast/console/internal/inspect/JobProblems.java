@@ -19,15 +19,22 @@ final class JobProblems {
               Kind.JOB_NO_PROCESS,
               job,
               "",
-              "Start a process that defines it or, if it is retired, pause it",
-              "pause");
+              "Start a process that defines it ('job pause' silences a retired job); see its runs",
+              "status");
       case OVERDUE ->
           problem(
               Kind.JOB_OVERDUE,
               job,
               job.leader().isEmpty() ? "" : "; the leader is " + job.leader(),
-              "Check that the leader defines it or, if it is retired, pause it",
-              "pause");
+              "Check that the leader defines it ('job pause' silences a retired job); see its runs",
+              "status");
+      case OVER_LIMIT ->
+          problem(
+              Kind.JOB_OVER_LIMIT,
+              job,
+              "; it runs in " + job.status().runs().get(0).by(),
+              "Restart that process, and give the job's blocking calls a timeout; see its runs",
+              "status");
       case FAILING ->
           problem(
               Kind.JOB_FAILING,

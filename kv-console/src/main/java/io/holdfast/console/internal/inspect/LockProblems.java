@@ -1,19 +1,25 @@
 package io.holdfast.console.internal.inspect;
 
 import io.holdfast.console.internal.inspect.Problem.Kind;
-import io.holdfast.console.internal.inspect.WaitGraph.Edge;
 import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.kv.time.DurationText;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.LockStatus.Grip;
 import io.holdfast.locks.Locks;
+import io.holdfast.locks.internal.inspect.LockEntry;
+import io.holdfast.locks.internal.inspect.LockState;
+import io.holdfast.locks.internal.inspect.LockTable;
+import io.holdfast.locks.internal.inspect.WaitGraph;
+import io.holdfast.locks.internal.inspect.WaitGraph.Edge;
 import io.holdfast.schedule.internal.model.JobReport;
+import io.holdfast.schedule.internal.model.JobState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -25,8 +31,11 @@ import java.util.stream.Collectors;
 record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Problem> found) {
   private static final int MAX_CYCLE_NAMED = 5;
 
-  /** Checks the locks. In a jobs bucket, they are the scheduler's election and drain locks. */
-  void check(LockTable table, boolean hasJobs) {
+  /** Checks the locks. The scheduler holds a drain lock for as long as a job runs. */
+  void check(LockTable table, List<JobReport> jobs) {
+    boolean hasJobs = !jobs.isEmpty();
+    Set<String> drainLocks =
+        jobs.stream().map(job -> JobState.drainLock(job.name())).collect(Collectors.toSet());
     var graph = new WaitGraph(table);
     graph.deadlocks().forEach(this::deadlock);
     for (LockState lock : table.locks()) {
@@ -41,7 +50,9 @@ record LockProblems(String bucket, Instant now, Duration threshold, Consumer<Pro
       } else if (purpose == Purpose.ELECTION
           || (hasJobs && lock.name().equals(JobReport.ELECTION))) {
         checkElection(lock);
-      } else if (purpose == Purpose.LOCK && !hasJobs && !graph.isDeadlocked(lock)) {
+      } else if (purpose == Purpose.LOCK
+          && !drainLocks.contains(lock.name())
+          && !graph.isDeadlocked(lock)) {
         checkTimes(lock);
       }
     }

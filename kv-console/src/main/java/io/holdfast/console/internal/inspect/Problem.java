@@ -36,6 +36,7 @@ public record Problem(
     ELECTION_NO_LEADER(true),
     JOB_NO_PROCESS(true),
     JOB_OVERDUE(true),
+    JOB_OVER_LIMIT(true),
     JOB_FAILING(true),
     SETTING_REJECTED(true),
     LOCK_FOREIGN(true),

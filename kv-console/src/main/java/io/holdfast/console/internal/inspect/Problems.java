@@ -2,12 +2,15 @@ package io.holdfast.console.internal.inspect;
 
 import io.holdfast.config.internal.binding.SecretKeys;
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Entry;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.NodeCredentials;
+import io.holdfast.kv.cluster.QuotaStatus;
 import io.holdfast.kv.internal.LockLayout;
+import io.holdfast.locks.internal.inspect.LockTable;
 import io.holdfast.schedule.internal.model.JobReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,9 +51,9 @@ public final class Problems {
     CredentialProblems.of(nodes, now).forEach(this::add);
   }
 
-  /** Checks the usage of the quota, which is negative if there is none. */
-  public void checkQuota(long used, long quota) {
-    ClusterProblems.ofQuota(used, quota).forEach(this::add);
+  /** Checks the usage of the quota. A remedy may name the largest of {@code buckets}. */
+  public void checkQuota(QuotaStatus status, List<BucketStatus> buckets) {
+    QuotaProblems.of(status, buckets).ifPresent(this::add);
   }
 
   /** Checks the rest of the lock delay of a bucket, or of the store if the name is empty. */
@@ -81,10 +84,9 @@ public final class Problems {
           List<Entry> entries = buckets.entries(name, FILTERS);
           List<JobReport> jobs = JobReport.of(name, entries, now);
           jobs.forEach(job -> JobProblems.of(job).ifPresent(this::add));
-          new LockProblems(name, now, threshold, this::add)
-              .check(new LockTable(entries), !jobs.isEmpty());
+          new LockProblems(name, now, threshold, this::add).check(new LockTable(entries), jobs);
         } else if (config != null) {
-          ConfigProblems.of(config, ConfigReport.read(buckets, config)).forEach(this::add);
+          ConfigProblems.of(config, buckets).forEach(this::add);
         }
       } catch (UnauthorisedException denied) {
         skip(

@@ -1,6 +1,7 @@
 package io.holdfast.console.internal.inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.kv.Bucket;
@@ -15,6 +16,7 @@ import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.cluster.ClusterStatus;
 import io.holdfast.kv.cluster.ClusterStatus.NodeStatus;
 import io.holdfast.kv.cluster.ClusterStatus.Role;
+import io.holdfast.kv.cluster.QuotaStatus;
 import io.holdfast.kv.internal.LockLayout.Purpose;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.internal.protocol.LockRecord;
@@ -80,7 +82,7 @@ class ProblemsTest {
       plant("locks", "lock.x" + i + ":a");
     }
     Problems problems = check(Duration.ofHours(1));
-    problems.checkQuota(2, 1);
+    problems.checkQuota(new QuotaStatus(2, 1, false), List.of());
     assertEquals(3, problems.omitted());
     assertEquals(Kind.STORE_FULL, problems.list().get(0).kind());
     assertEquals(
@@ -108,6 +110,28 @@ class ProblemsTest {
                 new NodeStatus("n2", 2, 0, "a:2", role, up, applied, "", "", ready))));
     assertEquals(
         expected, String.join(",", problems.list().stream().map(p -> p.kind().id()).toList()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10, 256, holdfast quota 21m, raise the quota",
+    "64, 256, holdfast quota 85m, raise the quota",
+    "85, 256, holdfast quota, heap of 684 MiB (the smallest has 256 MiB)",
+    "85, 256, holdfast quota, largest buckets: 'data'",
+    "10, 0, holdfast quota, if every node has a heap of 84 MiB"
+  })
+  void shouldSuggestAtMostAThirdOfTheHeap(long usedMib, long heapMib, String command, String remedy)
+      throws Exception {
+    store.createBucket(BucketConfig.of("cache"));
+    store.createBucket(BucketConfig.of("data")).put("key", "value");
+    var problems = new Problems();
+
+    problems.checkQuota(
+        new QuotaStatus(usedMib << 20, usedMib << 20, false, heapMib << 20), store.buckets());
+
+    Problem full = problems.list().get(0);
+    assertEquals(command, full.command());
+    assertTrue(full.remedy().contains(remedy), full.remedy());
   }
 
   @Test

@@ -15,6 +15,9 @@ import java.util.stream.IntStream;
  * @param passes whether writers that use these keys overtake readers
  */
 public record SharedKeys(String kind, String name, String root, boolean passes) {
+  /** On holds and tickets: the number their caller named. It outlasts a temporary size entry. */
+  public static final String PERMITS = "Semaphore-Permits";
+
   private static final String READ_WRITE = "rw.";
 
   public static SharedKeys readWriteLock(String name) {

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * resizes. Confined to the session's mailbox.
  */
 final class SemaphoreAdmission implements AdmissionRule {
-  /** On holds and tickets: the number their caller named. It outlasts a temporary size entry. */
-  private static final String PERMITS = "Semaphore-Permits";
-
   private final SharedKeys keys;
   private final int expectedPermits;
   private final int permits;
@@ -76,7 +73,7 @@ final class SemaphoreAdmission implements AdmissionRule {
     return new Operation.Put(
         put.key(),
         put.value(),
-        put.headers().plus(PERMITS, Integer.toString(expectedPermits)),
+        put.headers().plus(SharedKeys.PERMITS, Integer.toString(expectedPermits)),
         put.ttl(),
         put.owner(),
         put.rollup());
@@ -128,7 +125,7 @@ final class SemaphoreAdmission implements AdmissionRule {
       return null;
     }
     Entry user = line.blocker() != null ? line.blocker() : line.own().before();
-    String theirs = user == null ? null : user.headers().first(PERMITS).orElse(null);
+    String theirs = user == null ? null : user.headers().first(SharedKeys.PERMITS).orElse(null);
     if (theirs != null && !theirs.equals(Integer.toString(expectedPermits))) {
       throw mismatch(theirs);
     }

@@ -18,10 +18,15 @@ public final class AdminProtocol {
         body ->
             body.number("used", status.used())
                 .number("quota", status.quota())
-                .flag("default", status.isDefault()));
+                .flag("default", status.isDefault())
+                .optionalNumber("heap", status.heap(), 0));
   }
 
   public static QuotaStatus quota(JsonFields fields) {
-    return new QuotaStatus(fields.number("used"), fields.number("quota"), fields.flag("default"));
+    return new QuotaStatus(
+        fields.number("used"),
+        fields.number("quota"),
+        fields.flag("default"),
+        fields.number("heap", 0));
   }
 }

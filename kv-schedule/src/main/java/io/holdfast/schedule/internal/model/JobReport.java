@@ -63,6 +63,8 @@ public record JobReport(
     NO_PROCESS,
     /** A tick is long past, usually because the leader does not define the job. */
     OVERDUE,
+    /** A run has not stopped at its time limit. */
+    OVER_LIMIT,
     OVERRUNNING,
     /** The last run that ended has failed. */
     FAILING,
@@ -125,7 +127,7 @@ public record JobReport(
         && (leader == null || leader.since().isBefore(late))) {
       state = State.OVERDUE;
     } else if (running && newest != null && newest.isOverrunning()) {
-      state = State.OVERRUNNING;
+      state = RunRecords.isOverLimit(newest) ? State.OVER_LIMIT : State.OVERRUNNING;
     } else {
       Run last = status.runs().stream().skip(running ? 1 : 0).findFirst().orElse(null);
       state = last == null ? State.OK : after(last, running);
@@ -206,6 +208,7 @@ public record JobReport(
       case OK, PAUSED -> "";
       case NO_PROCESS -> "no process is running this job";
       case OVERDUE -> "overdue since " + nextTick;
+      case OVER_LIMIT -> "its run has exceeded its time limit and not stopped";
       case OVERRUNNING -> "its run was still active when the next tick was due";
       case FAILING -> "its last run failed";
       case MISSED -> "its last tick was missed";

@@ -3,10 +3,12 @@ package io.holdfast.schedule.internal.model;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.time.DurationText;
 import io.holdfast.schedule.Run;
 import io.holdfast.schedule.Run.Cause;
 import io.holdfast.schedule.Run.Outcome;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Locale;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** Builds the stored records of runs: readable text with one field per line. */
 public final class RunRecords {
   private static final int MAX_FIELD_LENGTH = 500;
+
+  private static final String OVER_LIMIT = "still active after its time limit of ";
 
   private RunRecords() {}
 
@@ -90,6 +94,15 @@ public final class RunRecords {
         null,
         Outcome.BEGUN,
         "overrunning: still active when the tick of " + tick + " was due");
+  }
+
+  /** Returns the run, noting that it has not ended at its time limit. */
+  public static Run overLimit(Run run, Duration limit) {
+    return with(run, null, Outcome.BEGUN, OVER_LIMIT + DurationText.of(limit));
+  }
+
+  static boolean isOverLimit(Run run) {
+    return run.outcome() == Outcome.BEGUN && run.error().startsWith(OVER_LIMIT);
   }
 
   private static Run with(Run run, @Nullable Instant ended, Outcome outcome, String error) {

@@ -31,14 +31,27 @@ final class ActiveRun {
   private final long startNanos;
   private final RunningWork work;
   private final Scheduler.Cancellation limitTimer;
+  private final Runnable onLimit;
   private boolean interrupted;
   private @Nullable TimeoutException timeout;
   private Instant countedUntil;
   private long dueTicks;
   private @Nullable Run overrunning;
+  private @Nullable Run overLimit;
 
-  /** Starts the work. */
-  ActiveRun(JobSpec job, Run run, RunAuthority authority, Scheduler scheduler, Mailbox mailbox) {
+  /**
+   * Starts the work.
+   *
+   * @param onLimit called once, if the run exceeds its time limit
+   */
+  ActiveRun(
+      JobSpec job,
+      Run run,
+      RunAuthority authority,
+      Scheduler scheduler,
+      Mailbox mailbox,
+      Runnable onLimit) {
+    this.onLimit = onLimit;
     this.authority = authority;
     this.job = job;
     this.run = run;
@@ -98,7 +111,9 @@ final class ActiveRun {
     if (!interrupted && timeout == null) {
       timeout =
           new TimeoutException("the run exceeded its time limit of " + DurationText.of(limit));
+      overLimit = RunRecords.overLimit(run, limit);
       work.interrupt();
+      onLimit.run();
     }
   }
 
@@ -145,8 +160,13 @@ final class ActiveRun {
     return due;
   }
 
-  /** Returns the record that shows the overrun, or null if no tick has become due. */
-  @Nullable Run overrunning() {
-    return overrunning;
+  /** Returns whether a later tick has become due. */
+  boolean isOverrunning() {
+    return overrunning != null;
+  }
+
+  /** Returns the record that shows an exceeded limit or an overrun, or null if there is neither. */
+  @Nullable Run lateRecord() {
+    return overLimit != null ? overLimit : overrunning;
   }
 }

@@ -26,6 +26,9 @@ public interface JobListener {
   /** Called once for a run that is still active when a later tick is due. */
   default void overran() {}
 
+  /** Called when a run reaches its time limit, whether or not it then stops. */
+  default void exceededLimit() {}
+
   /** Called when ticks are skipped. */
   default void skipped(int ticks) {}
 }

@@ -15,6 +15,7 @@ public final class JobMeters implements JobListener {
   private final Timer lateness;
   private final Counter skipped;
   private final Counter overruns;
+  private final Counter timeouts;
 
   JobMeters(MeterRegistry registry, String job) {
     for (Result ending : Result.values()) {
@@ -33,6 +34,11 @@ public final class JobMeters implements JobListener {
     overruns =
         Counter.builder("holdfast.job.overruns")
             .description("Runs that were still active when a later tick was due")
+            .tag("job", job)
+            .register(registry);
+    timeouts =
+        Counter.builder("holdfast.job.timeouts")
+            .description("Runs that exceeded their time limit")
             .tag("job", job)
             .register(registry);
     skipped =
@@ -64,6 +70,11 @@ public final class JobMeters implements JobListener {
   @Override
   public void overran() {
     overruns.increment();
+  }
+
+  @Override
+  public void exceededLimit() {
+    timeouts.increment();
   }
 
   @Override

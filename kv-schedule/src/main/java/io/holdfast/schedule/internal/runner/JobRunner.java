@@ -335,17 +335,20 @@ final class JobRunner {
     Instant time = scheduler.clock().wallTime();
     Instant since = state.since();
     if (since != null) {
-      boolean overranBefore = active.overrunning() != null;
+      boolean overranBefore = active.isOverrunning();
       int skipped = active.countTicks(since, time);
       skippedEarly += skipped;
       report(() -> events.skipped(skipped));
-      if (!overranBefore && active.overrunning() != null) {
+      if (!overranBefore && active.isOverrunning()) {
         report(events::overran);
       }
     }
-    Run note = active.overrunning();
+    Run note = active.lateRecord();
     Run stored = state.newest();
-    if (note != null && stored != null && state.awaitsEndOf(note) && !stored.isOverrunning()) {
+    if (note != null
+        && stored != null
+        && state.awaitsEndOf(note)
+        && !stored.error().equals(note.error())) {
       commit(now, state.record(note, job.kept()), 0);
     } else {
       pollAtNextTick(time);
@@ -426,10 +429,17 @@ final class JobRunner {
     report(() -> events.started(Duration.between(run.scheduled(), run.started())));
     var authority =
         new RunAuthority(now.bucket().name() + "/" + job.name(), run.token(), now.basis());
-    var work = new ActiveRun(job, run, authority, scheduler, mailbox);
+    var work = new ActiveRun(job, run, authority, scheduler, mailbox, this::limitExceeded);
     running = work;
     pollAtNextTick(scheduler.clock().wallTime());
     awaitEnd(work);
+  }
+
+  /** Records the limit at once, because a run that ignores its interrupt may never end. */
+  private void limitExceeded() {
+    log.warn("A run of job '{}' exceeded its time limit and was interrupted", job.name());
+    report(events::exceededLimit);
+    wake();
   }
 
   private void awaitEnd(ActiveRun work) {

@@ -1,6 +1,6 @@
-package io.holdfast.console.internal.inspect;
+package io.holdfast.locks.internal.inspect;
 
-import io.holdfast.console.internal.inspect.LockState.Kind;
+import io.holdfast.locks.internal.inspect.LockState.Kind;
 import io.holdfast.locks.internal.protocol.LockRecord;
 import io.holdfast.locks.internal.protocol.RequesterId;
 import java.util.ArrayDeque;
@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -136,6 +137,13 @@ public final class WaitGraph {
       lock = edge == null ? null : edge.awaited();
     }
     return new Chain(List.copyOf(links), lock != null && deadlocked.contains(lock) ? lock : null);
+  }
+
+  /** Returns the holder whose wait {@link #chain} follows, or else the oldest. */
+  Optional<LockEntry> blockingHolder(LockState lock) {
+    return Optional.ofNullable(next(lock))
+        .map(Edge::holder)
+        .or(() -> lock.holders().stream().findFirst());
   }
 
   /** Returns whether a holder of the lock is known to wait for a lock. */

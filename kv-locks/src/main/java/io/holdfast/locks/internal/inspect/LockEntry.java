@@ -1,4 +1,4 @@
-package io.holdfast.console.internal.inspect;
+package io.holdfast.locks.internal.inspect;
 
 import io.holdfast.kv.Entry;
 import io.holdfast.locks.LockStatus;
@@ -25,7 +25,7 @@ public record LockEntry(String mode, Entry entry) {
   }
 
   /** Returns the revision at which it was granted or queued. */
-  long order() {
+  public long order() {
     return LockRecord.grantRevision(entry);
   }
 }

@@ -1,9 +1,10 @@
-package io.holdfast.console.internal.inspect;
+package io.holdfast.locks.internal.inspect;
 
-import io.holdfast.console.internal.inspect.LockState.Kind;
 import io.holdfast.kv.Entry;
+import io.holdfast.locks.internal.inspect.LockState.Kind;
 import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.locks.internal.protocol.LockRecord;
+import io.holdfast.locks.internal.protocol.SharedKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -87,6 +88,14 @@ public final class LockTable {
     return locks;
   }
 
+  /** Returns the mutex with this name, which may be free. */
+  public LockState mutex(String name) {
+    return locks.stream()
+        .filter(lock -> lock.kind() == Kind.MUTEX && lock.name().equals(name))
+        .findFirst()
+        .orElseGet(() -> new LockState(name, Kind.MUTEX, List.of(), List.of()));
+  }
+
   /** Returns whether a semaphore has fewer holders than permits. */
   boolean hasFreePermit(LockState semaphore) {
     if (semaphore.holders().isEmpty()) {
@@ -97,7 +106,7 @@ public final class LockTable {
     String permits =
         size != null
             ? size.value().utf8()
-            : semaphore.holders().get(0).entry().headers().first("Semaphore-Permits").orElse("");
+            : semaphore.holders().get(0).entry().headers().first(SharedKeys.PERMITS).orElse("");
     return permits.matches("[0-9]{1,9}") && semaphore.holders().size() < Integer.parseInt(permits);
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.console.internal.inspect;
+package io.holdfast.locks.internal.inspect;
 
 import io.holdfast.kv.internal.LockLayout;
 import io.holdfast.kv.internal.LockLayout.Purpose;

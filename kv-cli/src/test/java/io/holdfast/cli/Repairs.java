@@ -1,0 +1,18 @@
+package io.holdfast.cli;
+
+import io.holdfast.console.internal.inspect.Problem;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks a test that plants these problems, runs the command that {@code status} prints for each,
+ * and checks that they end. {@link RepairsTest} requires one for every kind.
+ */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface Repairs {
+  /** The kinds of problem. */
+  Problem.Kind[] value();
+}

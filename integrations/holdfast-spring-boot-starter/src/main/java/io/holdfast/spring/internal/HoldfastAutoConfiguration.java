@@ -3,6 +3,7 @@ package io.holdfast.spring.internal;
 import io.holdfast.config.ConfigOptions;
 import io.holdfast.config.ConfigView;
 import io.holdfast.election.Elections;
+import io.holdfast.election.Partitions;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.time.ThreadScheduler;
 import io.holdfast.locks.Leases;
@@ -95,6 +96,26 @@ public class HoldfastAutoConfiguration {
     return Leases.on(store, defaults.options());
   }
 
+  private static String ownBucket(String kind, String application) {
+    return application.isEmpty() ? kind : kind + "-" + application.replaceAll("[^\\w-]", "-");
+  }
+
+  /** Lazy, like jobs. The bucket is the application's own, because its set names are not unique. */
+  @Bean
+  @Lazy
+  @ConditionalOnMissingBean
+  Partitions holdfastPartitions(KeyValueStore store, Defaults defaults, Environment environment) {
+    String application = environment.getProperty("spring.application.name", "");
+    return Partitions.on(
+        store, defaults.options().bucket(ownBucket(Partitions.BUCKET, application)));
+  }
+
+  @Bean
+  PartitionsLifecycle holdfastPartitionsLifecycle(
+      ConfigurableApplicationContext context, HoldfastProperties properties) {
+    return new PartitionsLifecycle(context, properties.shutdownTimeout());
+  }
+
   /** Lazy, because a standard NATS server cannot run jobs. */
   @Bean
   @Lazy
@@ -113,7 +134,7 @@ public class HoldfastAutoConfiguration {
             "Jobs need a bucket that no other application uses.",
             "Set spring.application.name or holdfast.jobs.bucket.");
       }
-      bucket = "jobs-" + application.replaceAll("[^\\w-]", "-");
+      bucket = ownBucket(Jobs.BUCKET, application);
     }
     return Jobs.on(store, defaults.options().bucket(bucket));
   }
@@ -121,7 +142,7 @@ public class HoldfastAutoConfiguration {
   @Bean
   JobsLifecycle holdfastJobsLifecycle(
       ConfigurableApplicationContext context, HoldfastProperties properties) {
-    return new JobsLifecycle(context, properties.shutdownTimeout());
+    return new JobsLifecycle(context, properties.jobs(), properties.shutdownTimeout());
   }
 
   @Bean

@@ -1,7 +1,9 @@
 package io.holdfast.spring.internal;
 
 import io.holdfast.schedule.Job;
+import io.holdfast.schedule.JobOptions;
 import io.holdfast.schedule.Jobs;
+import io.holdfast.spring.internal.store.HoldfastProperties.JobSettings;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -9,11 +11,16 @@ import org.springframework.context.SmartLifecycle;
 
 /** Starts all {@link Job} beans, and lets their runs finish before beans are destroyed. */
 final class JobsLifecycle implements SmartLifecycle {
+  /** Stops after the web server, whose last requests may still trigger jobs. */
+  static final int PHASE = DEFAULT_PHASE - 4096;
+
   private final ConfigurableApplicationContext context;
+  private final JobSettings settings;
   private final Duration timeout;
   private volatile @Nullable Jobs started;
 
-  JobsLifecycle(ConfigurableApplicationContext context, Duration timeout) {
+  JobsLifecycle(ConfigurableApplicationContext context, JobSettings settings, Duration timeout) {
+    this.settings = settings;
     this.context = context;
     this.timeout = timeout;
   }
@@ -21,9 +28,18 @@ final class JobsLifecycle implements SmartLifecycle {
   @Override
   public void start() {
     Job[] declared = context.getBeanProvider(Job.class).stream().toArray(Job[]::new);
-    if (declared.length > 0) {
+    Integer limit = settings.maxConcurrentRuns();
+    // With an option set, the application may add all its jobs later.
+    boolean configured = settings.spread() || limit != null;
+    if (declared.length > 0 || configured) {
+      JobOptions options = settings.spread() ? JobOptions.DEFAULT.spread() : JobOptions.DEFAULT;
       Jobs jobs = context.getBean(Jobs.class);
-      jobs.start(declared);
+      if (configured) {
+        jobs.start(limit == null ? options : options.maxConcurrentRuns(limit), declared);
+      } else {
+        // An application's own Jobs bean may implement only this method.
+        jobs.start(declared);
+      }
       started = jobs;
     }
   }
@@ -50,9 +66,8 @@ final class JobsLifecycle implements SmartLifecycle {
     return started != null;
   }
 
-  /** Stops after the web server, whose last requests may still trigger jobs. */
   @Override
   public int getPhase() {
-    return DEFAULT_PHASE - 4096;
+    return PHASE;
   }
 }

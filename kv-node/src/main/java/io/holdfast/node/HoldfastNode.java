@@ -6,6 +6,7 @@ import io.holdfast.kv.Waiting;
 import io.holdfast.kv.cluster.ClusterControl;
 import io.holdfast.kv.cluster.QuotaControl;
 import io.holdfast.kv.internal.LibraryVersions;
+import io.holdfast.kv.internal.Release;
 import io.holdfast.kv.internal.backup.BackupDraft;
 import io.holdfast.kv.internal.backup.BackupFormat;
 import io.holdfast.kv.store.LocalStore;
@@ -79,8 +80,7 @@ public final class HoldfastNode implements AutoCloseable {
   }
 
   static String version() {
-    String version = HoldfastNode.class.getPackage().getImplementationVersion();
-    return version == null ? "of a development build" : version;
+    return Release.of(HoldfastNode.class).orElse("of a development build");
   }
 
   /** Returns a new builder. */

@@ -21,7 +21,8 @@ public interface PartitionSet {
   /**
    * Starts a worker in the background. It receives an even share of the partitions, and runs {@code
    * task} on a thread of its own for each one. The first share arrives once no worker has joined
-   * for 3 seconds, or less with a short lease TTL, so that processes that start together cause one assignment.
+   * for 3 seconds, or less with a short lease TTL, so that processes that start together cause one
+   * assignment.
    *
    * @param task the work on one partition
    * @return the worker

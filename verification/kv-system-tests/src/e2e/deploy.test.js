@@ -1,7 +1,7 @@
 // Runs the StatefulSet's command line as three processes, monitored by Prometheus with the shipped rules.
 import assert from 'node:assert/strict';
 import {randomInt} from 'node:crypto';
-import {readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
 import {test} from 'node:test';
 import {parseAllDocuments, stringify} from 'yaml';
 import {holdfast, home, open, scratch, start, until} from './support.js';
@@ -9,6 +9,8 @@ import {holdfast, home, open, scratch, start, until} from './support.js';
 const read = path => readFileSync(path, 'utf8');
 const [container] = parseAllDocuments(read(`${home}/deploy/kubernetes/holdfast.yaml`))
   .map(document => document.toJS()).find(({kind}) => kind === 'StatefulSet').spec.template.spec.containers;
+const [backupJob] = parseAllDocuments(read(`${home}/deploy/kubernetes/backup.yaml`))
+  .map(document => document.toJS()).find(({kind}) => kind === 'CronJob').spec.jobTemplate.spec.template.spec.containers;
 const PODS = [0, 1, 2];
 // Each pod gets a loopback address of its own, so the manifest's ports need no change.
 const subnet = `127.${randomInt(1, 255)}.${randomInt(256)}`;
@@ -23,7 +25,7 @@ const startPod = pod => holdfast(container.args.map(argument => argument
   .replace('$(NAMESPACE)', 'test')
   .replace('0.0.0.0', address(pod))
   .replace('/etc/holdfast', `${scratch}/secrets/server`)
-  .replace('/var/lib/holdfast', `${scratch}/volume-${pod}`)), java);
+  .replace('/var/lib/holdfast', `${scratch}/data-holdfast-${pod}`)), java);
 
 const as = (user, ...args) => holdfast(args, {
   ...java,
@@ -32,6 +34,8 @@ const as = (user, ...args) => holdfast(args, {
   HOLDFAST_USER: user,
   HOLDFAST_PASSWORD: user === 'admin' ? read(`${scratch}/secrets/admin.password`).trim() : 'pässword',
 });
+
+const shell = script => start('bash', ['-ec', script], {...java, PATH: `${scratch}/bin:${home}/bin:${process.env.PATH}`});
 
 const probe = (pod, name) => until(() => `${name} of pod ${pod}:\n${pods[pod].output}`,
   async () => (await fetch(`http://${address(pod)}:8222${container[name].httpGet.path}`)).ok);
@@ -105,7 +109,7 @@ test('fires the alert for the killed node', async () => {
 });
 
 test('readmits a pod that lost its volume after one heal', async () => {
-  rmSync(`${scratch}/volume-2`, {recursive: true});
+  rmSync(`${scratch}/data-holdfast-2`, {recursive: true});
   assert.match(await startPod(2).exits(7), /cluster heal/);
   await as('admin', 'cluster', 'heal', TIMEOUT, 'holdfast-2').exits(0);
   await pods[0].prints(/audit - user 'admin' .*HEAL for node holdfast-2/);
@@ -114,4 +118,35 @@ test('readmits a pod that lost its volume after one heal', async () => {
   await healthy();
   assert.equal(await as('admin', 'kv', 'get', TIMEOUT, '--url=tls://holdfast-2.holdfast-peers.test.svc:4222', 'settings', 'colour').exits(0), 'green\n');
   await series('absent(ALERTS{alertname="HoldfastPeerDown"})');
+});
+
+test('backs up with the CronJob and restores as the manual says', async () => {
+  await shell('mkdir holdfast-backups tmp; touch holdfast-backups/{2001..2014}.backup').exits(0);
+  const script = backupJob.command.at(-1).replaceAll('/etc/holdfast', `${scratch}/secrets/server`);
+  await shell(`cd holdfast-backups\n${script}`).exits(0);
+  const kept = readdirSync(`${scratch}/holdfast-backups`).sort();
+  assert.deepEqual([kept.length, kept[0]], [14, '2002.backup']);
+  await as('admin', 'kv', 'put', TIMEOUT, 'settings', 'colour', 'red').exits(0);
+
+  // The stand-in keeps each claim in a directory, and leaves scaling to this test.
+  mkdirSync(`${scratch}/bin`);
+  writeFileSync(`${scratch}/bin/kubectl`, `#!/bin/bash -e
+    case "$3 $4" in
+      'get statefulset') echo image ;;
+      'create -f') sed -n 's/.*claimName: \\(.*\\)}/\\1/p' >claim ;;
+      'exec -i') cd "$(cat claim)"; exec bash -ec "\${9//\\/tmp/../tmp}" ;;
+      'delete pod') rm claim ;;
+    esac`, {mode: 0o755});
+  const [fetchBackup, restore] = [...read(`${home}/docs/install.md`).split('### Restoring')[1].matchAll(/```sh\n(.*?)\n```/gs)]
+    .map(([, block]) => block.replaceAll('deploy/', '"$HOLDFAST_HOME"/deploy/'));
+  await shell(fetchBackup).exits(0);
+  await Promise.all(pods.map(pod => pod.stop('SIGTERM')));
+  await shell(restore).exits(0);
+  pods = [startPod(0)];
+  await probe(0, 'readinessProbe');
+  pods.push(startPod(1), startPod(2));
+
+  await healthy();
+  await Promise.all(PODS.map(pod => probe(pod, 'readinessProbe')));
+  assert.equal(await as('admin', 'kv', 'get', TIMEOUT, 'settings', 'colour').exits(0), 'green\n');
 });

@@ -51,6 +51,11 @@ test('names every problem, and none after the repairs', async t => {
     await page.follow('Problems');
   }
 
+  await page.follow('Configuration');
+  await page.shows('0 of 2');
+  assert.equal(await page.locator('.badge', {hasText: 'rejects a value'}).count(), 2);
+  await page.follow('Problems');
+
   await local('restart', 'n3');
   await run(commands[1]);
   send('start jobs');

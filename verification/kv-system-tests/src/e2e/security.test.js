@@ -5,7 +5,7 @@ import {readFileSync} from 'node:fs';
 import {after, test} from 'node:test';
 import {home, scratch, start, until} from './support.js';
 
-const [init, nodes, lock, renew] = [...readFileSync(`${home}/docs/security.md`, 'utf8').matchAll(/```sh\n(.*?)\n```/gs)]
+const [init, nodes, lock, addApp, password, finish, renew] = [...readFileSync(`${home}/docs/security.md`, 'utf8').matchAll(/```sh\n(.*?)\n```/gs)]
   .map(([, block]) => block);
 const shell = script => start('bash', ['-ec', script], {PATH: `${home}/bin:${process.env.PATH}`});
 const certificate = () => readFileSync(`${scratch}/secure/n1/node.pem`, 'utf8');
@@ -25,10 +25,23 @@ test('takes a lock over TLS on three nodes', async () => {
   await shell(`holdfast kv ls --url nats://127.0.0.1:${port} --tls-ca secure/ca.pem`).exits(4);
 });
 
-test('renews and checks a certificate while its node runs', async () => {
+test('renews the certificates while the nodes run', async () => {
   const before = certificate();
 
-  assert.match(await shell(renew).exits(0), /the configuration is valid/);
+  await shell(renew).exits(0);
   assert.notEqual(certificate(), before);
+  await cluster.prints(/(Reloaded users and certificates.*){3}/s);
   await shell('openssl verify -x509_strict -purpose sslserver -verify_ip 127.0.0.1 -CAfile secure/ca.pem secure/n?/node.pem').exits(0);
+});
+
+test('adds an application whose printed command takes a lock', async () => {
+  const [command] = (await shell(addApp).exits(0)).match(/\. secure\/billing\.env .*/);
+
+  assert.match(await until(() => command, () => shell(command).exits(0)), /^held$/m);
+});
+
+test('changes a password', async () => {
+  await shell(`${password}\n${finish}`).exits(0);
+
+  assert.match(await until(() => 'the new password', () => shell(lock).exits(0)), /^held$/m);
 });

@@ -52,7 +52,7 @@ final class KnownPartitions {
   }
 
   private long sizeOf(String name) {
-    return LockKeys.token(keys.lock(name)).length()
+    return (long) LockKeys.token(keys.lock(name)).length()
         - LockKeys.encode(keys.lockPrefix()).length()
         + 1;
   }

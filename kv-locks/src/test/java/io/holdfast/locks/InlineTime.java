@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import io.holdfast.kv.time.Clock;
 import io.holdfast.kv.time.Scheduler;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
@@ -17,10 +18,25 @@ final class InlineTime implements Scheduler {
   private final PriorityQueue<Timer> timers =
       new PriorityQueue<>(Comparator.comparingLong(Timer::due).thenComparingLong(Timer::order));
   private long scheduled;
+  private Duration wallStep = Duration.ZERO;
 
   @Override
   public Clock clock() {
-    return clock;
+    return new Clock() {
+      @Override
+      public long nanos() {
+        return clock.nanos();
+      }
+
+      @Override
+      public Instant wallTime() {
+        return clock.wallTime().plus(wallStep);
+      }
+    };
+  }
+
+  void stepWallClock(Duration by) {
+    wallStep = wallStep.plus(by);
   }
 
   @Override

@@ -107,6 +107,18 @@ class LostViewTest {
   }
 
   @Test
+  void shouldNotReportALossAfterAStepOfTheWallClock() {
+    var lock = locks.mutex("a").asLock();
+    lock.lock();
+
+    time.stepWallClock(Duration.ofMinutes(1));
+
+    assertTrue(lock.isHeldByCurrentThread(), "a guard would skip the unlock of a live hold");
+    lock.unlock();
+    assertFalse(lock.isLocked());
+  }
+
+  @Test
   void shouldNotKeepExpiredHoldsThatAreNeverUnlocked() throws Exception {
     onAnotherThread(
         () -> {

@@ -6,11 +6,13 @@ import io.holdfast.election.RunPolicy;
 import io.holdfast.election.TermListener;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.locks.Locks;
 import io.holdfast.locks.LocksOptions;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The open candidacies of one client. Thread-safe: a candidacy is added before the closed flag is
@@ -27,20 +29,22 @@ public final class Candidacies {
 
   Candidacy start(MutexElection election, Bytes value, TermListener listener) {
     return start(
-        election, value, new TermCallbacks(election.name(), listener, options.scheduler()));
+        election, value, new TermCallbacks(election.name(), listener, options.scheduler()), null);
   }
 
   Candidacy start(MutexElection election, Bytes value, LeaderTask task, RunPolicy policy) {
-    return start(election, value, new TermTask(task, policy, options));
+    return start(election, value, new TermTask(task, policy, options), null);
   }
 
-  /** Starts a candidacy that has no meters of its own. */
-  public Candidacy start(Locks locks, Role role, Bytes value, TermHandler terms) {
-    return start(new MutexElection(locks, role, ElectionListener.NONE, this), value, terms);
+  /** Starts one of many candidacies that share a mailbox and a timer, and have no meters. */
+  public CandidacyHandle start(
+      Locks locks, Role role, Bytes value, TermHandler terms, Supervisor shared) {
+    return start(new MutexElection(locks, role, ElectionListener.NONE, this), value, terms, shared);
   }
 
-  private Candidacy start(MutexElection election, Bytes value, TermHandler terms) {
-    var candidacy = new CandidacyHandle(election, value, terms, options, open::remove);
+  private CandidacyHandle start(
+      MutexElection election, Bytes value, TermHandler terms, @Nullable Supervisor shared) {
+    var candidacy = new CandidacyHandle(election, value, terms, options, shared, open::remove);
     open.add(candidacy);
     if (closed) {
       open.remove(candidacy);

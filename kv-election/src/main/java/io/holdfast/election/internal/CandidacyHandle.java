@@ -6,6 +6,7 @@ import io.holdfast.election.Leadership;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.internal.Closing;
+import io.holdfast.kv.internal.Supervisor;
 import io.holdfast.locks.LockStatus;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.locks.ReleaseOutcome;
@@ -15,11 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The caller's handle to a {@link TermLoop}. */
-final class CandidacyHandle implements Candidacy {
+public final class CandidacyHandle implements Candidacy {
   private static final Logger log = LoggerFactory.getLogger(CandidacyHandle.class);
 
   private final MutexElection election;
@@ -32,15 +34,22 @@ final class CandidacyHandle implements Candidacy {
       Bytes value,
       TermHandler terms,
       LocksOptions options,
+      @Nullable Supervisor shared,
       Consumer<CandidacyHandle> whenClosed) {
     this.election = election;
     this.terms = terms;
     this.closeTimeout = options.closeTimeout();
-    this.loop = new TermLoop(election, value, terms, options, () -> whenClosed.accept(this));
+    this.loop =
+        new TermLoop(election, value, terms, options, shared, () -> whenClosed.accept(this));
   }
 
   void begin() {
     loop.begin();
+  }
+
+  /** Returns what a shared supervisor must check and recover. */
+  public Supervisor.Client supervised() {
+    return loop;
   }
 
   @Override

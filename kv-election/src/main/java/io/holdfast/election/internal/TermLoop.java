@@ -42,6 +42,7 @@ public final class TermLoop implements Supervisor.Client {
   private final TermHandler terms;
   private final Runnable whenClosed;
   private final Supervisor supervisor;
+  private final boolean ownsSupervisor;
   private final Scheduler scheduler;
   private final Mailbox mailbox;
 
@@ -55,17 +56,23 @@ public final class TermLoop implements Supervisor.Client {
   private volatile CandidacyState state = new CandidacyState.Campaigning();
   private volatile @Nullable MutexLeadership term;
 
+  /** Creates a loop. The owner of a {@code shared} supervisor passes on its checks and errors. */
   TermLoop(
       MutexElection election,
       Bytes value,
       TermHandler terms,
       LocksOptions options,
+      @Nullable Supervisor shared,
       Runnable whenClosed) {
     this.election = election;
     this.value = value;
     this.terms = terms;
     this.whenClosed = whenClosed;
-    this.supervisor = new Supervisor("the candidacy in " + role().place(), options.scheduler());
+    this.ownsSupervisor = shared == null;
+    this.supervisor =
+        shared != null
+            ? shared
+            : new Supervisor("the candidacy in " + role().place(), options.scheduler());
     this.scheduler = supervisor.scheduler();
     this.mailbox = supervisor.mailbox();
     this.backoff = new CampaignBackoff(options);
@@ -98,7 +105,9 @@ public final class TermLoop implements Supervisor.Client {
 
   void begin() {
     election.events().candidacyStarted(this);
-    supervisor.start(this);
+    if (ownsSupervisor) {
+      supervisor.start(this);
+    }
     mailbox.run(this::campaign);
   }
 
@@ -298,7 +307,9 @@ public final class TermLoop implements Supervisor.Client {
         state = new CandidacyState.Closed();
         election.events().candidacyClosed(this);
         whenClosed.run();
-        supervisor.close();
+        if (ownsSupervisor) {
+          supervisor.close();
+        }
       }
     }
     notifySettled();

@@ -10,6 +10,12 @@ import io.holdfast.election.Elections;
 import io.holdfast.election.Leadership;
 import io.holdfast.election.Revocation;
 import io.holdfast.election.TermListener;
+import io.holdfast.election.internal.TermHandler;
+import io.holdfast.election.internal.TermLoop;
+import io.holdfast.election.internal.partition.PartitionClient;
+import io.holdfast.election.internal.partition.PartitionKeys;
+import io.holdfast.election.internal.partition.Worker;
+import io.holdfast.election.internal.partition.WorkerSpec;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.KeyValueStore;
@@ -157,6 +163,49 @@ class ClientErrorSimulationTest {
             world.get(world.get(client.semaphore("s", 1).acquireAsync(WAIT)).releaseAsync());
           }
         });
+  }
+
+  @Test
+  void shouldReturnToEvenSharesOfPartitions() {
+    simulate(
+        world -> {
+          Worker victim = idleWorker(world.store, world.options, "victim");
+          world.pass(Duration.ofSeconds(5));
+          var other = new AtomicReference<Worker>();
+          world.meanwhile(() -> other.set(idleWorker(world.healthyStore, world.healthy, "other")));
+
+          world.sufferAndRecover();
+
+          assertEquals(List.of(2, 2), List.of(victim.owned().size(), other.get().owned().size()));
+          world.get(victim.closeAsync());
+          world.pass(Duration.ofSeconds(5));
+          assertEquals(4, other.get().owned().size());
+        });
+  }
+
+  private static Worker idleWorker(KeyValueStore store, LocksOptions options, String id) {
+    var idle =
+        new TermHandler() {
+          @Override
+          public void elected(TermLoop loop, Leadership term) {}
+
+          @Override
+          public void revoked(Leadership term, Revocation reason, Runnable afterwards) {
+            afterwards.run();
+          }
+
+          @Override
+          public boolean isWorker() {
+            return false;
+          }
+        };
+    var spec =
+        new WorkerSpec(
+            id, Duration.ZERO, Bytes.EMPTY, Set.of("a", "b", "c", "d"), partition -> idle);
+    Worker worker =
+        new PartitionClient(store, options, () -> {}).newWorker(PartitionKeys.of("set"), spec);
+    worker.start();
+    return worker;
   }
 
   private static void useBriefly(

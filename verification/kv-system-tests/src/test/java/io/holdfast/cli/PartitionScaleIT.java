@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,7 +43,7 @@ class PartitionScaleIT {
   private static final int PARTITIONS = Integer.getInteger("holdfast.partitions", 10_000);
   private static final int MEMBERS = Integer.getInteger("holdfast.partitions.members", 100);
   private static final Duration RESTART_DELAY = Duration.ofMinutes(1);
-  private static final Duration LONG = Duration.ofMinutes(3);
+  private static final Duration LONG = Duration.ofMinutes(1);
 
   private interface Step {
     void run() throws Exception;
@@ -50,7 +52,11 @@ class PartitionScaleIT {
   private record Member(String name, KeyValueStore store, Partitions client, AtomicInteger tasks) {}
 
   @TempDir Path directory;
-  private final ThreadScheduler threads = ThreadScheduler.create("members");
+
+  /** Bounded, because 100 members with a growing pool each would not fit on one machine. */
+  private final ExecutorService pool = Executors.newFixedThreadPool(8);
+
+  private final ThreadScheduler threads = ThreadScheduler.on("members", pool);
   private final Set<String> names =
       IntStream.range(0, PARTITIONS).mapToObj(i -> "tenant-" + i).collect(Collectors.toSet());
   private final List<Member> members = new ArrayList<>();
@@ -83,7 +89,8 @@ class PartitionScaleIT {
         measure("crash", share(0), () -> crash(members.get(0)));
         measure("rolling restart", 0, this::restartAll);
       } finally {
-        members.forEach(member -> member.store.close());
+        List.copyOf(members).forEach(this::crash);
+        pool.shutdown();
       }
     }
   }

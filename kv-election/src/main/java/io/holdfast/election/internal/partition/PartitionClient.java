@@ -1,9 +1,9 @@
 package io.holdfast.election.internal.partition;
 
-import io.holdfast.election.Candidacy;
 import io.holdfast.election.PartitionSet;
 import io.holdfast.election.Partitions;
 import io.holdfast.election.internal.Candidacies;
+import io.holdfast.election.internal.CandidacyHandle;
 import io.holdfast.election.internal.Role;
 import io.holdfast.election.internal.TermHandler;
 import io.holdfast.kv.Bucket;
@@ -113,12 +113,8 @@ public final class PartitionClient implements Partitions {
     workers.remove(worker);
   }
 
-  Candidacy campaignToPlan(PartitionKeys keys, Bytes value, TermHandler terms) {
-    return candidacies.start(locks, Role.planner(keys.set()), value, terms);
-  }
-
-  Candidacy campaignToOwn(PartitionKeys keys, String partition, Bytes value, TermHandler terms) {
-    return candidacies.start(locks, Role.owner(keys.lock(partition)), value, terms);
+  CandidacyHandle campaign(Role role, Bytes value, TermHandler terms, Supervisor supervisor) {
+    return candidacies.start(locks, role, value, terms, supervisor);
   }
 
   @Override

@@ -1,9 +1,10 @@
 package io.holdfast.election.internal.partition;
 
-import io.holdfast.election.Candidacy;
 import io.holdfast.election.Leadership;
 import io.holdfast.election.PartitionWorker;
 import io.holdfast.election.Revocation;
+import io.holdfast.election.internal.CandidacyHandle;
+import io.holdfast.election.internal.Role;
 import io.holdfast.election.internal.TermHandler;
 import io.holdfast.election.internal.TermLoop;
 import io.holdfast.kv.Bytes;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,10 +37,10 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
 
   private static final class Claim {
     final Ownership ownership;
-    final Candidacy candidacy;
+    final CandidacyHandle candidacy;
     @Nullable CompletableFuture<Void> released;
 
-    Claim(Ownership ownership, Candidacy candidacy) {
+    Claim(Ownership ownership, CandidacyHandle candidacy) {
       this.ownership = ownership;
       this.candidacy = candidacy;
     }
@@ -54,7 +56,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   private final Map<String, Claim> claims = new ConcurrentSkipListMap<>();
   private final AtomicBoolean queued = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
-  private @Nullable Candidacy planning;
+  private @Nullable CandidacyHandle planning;
   private @Nullable Planner planner;
   private @Nullable CompletableFuture<?> left;
 
@@ -113,7 +115,12 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
 
   private void participate() {
     if (planning == null) {
-      planning = client.campaignToPlan(context.keys(), spec.plannerValue(), new PlannerTerms());
+      planning =
+          client.campaign(
+              Role.planner(context.keys().set()),
+              spec.plannerValue(),
+              new PlannerTerms(),
+              context.supervisor());
     }
     membership.advance();
     share.open();
@@ -129,7 +136,12 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
 
   private void claim(String partition) {
     var ownership = new Ownership(spec.work().apply(partition), events);
-    var candidacy = client.campaignToOwn(context.keys(), partition, Bytes.utf8(id()), ownership);
+    var candidacy =
+        client.campaign(
+            Role.owner(context.keys().lock(partition)),
+            Bytes.utf8(id()),
+            ownership,
+            context.supervisor());
     claims.put(partition, new Claim(ownership, candidacy));
   }
 
@@ -168,6 +180,7 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
   @Override
   public void recover(Error cause) {
     queued.set(false);
+    forEachCandidacy(candidacy -> candidacy.recover(cause));
     share.reopen();
     if (planner != null) {
       plan(planner.term());
@@ -176,7 +189,15 @@ public final class Worker implements PartitionWorker, Supervisor.Client {
 
   @Override
   public void check() {
+    forEachCandidacy(Supervisor.Client::check);
     advance();
+  }
+
+  private void forEachCandidacy(Consumer<Supervisor.Client> action) {
+    claims.values().forEach(claim -> action.accept(claim.candidacy.supervised()));
+    if (planning != null) {
+      action.accept(planning.supervised());
+    }
   }
 
   /** Replaces the planner; null ends it. */

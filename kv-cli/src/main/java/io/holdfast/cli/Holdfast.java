@@ -16,6 +16,7 @@ import io.holdfast.cli.job.JobCommand;
 import io.holdfast.cli.kv.KvCommand;
 import io.holdfast.cli.lease.LeaseCommand;
 import io.holdfast.cli.lock.LockCommand;
+import io.holdfast.cli.partition.PartitionCommand;
 import io.holdfast.cli.server.HashCommand;
 import io.holdfast.cli.server.ServerCommand;
 import io.holdfast.cli.settings.ConfigCommand;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Command;
       LockCommand.class,
       ConfigCommand.class,
       ElectCommand.class,
+      PartitionCommand.class,
       JobCommand.class,
       LeaseCommand.class,
       AgentCommand.class,

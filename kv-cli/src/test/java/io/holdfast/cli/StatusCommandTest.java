@@ -15,6 +15,7 @@ import io.holdfast.console.internal.inspect.Problem;
 import io.holdfast.console.internal.inspect.Problem.Kind;
 import io.holdfast.console.internal.inspect.Problems;
 import io.holdfast.election.Elections;
+import io.holdfast.election.Partitions;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.Condition;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +118,26 @@ class StatusCommandTest {
       var problems = await(List.of("--lock-threshold=0s"), "lock-long-hold");
       assertEquals("row7", problems.get(0).get("name"));
     }
+  }
+
+  @Test
+  @Repairs(Kind.PARTITION_NO_OWNER)
+  void shouldReportPartitionsWithoutAnOwnerUntilTheirSetIsForgotten() throws Exception {
+    try (var partitions =
+        Partitions.on(status.store(), options -> options.bucket("partitions-orders"))) {
+      var worker =
+          partitions
+              .of("tenants", List.of("acme", "ü.1"))
+              .run((tenant, hold) -> new CountDownLatch(1).await());
+      Eventually.until(LONG, "the owner", () -> worker.owned().size() == 2);
+      await(List.of("--lock-threshold", "1ms"));
+      assertEquals(1, Holdfast.run("partition", "rm", "tenants", "--url", status.url()));
+    }
+
+    inspect(await("partition-no-owner"), "tenants/ü.1  unowned");
+
+    assertEquals(0, Holdfast.run("partition", "rm", "tenants", "--url", status.url()));
+    await();
   }
 
   @Test

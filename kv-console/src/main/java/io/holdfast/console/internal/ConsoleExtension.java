@@ -42,6 +42,7 @@ public final class ConsoleExtension implements HttpExtension {
           "groups.js",
           "icon.svg",
           "jobs.js",
+          "partitions.js",
           "keys.js",
           "leases.js",
           "locks.js",
@@ -90,6 +91,7 @@ public final class ConsoleExtension implements HttpExtension {
             Map.entry("leases", LeasesView::render),
             Map.entry("groups", GroupsView::all),
             Map.entry("group", GroupsView::one),
+            Map.entry("partitions", PartitionsView::all),
             Map.entry("jobs", JobsView::all),
             Map.entry("job", JobsView::one),
             Map.entry("config", FleetView::render))

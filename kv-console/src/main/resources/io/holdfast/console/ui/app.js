@@ -4,12 +4,13 @@ import {config} from './config.js';
 import {h, href, notice, patch} from './dom.js';
 import {groups} from './groups.js';
 import {jobs} from './jobs.js';
+import {partitions} from './partitions.js';
 import {keys} from './keys.js';
 import {leases} from './leases.js';
 import {elections, locks} from './locks.js';
 import {problems} from './problems.js';
 
-const VIEWS = new Map(Object.entries({problems, cluster, locks, elections, leases, groups, jobs, config, keys}));
+const VIEWS = new Map(Object.entries({problems, cluster, locks, elections, leases, groups, partitions, jobs, config, keys}));
 const WITHOUT_BUCKET = ['problems', 'cluster'];
 const POLL_MILLIS = 1500;
 const SLOW_MILLIS = 2000;
@@ -41,7 +42,7 @@ const show = content => patch(byId('content'), [h('div', {}, content)]);
 /** Picks a bucket by its name. The instances of a configuration report to `<bucket>-instances`. */
 function defaultBucket(view, names) {
   if (view === 'groups') return defaultBucket('leases', names);
-  const viewOf = name => name.match(/^(locks|elections|leases|jobs)(-|$)/)?.[1] ?? (name.endsWith('-instances') ? '' : 'keys');
+  const viewOf = name => name.match(/^(locks|elections|leases|partitions|jobs)(-|$)/)?.[1] ?? (name.endsWith('-instances') ? '' : 'keys');
   const first = wanted => names.find(name => viewOf(name) === wanted);
   if (view === 'config') return names.find(name => names.includes(`${name}-instances`)) ?? first('keys') ?? names[0];
   if (names.includes(view)) return view;
@@ -52,7 +53,7 @@ async function render(signal) {
   const load = name => request(name, route, signal);
   if (!WITHOUT_BUCKET.includes(route.view)) {
     const {names} = await load('buckets');
-    const all = route.view === 'jobs';
+    const all = ['partitions', 'jobs'].includes(route.view);
     route.bucket ||= all ? '' : defaultBucket(route.view, names);
     if (!route.bucket && !all) return notice('', 'There is no bucket that you can read. Create one with “holdfast kv add”.');
     patch(byId('bucket'), [...new Set([...all ? [''] : [], ...names, route.bucket])]

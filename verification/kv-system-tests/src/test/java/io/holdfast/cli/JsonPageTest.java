@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.election.Elections;
+import io.holdfast.election.Partitions;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.Leases;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -90,6 +92,7 @@ class JsonPageTest {
       printed.put("kv rm", kv(url, "rm", "b"));
       printed.putAll(lockCommands(node));
       printed.putAll(jobCommands(node));
+      printed.putAll(partitionCommands(node));
       String backup = directory.resolve("backup").toString();
       String restored = directory.resolve("restored").toString();
       printed.put("status", on(url, "status", "--bucket", "app"));
@@ -149,6 +152,19 @@ class JsonPageTest {
     } finally {
       thread.shutdownNow();
     }
+    return printed;
+  }
+
+  private Map<String, Set<String>> partitionCommands(HoldfastNode node) throws Exception {
+    var printed = new HashMap<String, Set<String>>();
+    String url = node.url().orElseThrow();
+    try (var partitions = Partitions.on(node.store())) {
+      var worker =
+          partitions.of("s", List.of("p")).run((partition, hold) -> new CountDownLatch(1).await());
+      Eventually.until(LONG, "an owner", () -> !worker.owned().isEmpty());
+      printed.put("partition ls", on(url, "partition", "ls"));
+    }
+    printed.put("partition rm", on(url, "partition", "rm", "s"));
     return printed;
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.console.internal.inspect;
 
+import io.holdfast.election.internal.partition.PartitionReport;
 import io.holdfast.kv.Bucket;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.Entry;
@@ -10,6 +11,7 @@ import io.holdfast.schedule.internal.model.JobReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /** Read access to buckets with one user's rights. It never creates a bucket. */
 public interface Buckets {
@@ -33,16 +35,28 @@ public interface Buckets {
 
   /** Returns the jobs in all buckets that the user may read, by bucket and name. */
   default List<JobReport> jobs(Instant now) throws InterruptedException {
-    var jobs = new ArrayList<JobReport>();
+    return fromLockBuckets(JobReport.FILTERS, (bucket, found) -> JobReport.of(bucket, found, now));
+  }
+
+  /** Returns the sets of partitions in all buckets that the user may read, by bucket and name. */
+  default List<PartitionReport> partitions(Instant now) throws InterruptedException {
+    return fromLockBuckets(
+        PartitionReport.FILTERS, (bucket, found) -> PartitionReport.of(bucket, found, now));
+  }
+
+  private <T> List<T> fromLockBuckets(
+      List<String> filters, BiFunction<String, List<Entry>, List<T>> report)
+      throws InterruptedException {
+    var reports = new ArrayList<T>();
     for (BucketConfig bucket : list()) {
       if (LockLayout.canHoldLocks(bucket)) {
         try {
-          jobs.addAll(JobReport.of(bucket.name(), entries(bucket.name(), JobReport.FILTERS), now));
+          reports.addAll(report.apply(bucket.name(), entries(bucket.name(), filters)));
         } catch (UnauthorisedException | NotFoundException unreadable) {
           // The other buckets are still listed.
         }
       }
     }
-    return jobs;
+    return reports;
   }
 }

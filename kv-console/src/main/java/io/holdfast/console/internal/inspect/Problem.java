@@ -34,6 +34,7 @@ public record Problem(
     STORE_FULL(true),
     DEADLOCK(true),
     ELECTION_NO_LEADER(true),
+    PARTITION_NO_OWNER(true),
     JOB_NO_PROCESS(true),
     JOB_OVERDUE(true),
     JOB_OVER_LIMIT(true),

@@ -1,6 +1,7 @@
 package io.holdfast.console.internal.inspect;
 
 import io.holdfast.config.internal.binding.SecretKeys;
+import io.holdfast.election.internal.partition.PartitionReport;
 import io.holdfast.kv.BucketConfig;
 import io.holdfast.kv.BucketStatus;
 import io.holdfast.kv.Entry;
@@ -35,7 +36,9 @@ public final class Problems {
   private static final int MAX_MESSAGE_LENGTH = 500;
 
   private static final List<String> FILTERS =
-      Stream.concat(LockTable.FILTERS.stream(), JobReport.JOB_FILTERS.stream()).toList();
+      Stream.of(LockTable.FILTERS, JobReport.JOB_FILTERS, List.of(PartitionReport.PLANS))
+          .flatMap(List::stream)
+          .toList();
 
   private final List<Problem> listed = new ArrayList<>();
   private final Map<Problem.Kind, Integer> counts = new EnumMap<>(Problem.Kind.class);
@@ -69,8 +72,8 @@ public final class Problems {
   }
 
   /**
-   * Checks the locks, elections, jobs and configuration of all buckets, with one listing of each
-   * bucket that can hold locks or instance reports.
+   * Checks the locks, elections, partitions, jobs and configuration of all buckets, with one
+   * listing of each bucket that can hold locks or instance reports.
    *
    * @param threshold how long a lock may be held or awaited
    */
@@ -83,6 +86,8 @@ public final class Problems {
         if (LockLayout.canHoldLocks(bucket)) {
           List<Entry> entries = buckets.entries(name, FILTERS);
           List<JobReport> jobs = JobReport.of(name, entries, now);
+          PartitionReport.of(name, entries, now)
+              .forEach(set -> PartitionProblems.of(set).ifPresent(this::add));
           jobs.forEach(job -> JobProblems.of(job).ifPresent(this::add));
           new LockProblems(name, now, threshold, this::add).check(new LockTable(entries), jobs);
         } else if (config != null) {

@@ -1,0 +1,50 @@
+package io.holdfast.cli.partition;
+
+import io.holdfast.cli.support.TerminalText;
+import io.holdfast.election.Partitions.Owner;
+import io.holdfast.election.internal.partition.PartitionReport;
+import io.holdfast.kv.KeyValueStore;
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Lists partitions and their owners. */
+@Command(
+    name = "ls",
+    aliases = "list",
+    mixinStandardHelpOptions = true,
+    description = "List the partitions with their owners and fencing tokens.")
+final class LsCommand extends SetCommand {
+  @Parameters(paramLabel = "SET", arity = "0..1", description = "The set (default: all).")
+  private @Nullable String name;
+
+  @Override
+  void with(KeyValueStore store) throws InterruptedException {
+    for (PartitionReport set : name == null ? sets(store) : named(store, name)) {
+      set.partitions().forEach(partition -> print(set, partition));
+    }
+  }
+
+  private void print(PartitionReport set, PartitionReport.Row partition) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("bucket", set.bucket());
+    fields.put("set", set.set());
+    fields.put("partition", partition.name());
+    fields.put("state", partition.state().id());
+    fields.put("assignee", partition.assignee());
+    var line =
+        new StringBuilder(set.set() + "/" + partition.name() + "  " + partition.state().id());
+    Owner owner = partition.owner();
+    if (owner != null) {
+      fields.put("member", owner.member());
+      fields.put("owner", owner.label());
+      fields.put("token", owner.token().toString());
+      line.append("  %s (%s)  token %s".formatted(owner.member(), owner.label(), owner.token()));
+    }
+    if (partition.state() != PartitionReport.State.OWNED && !partition.assignee().isEmpty()) {
+      line.append("  assigned to ").append(partition.assignee());
+    }
+    print(TerminalText.line(line.toString()), fields);
+  }
+}

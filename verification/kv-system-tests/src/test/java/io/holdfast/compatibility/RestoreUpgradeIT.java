@@ -1,5 +1,6 @@
 package io.holdfast.compatibility;
 
+import io.holdfast.locks.LockTimeoutException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -76,7 +77,7 @@ class RestoreUpgradeIT {
           var locks = Locks.on(store)) {
         var refusal =
             assertThrows(
-                UnavailableException.class, () -> locks.mutex("a").acquire(Duration.ofSeconds(2)));
+                LockTimeoutException.class, () -> locks.mutex("a").acquire(Duration.ofSeconds(2)));
         assertTrue(
             String.valueOf(refusal.getMessage()).contains("waits another 86"), refusal::toString);
       }

@@ -1,6 +1,5 @@
 package io.holdfast.compatibility;
 
-import io.holdfast.locks.LockTimeoutException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.UnavailableException;
 import io.holdfast.locks.Leases;
+import io.holdfast.locks.LockTimeoutException;
 import io.holdfast.locks.Locks;
 import io.holdfast.net.remote.RemoteStore;
 import java.nio.file.Files;

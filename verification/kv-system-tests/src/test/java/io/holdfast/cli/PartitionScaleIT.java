@@ -53,10 +53,7 @@ class PartitionScaleIT {
 
   @TempDir Path directory;
 
-  /** Bounded, because 100 members with a growing pool each would not fit on one machine. */
-  private final ExecutorService pool = Executors.newFixedThreadPool(8);
-
-  private final ThreadScheduler threads = ThreadScheduler.on("members", pool);
+  private final List<ExecutorService> pools = new ArrayList<>();
   private final Set<String> names =
       IntStream.range(0, PARTITIONS).mapToObj(i -> "tenant-" + i).collect(Collectors.toSet());
   private final List<Member> members = new ArrayList<>();
@@ -67,8 +64,7 @@ class PartitionScaleIT {
 
   @Test
   void shouldMoveTheFewestPartitions() throws Exception {
-    try (threads;
-        var cluster = ClusterProcesses.start(directory)) {
+    try (var cluster = ClusterProcesses.start(directory)) {
       cluster.awaitReady();
       url = cluster.server(1).url();
       try {
@@ -90,7 +86,7 @@ class PartitionScaleIT {
         measure("rolling restart", 0, this::restartAll);
       } finally {
         List.copyOf(members).forEach(this::crash);
-        pool.shutdown();
+        pools.forEach(ExecutorService::shutdown);
       }
     }
   }
@@ -133,7 +129,11 @@ class PartitionScaleIT {
 
   private void start(String name, Duration restartDelay) throws InterruptedException {
     var store = RemoteStore.connect(RemoteOptions.to(url).build());
-    var client = new PartitionClient(store, LocksOptions.on(threads), () -> {});
+    // 100 growing pools would not fit into one process.
+    var pool = Executors.newFixedThreadPool(2);
+    pools.add(pool);
+    var threads = ThreadScheduler.on(name, pool);
+    var client = new PartitionClient(store, LocksOptions.on(threads), threads::close);
     var member = new Member(name, store, client, new AtomicInteger());
     var spec =
         new WorkerSpec(

@@ -110,7 +110,7 @@
                 </goals>
                 <configuration>
                   <executable>java</executable>
-                  <commandlineArgs>-classpath %classpath io.holdfast.samples.${sample}Sample ${sample.args}</commandlineArgs>
+                  <commandlineArgs>-classpath %classpath io.holdfast.samples.Launcher ${sample} ${sample.args}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

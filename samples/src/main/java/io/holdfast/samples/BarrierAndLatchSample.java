@@ -20,12 +20,12 @@ import java.util.concurrent.Future;
  * Coordinates three clients that transfer money in a circle. A barrier starts them together, a
  * multi-lock protects each transfer, and a latch signals completion.
  */
-public final class TogetherSample {
+public final class BarrierAndLatchSample {
   private static final List<String> ACCOUNTS = List.of("anna", "ben", "cleo");
   private static final int TRANSFERS = 5;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private TogetherSample() {}
+  private BarrierAndLatchSample() {}
 
   /** Runs the sample. */
   public static void main(String[] args) throws Exception {
@@ -38,16 +38,16 @@ public final class TogetherSample {
 
   static boolean run(KeyValueStore store, Bank bank)
       throws InterruptedException, ExecutionException {
-    var clerks = Executors.newFixedThreadPool(ACCOUNTS.size());
+    var depositors = Executors.newFixedThreadPool(ACCOUNTS.size());
     try (var locks = Locks.on(store)) {
       List<Future<?>> work = new ArrayList<>();
       for (int i = 0; i < ACCOUNTS.size(); i++) {
         String from = ACCOUNTS.get(i);
         String to = ACCOUNTS.get((i + 1) % ACCOUNTS.size());
         work.add(
-            clerks.submit(
+            depositors.submit(
                 () -> {
-                  clerk(store, bank, from, to);
+                  depositor(store, bank, from, to);
                   return null;
                 }));
       }
@@ -57,11 +57,11 @@ public final class TogetherSample {
       }
       return done;
     } finally {
-      clerks.shutdown();
+      depositors.shutdown();
     }
   }
 
-  private static void clerk(KeyValueStore store, Bank bank, String from, String to)
+  private static void depositor(KeyValueStore store, Bank bank, String from, String to)
       throws InterruptedException {
     try (var locks = Locks.on(store)) {
       CyclicBarrier opening = locks.cyclicBarrier("opening", ACCOUNTS.size());

@@ -15,14 +15,14 @@ import java.util.concurrent.CompletableFuture;
  * Deposits into an account with a read-modify-write under a mutex. Confined to the simulation
  * thread.
  */
-final class Clerk {
+final class Depositor {
   private final String name;
   private final ClientScheduler process;
   private final Locks locks;
   private final Account account;
   private boolean aboutToWrite;
 
-  Clerk(String name, KeyValueStore store, VirtualScheduler time, Account account) {
+  Depositor(String name, KeyValueStore store, VirtualScheduler time, Account account) {
     this.name = name;
     this.process = time.client(name);
     this.account = account;

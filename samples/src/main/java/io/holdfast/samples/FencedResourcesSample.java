@@ -24,10 +24,10 @@ import java.util.List;
  * Shows fencing for a database table, an HTTP service, files, a message queue and buckets. In each
  * case a former holder writes after the mutex has passed to a new one.
  */
-public final class GuardsSample {
+public final class FencedResourcesSample {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private GuardsSample() {}
+  private FencedResourcesSample() {}
 
   /** Runs the sample. */
   public static void main(String[] args) throws Exception {

@@ -37,8 +37,8 @@ public final class FencingSample {
   static long run(Account account) {
     var time = new VirtualScheduler(1);
     var store = InMemoryStore.open(time);
-    var slow = new Clerk("slow", store, time, account);
-    var quick = new Clerk("quick", store, time, account);
+    var slow = new Depositor("slow", store, time, account);
+    var quick = new Depositor("quick", store, time, account);
 
     var ten = slow.deposit(10);
     time.runUntil(slow::isAboutToWrite, BOUND);

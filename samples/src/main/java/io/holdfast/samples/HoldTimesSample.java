@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs a nightly backup on one process, checking its lock before each step. */
-public final class HoldingSample {
+public final class HoldTimesSample {
   private static final List<String> TABLES = List.of("accounts", "invoices", "payments");
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private HoldingSample() {}
+  private HoldTimesSample() {}
 
   /** Runs the sample. */
   public static void main(String[] args) throws Exception {

@@ -14,16 +14,16 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** Ties a component and a listener to leadership, and pauses and resumes a candidacy. */
-public final class StandbySample {
+public final class LeaderComponentSample {
   private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
 
-  private StandbySample() {}
+  private LeaderComponentSample() {}
 
   /** Runs the sample. */
   public static void main(String[] args) throws InterruptedException {
     try (var node = HoldfastNode.builder().memory().start();
         var elections = Elections.on(node.store())) {
-      var sample = new StandbySample();
+      var sample = new LeaderComponentSample();
       System.out.println(sample.component(elections));
       System.out.println(sample.listener(elections));
     }

@@ -14,11 +14,11 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** Protects prices with a read-write lock, and limits concurrent exports with a semaphore. */
-public final class SharingSample {
+public final class SharedLocksSample {
   private static final int EXPORTS = 6;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private SharingSample() {}
+  private SharedLocksSample() {}
 
   /** Runs the sample. */
   public static void main(String[] args) throws Exception {

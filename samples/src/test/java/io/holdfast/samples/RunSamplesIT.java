@@ -21,9 +21,9 @@ class RunSamplesIT {
     "Mutex, written under the mutex: [paid]",
     "Leader, worked while leading",
     "Collector, 'reminder collected by host-2:8080'",
-    "Standby, 'leads, stops: Resigned'",
-    "Holding, 'copied under one lock: [accounts, invoices, payments]'",
-    "Sharing, '6 exports, at most '",
+    "LeaderComponent, 'leads, stops: Resigned'",
+    "HoldTimes, 'copied under one lock: [accounts, invoices, payments]'",
+    "SharedLocks, '6 exports, at most '",
     "Invoice, '6 of 6 invoices collected, each once'",
     "Schedule, '6 readings, one at a time'",
     "Membership, 'host-2:8080 left: 1 alive'",
@@ -33,8 +33,10 @@ class RunSamplesIT {
     "Rollout, 'promoted: seen by web-2, too'",
     "Meters, '0 settings; active: 2 locks, 1 leaderships'",
     "Fencing, 'final balance: 15, deposits were 10 + 5: nothing is lost'",
+    // The released name of FencedResources.
     "Guards, refuses fencing token",
     "Readme, 'written: [paid]'",
+    "KeyValue, orders.42 is paid",
     "Transfer, 'savings: 70'",
   })
   void shouldRunByItself(String sample, String shown) throws Exception {

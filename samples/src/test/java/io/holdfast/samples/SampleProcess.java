@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A sample run as its reader runs it: in a process of its own, until it ends by itself. */
 final class SampleProcess {
@@ -16,7 +17,8 @@ final class SampleProcess {
 
   /** Runs the sample and returns what it printed; it has to end with 0. */
   static String output(Path directory, String sample, String... arguments) throws Exception {
-    return run(directory, "", "io.holdfast.samples." + sample + "Sample", arguments);
+    var all = Stream.concat(Stream.of(sample), Stream.of(arguments)).toArray(String[]::new);
+    return run(directory, "", Launcher.class.getName(), all);
   }
 
   /** Runs a program that was compiled to {@code classes}, in {@code directory}. */

@@ -75,10 +75,10 @@ class SamplesTest {
 
   @Test
   void shouldShareWhatMoreThanOneMayHold() throws Exception {
-    var prices = new SharingSample.Prices();
-    var printer = new SharingSample.Printer();
+    var prices = new SharedLocksSample.Prices();
+    var printer = new SharedLocksSample.Printer();
     try (var node = HoldfastNode.builder().memory().start()) {
-      SharingSample.run(node.store(), prices, printer);
+      SharedLocksSample.run(node.store(), prices, printer);
     }
 
     assertEquals(101, printer.announced());
@@ -88,12 +88,12 @@ class SamplesTest {
 
   @Test
   void shouldBackUpOnceANight() throws InterruptedException {
-    var archive = new HoldingSample.Archive();
+    var archive = new HoldTimesSample.Archive();
     try (var node = HoldfastNode.builder().memory().start();
         var locks = Locks.on(node.store())) {
-      HoldingSample.backUp(locks, archive);
+      HoldTimesSample.backUp(locks, archive);
 
-      assertFalse(HoldingSample.canBegin(node.store()), "taken for a minute");
+      assertFalse(HoldTimesSample.canBegin(node.store()), "taken for a minute");
     }
 
     assertEquals(List.of("accounts", "invoices", "payments"), archive.copied());
@@ -101,9 +101,9 @@ class SamplesTest {
 
   @Test
   void shouldBeginTogetherAndWaitForAll() throws Exception {
-    var bank = new TogetherSample.Bank();
+    var bank = new BarrierAndLatchSample.Bank();
     try (var node = HoldfastNode.builder().memory().start()) {
-      assertTrue(TogetherSample.run(node.store(), bank));
+      assertTrue(BarrierAndLatchSample.run(node.store(), bank));
     }
 
     assertEquals(Map.of("anna", 0, "ben", 0, "cleo", 0), bank.balances());
@@ -216,7 +216,7 @@ class SamplesTest {
   @Test
   void shouldRefuseTheEarlierHolderWhereverTheDataIs(@TempDir Path folder) throws Exception {
     try (var node = HoldfastNode.builder().memory().start()) {
-      var outcomes = GuardsSample.run(node.store(), folder);
+      var outcomes = FencedResourcesSample.run(node.store(), folder);
 
       var expected =
           List.of(

@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.election.Elections;
+import io.holdfast.election.Partitions;
 import io.holdfast.kv.BucketConfig;
+import io.holdfast.kv.Bytes;
 import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.store.InMemoryStore;
+import io.holdfast.locks.Leases;
 import io.holdfast.locks.Locks;
 import io.holdfast.node.HoldfastNode;
 import io.holdfast.spring.internal.health.StoreHealth;
@@ -140,6 +144,28 @@ class StartUpTest {
     }
     var token = new FencingToken(1, 2);
     assertEquals(token, CurrentToken.with(token, CurrentToken::get));
+  }
+
+  @Test
+  void shouldUseTheConfiguredBuckets() throws Exception {
+    try (var context =
+        Applications.start(
+            Applications.Empty.class,
+            Applications.MEMORY,
+            "holdfast.leader.bucket=own-elections",
+            "holdfast.leases.bucket=own-leases",
+            "holdfast.partitions.bucket=own-partitions")) {
+      context.getBean(Elections.class).election("e").campaign(Bytes.EMPTY, Duration.ofSeconds(30));
+      context.getBean(Leases.class).group("g").join(Bytes.EMPTY);
+      context.getBean(Partitions.class).owners("set");
+
+      assertEquals(
+          List.of("own-elections", "own-leases", "own-partitions"),
+          context.getBean(KeyValueStore.class).buckets().stream()
+              .map(bucket -> bucket.config().name())
+              .sorted()
+              .toList());
+    }
   }
 
   @Test

@@ -86,14 +86,15 @@ public class HoldfastAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
-  Elections holdfastElections(KeyValueStore store, Defaults defaults) {
-    return Elections.on(store, defaults.options());
+  Elections holdfastElections(
+      KeyValueStore store, Defaults defaults, HoldfastProperties properties) {
+    return Elections.on(store, defaults.options().bucket(properties.leader().bucket()));
   }
 
   @Bean
   @ConditionalOnMissingBean
-  Leases holdfastLeases(KeyValueStore store, Defaults defaults) {
-    return Leases.on(store, defaults.options());
+  Leases holdfastLeases(KeyValueStore store, Defaults defaults, HoldfastProperties properties) {
+    return Leases.on(store, defaults.options().bucket(properties.leases().bucket()));
   }
 
   private static String ownBucket(String kind, String application) {
@@ -104,10 +105,18 @@ public class HoldfastAutoConfiguration {
   @Bean
   @Lazy
   @ConditionalOnMissingBean
-  Partitions holdfastPartitions(KeyValueStore store, Defaults defaults, Environment environment) {
+  Partitions holdfastPartitions(
+      KeyValueStore store,
+      Defaults defaults,
+      HoldfastProperties properties,
+      Environment environment) {
     String application = environment.getProperty("spring.application.name", "");
+    String bucket = properties.partitions().bucket();
     return Partitions.on(
-        store, defaults.options().bucket(ownBucket(Partitions.BUCKET, application)));
+        store,
+        defaults
+            .options()
+            .bucket(bucket == null ? ownBucket(Partitions.BUCKET, application) : bucket));
   }
 
   @Bean

@@ -136,10 +136,11 @@ final class Account {
         %sholdfast.user=%s
         holdfast.password=%s
         holdfast.jobs.bucket=%s
+        holdfast.partitions.bucket=%s
         # Keeps this application's ShedLock tasks and LockRegistry keys apart from those of others.
         holdfast.integrations.namespace=${spring.application.name}
         """
-        .formatted(url, escaped, name, password, own("jobs"));
+        .formatted(url, escaped, name, password, own("jobs"), own("partitions"));
   }
 
   /** Returns the further properties that select {@link #ownBuckets}. */

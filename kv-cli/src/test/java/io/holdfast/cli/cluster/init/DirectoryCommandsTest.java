@@ -68,7 +68,7 @@ class DirectoryCommandsTest {
                 store,
                 (LocksOptions options) -> options.bucket(login.get("holdfast.locks.bucket")))) {
       assertTrue(locks.mutex("deploy").tryAcquire().isPresent());
-      for (String recipe : List.of("leader", "leases", "jobs", "config")) {
+      for (String recipe : List.of("leader", "leases", "jobs", "partitions", "config")) {
         store.createBucket(BucketConfig.of(login.get("holdfast." + recipe + ".bucket")));
       }
       assertThrows(UnauthorisedException.class, () -> store.createBucket(BucketConfig.of("locks")));

@@ -46,6 +46,8 @@ public record HoldfastProperties(
     @DefaultValue("20s") Duration shutdownTimeout,
     @DefaultValue LockSettings locks,
     @DefaultValue LeaderSettings leader,
+    @DefaultValue LeaseSettings leases,
+    @DefaultValue PartitionSettings partitions,
     @DefaultValue JobSettings jobs,
     @DefaultValue ConfigSettings config,
     @Nullable Embedded embedded) {
@@ -74,8 +76,25 @@ public record HoldfastProperties(
    * Leadership.
    *
    * @param election Name of this application's election. Defaults to spring.application.name.
+   * @param bucket Bucket for elections.
    */
-  public record LeaderSettings(@Nullable String election) {}
+  public record LeaderSettings(
+      @Nullable String election, @DefaultValue("elections") String bucket) {}
+
+  /**
+   * Leases and groups.
+   *
+   * @param bucket Bucket for leases and groups.
+   */
+  public record LeaseSettings(@DefaultValue("leases") String bucket) {}
+
+  /**
+   * Partitions.
+   *
+   * @param bucket Bucket for this application's partitions. Defaults to "partitions-" and the
+   *     application name.
+   */
+  public record PartitionSettings(@Nullable String bucket) {}
 
   /**
    * Jobs.

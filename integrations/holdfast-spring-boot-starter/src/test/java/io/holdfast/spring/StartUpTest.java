@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -157,7 +159,12 @@ class StartUpTest {
             "holdfast.partitions.bucket=own-partitions")) {
       context.getBean(Elections.class).election("e").campaign(Bytes.EMPTY, Duration.ofSeconds(30));
       context.getBean(Leases.class).group("g").join(Bytes.EMPTY);
-      context.getBean(Partitions.class).owners("set");
+      var ran = new CountDownLatch(1);
+      context
+          .getBean(Partitions.class)
+          .of("set", List.of("p"))
+          .run((partition, hold) -> ran.countDown());
+      assertTrue(ran.await(30, TimeUnit.SECONDS));
 
       assertEquals(
           List.of("own-elections", "own-leases", "own-partitions"),

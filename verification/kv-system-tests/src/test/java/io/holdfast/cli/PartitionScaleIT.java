@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -53,7 +52,7 @@ class PartitionScaleIT {
 
   @TempDir Path directory;
 
-  private final List<ExecutorService> pools = new ArrayList<>();
+  private final List<AutoCloseable> resources = new ArrayList<>();
   private final Set<String> names =
       IntStream.range(0, PARTITIONS).mapToObj(i -> "tenant-" + i).collect(Collectors.toSet());
   private final List<Member> members = new ArrayList<>();
@@ -86,7 +85,9 @@ class PartitionScaleIT {
         measure("rolling restart", 0, this::restartAll);
       } finally {
         List.copyOf(members).forEach(this::crash);
-        pools.forEach(ExecutorService::shutdown);
+        for (AutoCloseable resource : resources) {
+          resource.close();
+        }
       }
     }
   }
@@ -128,12 +129,12 @@ class PartitionScaleIT {
   }
 
   private void start(String name, Duration restartDelay) throws InterruptedException {
-    var store = RemoteStore.connect(RemoteOptions.to(url).build());
     // 100 growing pools would not fit into one process.
     var pool = Executors.newFixedThreadPool(2);
-    pools.add(pool);
     var threads = ThreadScheduler.on(name, pool);
-    var client = new PartitionClient(store, LocksOptions.on(threads), threads::close);
+    resources.addAll(List.of(threads, pool::shutdown));
+    var store = RemoteStore.connect(RemoteOptions.to(url).scheduler(threads).build());
+    var client = new PartitionClient(store, LocksOptions.on(threads), () -> {});
     var member = new Member(name, store, client, new AtomicInteger());
     var spec =
         new WorkerSpec(

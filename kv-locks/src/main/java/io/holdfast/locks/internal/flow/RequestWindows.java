@@ -1,6 +1,8 @@
 package io.holdfast.locks.internal.flow;
 
 import io.holdfast.kv.internal.FairLimiter;
+import io.holdfast.kv.internal.LockLayout.Purpose;
+import io.holdfast.locks.LocksOptions;
 import java.util.function.Consumer;
 
 /**
@@ -23,12 +25,21 @@ public record RequestWindows(
   /** The size of the acquire window for all locks together. */
   public static final int MAX_ACQUIRES = 256;
 
+  /** All workers acquire their shares at the same moment, so their windows add up. */
+  private static final int MAX_PARTITION_ACQUIRES = 8;
+
   /** Creates the windows of one client; {@code onError} receives the errors of their tasks. */
-  public RequestWindows(Consumer<Error> onError) {
+  public RequestWindows(LocksOptions options, Consumer<Error> onError) {
     this(
-        new FairLimiter(16, MAX_ACQUIRES, onError),
+        acquires(options, onError),
         new FairLimiter(64, 256, onError),
         new FairLimiter(4, 128, onError),
         new FairLimiter(8, Long.MAX_VALUE, onError));
+  }
+
+  private static FairLimiter acquires(LocksOptions options, Consumer<Error> onError) {
+    return options.purpose().equals(Purpose.PARTITION.id())
+        ? new FairLimiter(MAX_PARTITION_ACQUIRES, MAX_PARTITION_ACQUIRES, onError)
+        : new FairLimiter(16, MAX_ACQUIRES, onError);
   }
 }

@@ -70,7 +70,7 @@ public final class Session implements Supervisor.Client {
 
   // Replaced after an error, which may have leaked their permits and turns.
   public volatile LocalQueues latchWaiters = new LocalQueues();
-  public volatile RequestWindows windows = new RequestWindows(this::failed);
+  public volatile RequestWindows windows;
   public volatile TicketRemovals removals = new TicketRemovals(this);
 
   final Map<String, PlainQueue> plainQueues = new LinkedHashMap<>();
@@ -97,6 +97,7 @@ public final class Session implements Supervisor.Client {
     this.store = store;
 
     this.options = options;
+    this.windows = new RequestWindows(options, this::failed);
     this.supervisor =
         new Supervisor("the client of bucket '" + options.bucket() + "'", options.scheduler());
     this.scheduler = supervisor.scheduler();
@@ -138,7 +139,7 @@ public final class Session implements Supervisor.Client {
     lease = null;
     bucket = null;
     latchWaiters = new LocalQueues();
-    windows = new RequestWindows(this::failed);
+    windows = new RequestWindows(options, this::failed);
     removals = new TicketRemovals(this);
     onRecovery.accept(reason);
     var error =

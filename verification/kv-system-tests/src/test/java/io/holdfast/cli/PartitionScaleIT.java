@@ -132,7 +132,8 @@ class PartitionScaleIT {
     // 100 growing pools would not fit into one process.
     var pool = Executors.newFixedThreadPool(2);
     var threads = ThreadScheduler.on(name, pool);
-    resources.addAll(List.of(threads, pool::shutdown));
+    resources.add(threads);
+    resources.add(pool::shutdown);
     var store = RemoteStore.connect(RemoteOptions.to(url).scheduler(threads).build());
     var client = new PartitionClient(store, LocksOptions.on(threads), () -> {});
     var member = new Member(name, store, client, new AtomicInteger());

@@ -62,7 +62,7 @@ class CachedBucketTest {
   }
 
   @Test
-  void shouldAnswerFromMemoryUntilAChangeIsHeardOf() {
+  void shouldServeFromMemoryUntilAChangeArrives() {
     put("1");
     settle();
 
@@ -118,7 +118,7 @@ class CachedBucketTest {
   }
 
   @Test
-  void shouldReadWhatTheCallerHasWritten() {
+  void shouldReadTheCallersOwnWrites() {
     settle();
     read();
     long revision = put("mine");
@@ -128,7 +128,7 @@ class CachedBucketTest {
   }
 
   @Test
-  void shouldRememberNothingForLongerThanAsked() {
+  void shouldExpireEntriesAfterTheConfiguredTime() {
     get(bucket.putAsync("k", Bytes.utf8("1"), WriteOptions.DEFAULT.ttl(Duration.ofSeconds(2))));
     settle();
     assertEquals(Optional.of("1"), read());
@@ -140,7 +140,7 @@ class CachedBucketTest {
   }
 
   @Test
-  void shouldAskTheBucketWhileChangesAreNotToldOf() {
+  void shouldReadFromTheBucketWhileTheWatchIsDown() {
     put("1");
     settle();
     read();
@@ -160,7 +160,7 @@ class CachedBucketTest {
   }
 
   @Test
-  void shouldAskTheBucketOnceClosed() {
+  void shouldReadFromTheBucketAfterClose() {
     put("1");
     settle();
     read();

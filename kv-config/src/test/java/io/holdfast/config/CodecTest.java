@@ -62,7 +62,7 @@ class CodecTest {
     "java.time.Duration, 999999999999999999us",
     "java.util.concurrent.TimeUnit, FORTNIGHTS",
   })
-  void shouldRefuseWhatNobodyCanMean(Class<?> type, String text) {
+  void shouldRejectAmbiguousValues(Class<?> type, String text) {
     var codec = Codec.of(type);
     var refusal = assertThrows(InvalidArgumentException.class, () -> read(codec, text));
 
@@ -70,12 +70,12 @@ class CodecTest {
   }
 
   @Test
-  void shouldRefuseATypeThatItDoesNotKnow() {
+  void shouldRejectAnUnknownType() {
     assertThrows(InvalidArgumentException.class, () -> Codec.of(Thread.class));
   }
 
   @Test
-  void shouldSayWhatItTakesWhateverIsMadeOfIt() {
+  void shouldDescribeTheExpectedFormatInDerivedCodecs() {
     var codec = Codec.integer().checked(n -> n > 0, "greater than 0").then(Long::intValue).secret();
 
     assertEquals("a whole number greater than 0", codec.form());

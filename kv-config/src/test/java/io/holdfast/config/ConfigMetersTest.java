@@ -39,7 +39,7 @@ class ConfigMetersTest {
   }
 
   @Test
-  void shouldShowThatNothingIsKnownYetAndThenHowMuchIs() {
+  void shouldReportTheStateAndKeyCountBeforeAndAfterLoading() {
     assertEquals(1, gauge("holdfast.config.stale"));
     assertEquals(0, gauge("holdfast.config.revision"));
     assertEquals(0, counter("holdfast.config.changes"));
@@ -78,7 +78,7 @@ class ConfigMetersTest {
   }
 
   @Test
-  void shouldTakeItsGaugesAlong() {
+  void shouldRemoveItsGaugesOnClose() {
     view.close();
 
     assertNull(registry.find("holdfast.config.revision").gauge());

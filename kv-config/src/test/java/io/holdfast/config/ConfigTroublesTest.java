@@ -26,7 +26,7 @@ class ConfigTroublesTest {
 
   @Test
   @Tag("extended")
-  void shouldStillTellOfEachChangeAfterAWeekOnABadNetwork() {
+  void shouldKeepNotifyingAfterAWeekOnABadNetwork() {
     var world = SimulatedWorld.of(8);
     // Messages take a moment, or clients would ask without end in no time.
     world.faults(FaultPlan.HARSH.withoutLosses());
@@ -56,7 +56,7 @@ class ConfigTroublesTest {
   }
 
   @Test
-  void shouldTellAllWhoWaitForItAlthoughOneOfThemBlocksThen() throws Exception {
+  void shouldNotifyAllWaitersEvenIfOneBlocks() throws Exception {
     var opened = new CompletableFuture<KeyValueStore>();
     var goOn = new CompletableFuture<Void>();
     try (var threads = ThreadScheduler.create("config-troubles");
@@ -80,7 +80,7 @@ class ConfigTroublesTest {
   }
 
   @Test
-  void shouldFollowAndTellOthersWhileAListenerBlocks() throws Exception {
+  void shouldKeepUpdatingAndNotifyingWhileAListenerBlocks() throws Exception {
     var goOn = new CompletableFuture<Void>();
     try (var threads = ThreadScheduler.create("config-troubles");
         var store = InMemoryStore.open(threads);

@@ -63,7 +63,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldNotListAgainForWhatTheWatchTells() {
+  void shouldNotListAgainForChangesFromTheWatch() {
     var listings = new SlowAnswers(world.bucket, "entriesAsync", Duration.ofSeconds(1), world.time);
     var view = world.ready(ConfigView.on(listings.bucket(), world.options()));
     world.time.advance(Duration.ofSeconds(3));
@@ -161,7 +161,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldRefuseWhatACodecLooksUpInVain() {
+  void shouldRejectAValueWhoseCodecLookupFails() {
     var colours = Map.of("sky", "blue");
     var view = world.view();
     var first = view.value("colour", Codec.text().then(colours::get), "grey");
@@ -178,7 +178,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldRefuseWhatACodecFailsOnWithAnError() {
+  void shouldRejectAValueWhoseCodecThrowsAnError() {
     var view = world.view();
     var first =
         view.value(
@@ -269,7 +269,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldTellWhoWaitsForTheFirstListingThatTheViewWasClosed() {
+  void shouldFailReadyWaitersWhenTheViewIsClosed() {
     var view = ConfigView.on(bucket, world.options());
     var loaded = view.readyAsync(Duration.ofHours(1)).toCompletableFuture();
     view.close();
@@ -281,7 +281,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldGoOnAfterAListenerThrows() {
+  void shouldContinueAfterAListenerThrows() {
     var view = world.view();
     var text = view.value("text", Codec.text(), "");
     var heard = new ArrayList<String>();
@@ -298,7 +298,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldSeeOnlyWhatItsFiltersMatch() {
+  void shouldShowOnlyKeysThatMatchItsFilters() {
     put("app.a", "1");
     put("else.b", "2");
 
@@ -310,7 +310,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldForgetWhatExpired() {
+  void shouldRemoveExpiredKeys() {
     var view = world.view();
     get(bucket.putAsync("flag", Bytes.utf8("on"), WriteOptions.DEFAULT));
     get(bucket.deleteAsync("flag"));
@@ -320,7 +320,7 @@ class ConfigViewTest {
   }
 
   @Test
-  void shouldKeepItsValuesWhenTheBucketGoesAndFollowTheNextOne() {
+  void shouldKeepItsValuesWhenTheBucketIsDeletedAndFollowTheNewOne() {
     var view = world.view();
     var limit = view.value("limit", Codec.integer(), 1L);
     put("limit", "7");
@@ -352,7 +352,7 @@ class ConfigViewTest {
 
   /** As in a try block that has the scheduler, then the view. */
   @Test
-  void shouldAskNothingOfASchedulerThatIsClosedAfterIt() {
+  void shouldNotUseTheSchedulerAfterClose() {
     var threads = new ClosedLater();
     var loaded = world.ready(ConfigView.on(bucket, ConfigOptions.on(threads)));
     var loading = ConfigView.on(bucket, ConfigOptions.on(threads));

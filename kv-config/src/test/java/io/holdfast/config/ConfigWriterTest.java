@@ -33,7 +33,7 @@ class ConfigWriterTest {
   record Inner(TimeUnit unit, boolean on) {}
 
   @Test
-  void shouldWriteARecordAsItIsRead() {
+  void shouldWriteARecordThatReadsBackUnchanged() {
     var limits =
         new Limits(
             7,
@@ -69,7 +69,7 @@ class ConfigWriterTest {
   }
 
   @Test
-  void shouldShowAnEditBeforeItIsMade() {
+  void shouldPreviewAnEditWithoutWriting() {
     world.put("a", "1");
     world.put("b", "1");
     var edit = writer.edit().put("a", 2).put("b", 1).delete("b").put("c", 3).delete("none");
@@ -81,7 +81,7 @@ class ConfigWriterTest {
   }
 
   @Test
-  void shouldAskForThePresentAlone() {
+  void shouldReadOnlyCurrentValues() {
     long first = world.put("a", "1");
     var listings = new SlowAnswers(world.bucket, "entriesAsync", Duration.ZERO, world.time);
     var present = ConfigWriter.on(listings.bucket());
@@ -98,7 +98,7 @@ class ConfigWriterTest {
   }
 
   @Test
-  void shouldRefuseAnEditWhereSomebodyWroteSince() {
+  void shouldRejectAnEditAfterAConcurrentWrite() {
     world.put("a", "1");
     long seen = world.get(writer.snapshotAsync()).revision();
     world.put("b", "1");
@@ -117,7 +117,7 @@ class ConfigWriterTest {
   }
 
   @Test
-  void shouldRefuseWhatCouldNotBeReadBack() {
+  void shouldRejectValuesThatCouldNotBeReadBack() {
     var edit = writer.edit();
 
     assertThrows(InvalidArgumentException.class, () -> edit.put("a", new Object()));
@@ -128,7 +128,7 @@ class ConfigWriterTest {
   }
 
   @Test
-  void shouldTellWhatWasAndWhatBecameDifferent() {
+  void shouldReportPastValuesAndDifferences() {
     long first = world.put("a", "1");
     world.put("b", "1");
     long third = world.put("a", "2");
@@ -163,7 +163,7 @@ class ConfigWriterTest {
   }
 
   @Test
-  void shouldRollBackOnlyTheKeysAskedFor() {
+  void shouldRollBackOnlyTheRequestedKeys() {
     long good = world.get(writer.edit().put("app.a", 1).put("db.a", 1).commitAsync());
     world.putAll("app.a", "2", "db.a", "2");
 
@@ -195,7 +195,7 @@ class ConfigWriterTest {
   }
 
   @Test
-  void shouldSayWhenTheHistoryDoesNotReachBackThatFar() {
+  void shouldReportWhenTheHistoryIsTooShort() {
     Bucket brief = world.get(world.store.createBucketAsync(BucketConfig.of("brief")));
     long first = world.get(brief.putAsync("a", Bytes.utf8("1"), WriteOptions.DEFAULT));
     world.get(brief.putAsync("a", Bytes.utf8("2"), WriteOptions.DEFAULT));

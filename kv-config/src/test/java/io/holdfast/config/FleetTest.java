@@ -64,7 +64,7 @@ class FleetTest {
   }
 
   @Test
-  void shouldTellWhichRevisionEachInstanceRuns() {
+  void shouldReportTheRevisionOfEachInstance() {
     assertEquals(" of 0", revisions());
     settings.write("limit", "7");
     start(first, "web-1");
@@ -84,7 +84,7 @@ class FleetTest {
   }
 
   @Test
-  void shouldTellWhoRefusesWhat() {
+  void shouldReportWhichInstanceRejectsWhichValue() {
     var view = start(first, "web-1");
     view.value("limit", 1);
     view.value("db.password", Codec.text().checked(text -> text.length() > 9, "long"), "");
@@ -106,7 +106,7 @@ class FleetTest {
   }
 
   @Test
-  void shouldTellWhoHasLostTheConfigurationAndRunsTheLast() {
+  void shouldReportAnInstanceAsStaleAfterItsBucketIsDeleted() {
     start(first, "web-1");
     settings.write("limit", "7");
     world.time().advance(SOON);
@@ -118,7 +118,7 @@ class FleetTest {
   }
 
   @Test
-  void shouldForgetAtOnceWhoIsClosedAndSoonWhoDied() {
+  void shouldRemoveAClosedInstanceAtOnceAndACrashedOneSoon() {
     var closed = start(first, "closed");
     start(second, "died");
     world.time().advance(SOON);

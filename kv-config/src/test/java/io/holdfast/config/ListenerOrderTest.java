@@ -36,7 +36,7 @@ class ListenerOrderTest {
   }
 
   @Test
-  void shouldNotHearOfTheChangeThatMadeItListen() throws Exception {
+  void shouldNotNotifyAListenerOfTheChangeThatRegisteredIt() throws Exception {
     try (var threads = ThreadScheduler.create("listener-order");
         var store = InMemoryStore.open(threads);
         var view =

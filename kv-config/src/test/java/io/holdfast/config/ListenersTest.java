@@ -14,7 +14,7 @@ class ListenersTest {
   private final List<String> heard = new ArrayList<>();
 
   @Test
-  void shouldTellOfTheKeysThatMatchAllAtOnce() {
+  void shouldReportAllMatchingKeysOfAChangeTogether() {
     view.onChange("db.>", diff -> heard.add(diff.changes().toString()));
     view.onChange("other", diff -> heard.add("other " + diff.changes()));
 
@@ -28,7 +28,7 @@ class ListenersTest {
   }
 
   @Test
-  void shouldTellTheOldValueAndTheNew() {
+  void shouldReportTheOldAndNewValue() {
     world.put("a", "1");
     var diffs = new ArrayList<ConfigDiff>();
     view.onChange("a", diffs::add);
@@ -43,7 +43,7 @@ class ListenersTest {
   }
 
   @Test
-  void shouldTellNothingOnceClosed() {
+  void shouldNotNotifyAfterClose() {
     var keys = view.onChange(">", diff -> heard.add("keys"));
     var value = view.value("a", 0);
     var changes = value.onChange((before, after) -> heard.add("change"));
@@ -62,7 +62,7 @@ class ListenersTest {
   }
 
   @Test
-  void shouldGoOnAfterAListenerOfKeysThrows() {
+  void shouldContinueAfterAKeyListenerThrows() {
     view.onChange(
         "a",
         diff -> {
@@ -78,7 +78,7 @@ class ListenersTest {
 
   /** Whoever hears of one change finds the others of the same transaction made. */
   @Test
-  void shouldTellNobodyBeforeEveryValueIsThere() {
+  void shouldNotNotifyBeforeAllValuesAreUpdated() {
     var first = view.value("first", 0);
     var second = view.value("second", 0);
     first.onChange((before, after) -> heard.add("second is " + second.get()));

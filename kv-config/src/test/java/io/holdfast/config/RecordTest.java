@@ -73,7 +73,7 @@ class RecordTest {
   }
 
   @Test
-  void shouldTakeTheDefaultsOfWhatIsNotThere() {
+  void shouldUseDefaultsForMissingKeys() {
     world.putAll("db.url", "jdbc:x", "db.password", "p", "db.pool.size", "8");
     var view = world.view();
 
@@ -169,7 +169,7 @@ class RecordTest {
   }
 
   @Test
-  void shouldHideWhatIsInASecretOptional() {
+  void shouldHideTheContentOfASecretOptional() {
     world.put("door.floor", "-1");
 
     var door = world.view().bind("door", new Door(Optional.of("hunter2"), 1));
@@ -203,7 +203,7 @@ class RecordTest {
   }
 
   @Test
-  void shouldChangeAsAWhole() {
+  void shouldUpdateAllComponentsTogether() {
     world.putAll("pool.size", "1", "pool.idle", "1s");
     var pool = world.view().bind("pool", Pool.class);
     var changes = new ArrayList<String>();
@@ -222,7 +222,7 @@ class RecordTest {
 
   /** Absent is not unknown: a key that is not there, and a store that was not asked. */
   @Test
-  void shouldTellWhatIsMissingFromWhatIsNotKnownYet() {
+  void shouldDistinguishMissingKeysFromKeysNotYetLoaded() {
     var view = ConfigView.on(world.bucket, world.options());
     var pool = view.bind("pool", Pool.class);
     assertThrows(UnavailableException.class, pool::get);

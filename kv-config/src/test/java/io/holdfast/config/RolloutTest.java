@@ -82,7 +82,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldGiveEverythingBackWhenAChangeIsDropped() {
+  void shouldRestoreAllValuesWhenAStagedChangeIsDropped() {
     world.put("a", "1");
     var canary = view("web-1", "eu");
     var value = canary.value("a", 0);
@@ -97,7 +97,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldStageOnlyWhatAViewFollows() {
+  void shouldStageOnlyKeysThatAViewFollows() {
     world.putAll("app.a", "1", "db.a", "1");
     var canary = view("web-1", "eu", "app.>");
 
@@ -126,7 +126,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldShowItToMoreWithoutChangingItForThoseWhoSeeIt() {
+  void shouldWidenTheAudienceWithoutNotifyingExistingInstances() {
     var canary = view("web-1", "eu");
     var other = view("web-2", "us");
     var changes = new ArrayList<String>();
@@ -142,7 +142,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldWithdrawWhatTooManyInstancesRefuse() {
+  void shouldWithdrawAChangeThatTooManyInstancesReject() {
     world.put("port", "25");
     var values =
         IntStream.range(0, 3)
@@ -171,7 +171,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldWithdrawADeletionThatIsRefusedByWhoStartsAfterIt() {
+  void shouldWithdrawADeletionThatALaterInstanceRejects() {
     world.putAll("pair.left", "1", "pair.right", "1");
     stage(writer.edit().delete("pair.right"), zone("eu").maxRejections(0));
 
@@ -189,7 +189,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldNotWithdrawForWhatWasRefusedBefore() {
+  void shouldNotWithdrawForAnEarlierRejection() {
     var canary = view("web-1", "eu");
     canary.value("other", 0);
     world.put("other", "many");
@@ -201,7 +201,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldRefuseWhatCannotBeStagedOrPromoted() {
+  void shouldRejectInvalidStagingAndPromotion() {
     long seen = world.put("a", "1");
     var edit = writer.edit().put("a", 2);
     assertInstanceOf(NotFoundException.class, failure(rollout.promoteAsync()));
@@ -225,7 +225,7 @@ class RolloutTest {
   }
 
   @Test
-  void shouldPassOverWhatIsNoStagedChange() {
+  void shouldIgnoreAMalformedStagedChange() {
     var canary = view("web-1", "eu");
     world.putAll("a", "1", "_staged", "percent=all");
 

@@ -55,7 +55,7 @@ class SlowListingsTest {
   }
 
   @Test
-  void shouldReadAgainWhatChangedWhileItRead() {
+  void shouldRereadKeysThatChangedDuringAListing() {
     world.time.advance(SLOW.multipliedBy(5));
     world.put("a", "1");
 
@@ -81,7 +81,7 @@ class SlowListingsTest {
   }
 
   @Test
-  void shouldGetOnWhileChangesKeepComing() {
+  void shouldMakeProgressDuringContinuousChanges() {
     world.time.advance(SLOW.multipliedBy(5));
     int shown = 0;
 

@@ -109,7 +109,7 @@ class StartTest {
   }
 
   @Test
-  void shouldStartFromItsCopyWhileTheStoreIsAwayAndCatchUp() {
+  void shouldStartFromItsCopyDuringAnOutageAndCatchUp() {
     settings.write("limit", "7");
     leaveACopy();
     client.disconnect();
@@ -155,7 +155,7 @@ class StartTest {
 
   /** Such as one that ends before it comes to that, or has no use for the value this time. */
   @Test
-  void shouldKeepTheLastGoodValueOverARunThatDoesNotAskForIt() {
+  void shouldKeepTheLastGoodValueAcrossARunThatDoesNotReadIt() {
     settings.write("limit", "16");
     var first = ConfigView.connecting(world.client("first")::store, BUCKET, options());
     ready(first);
@@ -174,7 +174,7 @@ class StartTest {
   }
 
   @Test
-  void shouldSayThatItKnowsNothingWhenThereIsNoCopyEither() {
+  void shouldReportLoadingWithoutAStoreOrACopy() {
     settings.write("limit", "7");
     client.disconnect();
     var view = start();
@@ -191,7 +191,7 @@ class StartTest {
   }
 
   @Test
-  void shouldTryAgainWhateverConnectingThrows() {
+  void shouldRetryAfterAnyConnectionFailure() {
     settings.write("limit", "7");
     var failures =
         new ArrayDeque<>(
@@ -220,7 +220,7 @@ class StartTest {
 
   /** A fleet that lost its store at one moment. */
   @Test
-  void shouldNotTryInStepWithOthers() {
+  void shouldJitterItsRetries() {
     assertNotEquals(pausesBetweenTries(), pausesBetweenTries());
   }
 
@@ -243,7 +243,7 @@ class StartTest {
   }
 
   @Test
-  void shouldNoticeThatTheStoreIsAwayAndComeBack() {
+  void shouldDetectAnOutageAndRecover() {
     settings.write("limit", "7");
     var view = start();
     ready(view);
@@ -283,7 +283,7 @@ class StartTest {
   }
 
   @Test
-  void shouldNotTakeTheCopyOfAnotherView() {
+  void shouldIgnoreTheCopyOfAnotherView() {
     settings.write("limit", "7");
     leaveACopy();
     client.disconnect();
@@ -295,7 +295,7 @@ class StartTest {
   }
 
   @Test
-  void shouldKeepTheCopyFromOthersAndLeaveNothingBesideIt() throws IOException {
+  void shouldKeepTheCopyPrivateAndLeaveNoTemporaryFile() throws IOException {
     settings.write("limit", "7");
     leaveACopy();
 
@@ -306,7 +306,7 @@ class StartTest {
   }
 
   @Test
-  void shouldWorkWithoutACopyThatCannotBeWritten() throws IOException {
+  void shouldWorkWhenTheCopyCannotBeWritten() throws IOException {
     settings.write("limit", "7");
     Files.writeString(folder.resolve("copies"), "a file where the folder should be");
 

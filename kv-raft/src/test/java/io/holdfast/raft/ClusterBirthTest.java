@@ -98,7 +98,7 @@ class ClusterBirthTest {
   }
 
   @Test
-  void shouldKeepApartTwoClustersThatWereBegunOnTheSameAddresses() throws Exception {
+  void shouldSeparateTwoClustersBootstrappedOnTheSameAddresses() throws Exception {
     begin("old");
     stop();
     // Once more, for a later term than the next cluster has.
@@ -134,7 +134,7 @@ class ClusterBirthTest {
 
   /** As when {@code --new-cluster} is left in the script that starts it. */
   @Test
-  void shouldRefuseAFounderThatLostItsDirectoryAlthoughItIsToldToBegin() throws Exception {
+  void shouldRejectAFounderThatLostItsDirectoryEvenWithNewCluster() throws Exception {
     begin("one");
     store("n3").close();
     for (int i = 0; i < 5; i++) {
@@ -164,7 +164,7 @@ class ClusterBirthTest {
 
   /** Directories that were made before clusters had an id of their own. */
   @Test
-  void shouldGoOnWithDirectoriesThatKnowOfNoBegin() throws Exception {
+  void shouldOpenDirectoriesWithoutABootstrapRecord() throws Exception {
     begin("one");
     stop();
     forgetBegin("one");
@@ -177,7 +177,7 @@ class ClusterBirthTest {
   }
 
   @Test
-  void shouldNotBeginANewClusterWithADirectoryThatKnowsOfNoBegin() throws Exception {
+  void shouldNotBootstrapFromADirectoryWithoutABootstrapRecord() throws Exception {
     begin("old");
     stop();
     forgetBegin("old");
@@ -212,7 +212,7 @@ class ClusterBirthTest {
   }
 
   @Test
-  void shouldBeginOnlyOnceAllOfItsNodesAreThere() throws Exception {
+  void shouldBootstrapOnlyWhenAllNodesArePresent() throws Exception {
     open("n1", "one", options("n1").begin());
     open("n3", "one", options("n3").begin());
     KeyValueStore early = store("n1");
@@ -228,7 +228,7 @@ class ClusterBirthTest {
 
   /** What it wrote on its own it would bring into the cluster. */
   @Test
-  void shouldNotOpenOnItsOwnADirectoryWhoseClusterHasNotBegun() {
+  void shouldNotOpenAnUnbootstrappedClusterDirectoryStandalone() {
     open("n1", "one", options("n1").begin());
     store("n1").close();
 
@@ -244,7 +244,7 @@ class ClusterBirthTest {
 
   /** It would elect itself, and acknowledge what the others never get. */
   @Test
-  void shouldNotLetAFounderVoteAloneWithAnotherListThanItBeganWith() throws Exception {
+  void shouldNotLetAFounderVoteAloneAfterItsMemberListChanged() throws Exception {
     for (String name : NAMES) {
       // Nobody is elected before all have begun, and the first one is closed.
       open(name, "one", options(name).electionTimeout(Duration.ofSeconds(8)).begin());
@@ -276,7 +276,7 @@ class ClusterBirthTest {
 
   /** Guarantee G16: a failed sync is never tried again. */
   @Test
-  void shouldStopAFounderThatCannotKeepWhatItKnowsOfTheBeginning() throws Exception {
+  void shouldStopAFounderThatCannotStoreItsBootstrapRecord() throws Exception {
     var failing = new AtomicBoolean();
     var fatal = new CompletableFuture<Throwable>();
     var disk =

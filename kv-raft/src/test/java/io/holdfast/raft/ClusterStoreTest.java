@@ -94,7 +94,7 @@ class ClusterStoreTest {
 
   /** What was forwarded is answered after it is applied here, so that even a local read sees it. */
   @Test
-  void shouldReadItsOwnWritesLocallyWhereverTheyWereSentOn() throws Exception {
+  void shouldReadItsOwnForwardedWritesLocally() throws Exception {
     once(() -> store(1).createBucket(BucketConfig.of("B")));
     for (int i = 0; i < 50; i++) {
       for (int node = 1; node <= 3; node++) {
@@ -107,7 +107,7 @@ class ClusterStoreTest {
 
   @Test
   @Tag("G20")
-  void shouldTellWatchersAtEveryNodeEachEntryOnceAndInOrder() throws Exception {
+  void shouldDeliverEachEntryOnceAndInOrderOnEveryNode() throws Exception {
     once(() -> store(1).createBucket(BucketConfig.builder("B").history(64).build()));
     var heard = new ArrayList<BlockingQueue<Long>>();
     for (int node = 1; node <= 3; node++) {
@@ -151,7 +151,7 @@ class ClusterStoreTest {
   @Test
   @Tag("G18")
   @Tag("extended")
-  void shouldCatchUpByASnapshotANodeThatWasAwayForLongerThanTheLogReachesBack() throws Exception {
+  void shouldCatchUpALaggingNodeWithASnapshot() throws Exception {
     once(() -> store(1).createBucket(BucketConfig.of("B")));
     store(1).bucket("B").put("before", "v");
     var seen = new TreeMap<Integer, Seen>();
@@ -207,7 +207,7 @@ class ClusterStoreTest {
   }
 
   @Test
-  void shouldRefuseNodesThatCannotBeACluster() throws IOException {
+  void shouldRejectAnInvalidMemberList() throws IOException {
     var one = new InetSocketAddress(InetAddress.getLoopbackAddress(), 7001);
     var two = new InetSocketAddress(InetAddress.getLoopbackAddress(), 7002);
     refused("use one of those names", Map.of("n1", one));
@@ -240,7 +240,7 @@ class ClusterStoreTest {
   /** It has could vote twice, and what it acknowledged. */
   @Test
   @Tag("G13")
-  void shouldNotLetANodeComeBackThatLostItsDirectory() throws Exception {
+  void shouldRejectAReturningNodeThatLostItsDirectory() throws Exception {
     once(() -> store(1).createBucket(BucketConfig.of("B")));
     store(3).close();
 

@@ -36,7 +36,7 @@ class ClusterWatchTest {
    * an entry with a key of its own, so what is heard must count from 1 without a gap.
    */
   @Test
-  void shouldGoOnAtAnotherNodeWithoutGapOrRepeatWhenItsNodeStops() throws Exception {
+  void shouldResumeOnAnotherNodeWithoutGapsOrDuplicates() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options)) {
       once(() -> nodes.store(1).createBucket(BucketConfig.builder("B").history(64).build()));
       var heard = new ArrayList<Long>();

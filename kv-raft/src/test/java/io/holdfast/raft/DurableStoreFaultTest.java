@@ -94,7 +94,7 @@ class DurableStoreFaultTest {
   /** The snapshot finds the files closed when its disk answers at last. */
   @Test
   @Tag("extended")
-  void shouldNotTakeACloseDuringASnapshotForAFault() throws InterruptedException {
+  void shouldNotTreatACloseDuringASnapshotAsAFault() throws InterruptedException {
     var threads = Executors.newCachedThreadPool();
     var release = new CountDownLatch(1);
     try (var scheduler = ThreadScheduler.on("test", threads)) {
@@ -127,7 +127,7 @@ class DurableStoreFaultTest {
 
   /** Guarantee G16. */
   @Test
-  void shouldStopInsideTheFailingSyncAndSayWhy() throws InterruptedException {
+  void shouldStopDuringAFailingSyncAndReportTheCause() throws InterruptedException {
     var answeredWhenTold = new AtomicBoolean();
     var writes = new CopyOnWriteArrayList<CompletableFuture<Outcome>>();
     var options =

@@ -79,7 +79,7 @@ class DurableStoreSnapshotTest {
 
   /** Guarantee G2: what a snapshot holds need not be what was written last. */
   @Test
-  void shouldGiveNoRevisionTwiceWhenTheNewestEntriesAreGone() throws InterruptedException {
+  void shouldNotReuseRevisionsAfterTheNewestEntriesAreRemoved() throws InterruptedException {
     long last = 0;
     try (var store = open(data)) {
       var bucket = store.createBucket(DELETING);

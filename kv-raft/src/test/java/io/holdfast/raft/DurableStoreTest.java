@@ -50,7 +50,7 @@ class DurableStoreTest {
   }
 
   @Test
-  void shouldGoOnWithTheNextRevisionAfterARestart() throws InterruptedException {
+  void shouldContinueWithTheNextRevisionAfterARestart() throws InterruptedException {
     try (var store = open()) {
       store.createBucket(BucketConfig.of("config")).put("key", Bytes.utf8("one"));
     }
@@ -78,7 +78,7 @@ class DurableStoreTest {
   }
 
   @Test
-  void shouldSayWhatAnAcknowledgementMeans() {
+  void shouldReportItsDurability() {
     try (var store = open()) {
       assertEquals(Durability.SYNCED, store.capabilities().durability());
     }
@@ -89,7 +89,7 @@ class DurableStoreTest {
   }
 
   @Test
-  void shouldRefuseACommandLargerThanItsLimitAndGoOn() throws InterruptedException {
+  void shouldRejectAnOversizedCommandAndContinue() throws InterruptedException {
     var options = DurableStoreOptions.at(folder).maxCommandBytes(64 << 10).build();
     try (var store = DurableStore.open(options)) {
       var bucket = store.createBucket(BucketConfig.of("config"));
@@ -102,7 +102,7 @@ class DurableStoreTest {
   }
 
   @Test
-  void shouldRefuseOptionsThatMakeNoSense() {
+  void shouldRejectInvalidOptions() {
     var options = DurableStoreOptions.at(folder);
 
     assertThrows(

@@ -58,7 +58,7 @@ class DurableStoreTimeTest {
 
   @Test
   @Tag("W102")
-  void shouldGoOnWithTheRemainingTimeAfterARestartAndNotCountTheGap() throws InterruptedException {
+  void shouldResumeTtlsAfterARestartWithoutCountingDowntime() throws InterruptedException {
     try (var store = open()) {
       grant(store);
       scheduler.advance(Duration.ofSeconds(6));
@@ -77,7 +77,7 @@ class DurableStoreTimeTest {
 
   /** Else each restart, and each leader after another, would begin all times to live anew. */
   @Test
-  void shouldGoOnWithTheRemainingTimeThoughNobodyWroteMeanwhile() throws Exception {
+  void shouldResumeTtlsAfterARestartOfAnIdleStore() throws Exception {
     var registry = new SimpleMeterRegistry();
     try (var store = DurableStore.open(options().meters(registry).build())) {
       grant(store, Duration.ofMinutes(10));
@@ -120,7 +120,7 @@ class DurableStoreTimeTest {
    * A process that stood still comes back with its renewals, which must not find their leases gone.
    */
   @Test
-  void shouldChargeALongPauseToNobody() throws InterruptedException {
+  void shouldNotCountALongPauseAgainstTtls() throws InterruptedException {
     try (var store = open()) {
       grant(store);
 
@@ -132,7 +132,7 @@ class DurableStoreTimeTest {
   }
 
   @Test
-  void shouldNotHeedTheWallClock() throws InterruptedException {
+  void shouldIgnoreTheWallClock() throws InterruptedException {
     try (var store = open()) {
       grant(store);
 

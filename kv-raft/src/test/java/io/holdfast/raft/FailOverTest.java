@@ -166,7 +166,7 @@ class FailOverTest {
 
   /** A node's own clock begins with its process; what a client allows counts in the log's time. */
   @Test
-  void shouldTakeWritesOfLimitedTimeAtANodeThatCameBack() throws Exception {
+  void shouldAcceptWritesWithDeadlinesOnARestartedNode() throws Exception {
     var allowed = Duration.ofMillis(500);
     String leader = leader();
     Eventually.until(
@@ -199,7 +199,7 @@ class FailOverTest {
 
   @Test
   @Tag("G6")
-  void shouldRefuseWithinTheTimeOutWhatNoQuorumCanTake() throws Exception {
+  void shouldRejectWritesWithinTheTimeoutWithoutAQuorum() throws Exception {
     Bucket alone = store("n1").bucket("B");
     store("n2").close();
     store("n3").close();
@@ -217,7 +217,7 @@ class FailOverTest {
 
   @Test
   @Tag("G6")
-  void shouldCarryOutWhatItHeldOnceThereIsAQuorum() throws Exception {
+  void shouldApplyQueuedWritesWhenAQuorumReturns() throws Exception {
     Bucket alone = store("n1").bucket("B");
     store("n2").close();
     store("n3").close();

@@ -54,7 +54,7 @@ class FollowerReadsTest {
   }
 
   @Test
-  void shouldRefuseARevisionThatDoesNotComeWithinTheTimeOfARequest() throws Exception {
+  void shouldRejectAReadOfARevisionThatDoesNotArriveInTime() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options.requestTimeout(TIMEOUT))) {
       nodes.createBucket("B");
       Bucket cutOff = nodes.store(3).bucket("B");
@@ -74,7 +74,7 @@ class FollowerReadsTest {
 
   /** What only the leader has could still be lost, so nobody may see it, at the leader neither. */
   @Test
-  void shouldShowNothingThatIsOnNoMajority() throws Exception {
+  void shouldHideUncommittedWrites() throws Exception {
     try (var nodes = new TestCluster(folder, 3).begin(options -> options.requestTimeout(TIMEOUT))) {
       nodes.createBucket("B");
       int leader = nodes.leader();

@@ -57,7 +57,7 @@ class FullDiskTest {
   }
 
   @Test
-  void shouldCutALogThatFillsTheDiskAndTakeWritesOn() throws InterruptedException {
+  void shouldCompactALogThatFillsTheDiskAndKeepAcceptingWrites() throws InterruptedException {
     long written = 0;
     try (var store = open()) {
       var bucket = store.createBucket(BucketConfig.of("data"));
@@ -74,7 +74,7 @@ class FullDiskTest {
   }
 
   @Test
-  void shouldTakeWritesAgainOnceKeysAreDeleted() throws InterruptedException {
+  void shouldAcceptWritesAgainAfterKeysAreDeleted() throws InterruptedException {
     try (var store = open()) {
       var bucket = store.createBucket(BucketConfig.of("data"));
       int keys = fillWithKeys(bucket);
@@ -93,7 +93,7 @@ class FullDiskTest {
 
   /** Somebody else takes the space that was left, and gives it back. */
   @Test
-  void shouldTakeWritesAgainOnceOthersGiveSpaceBack() throws InterruptedException {
+  void shouldAcceptWritesAgainAfterSpaceIsFreed() throws InterruptedException {
     try (var store = open()) {
       var bucket = store.createBucket(BucketConfig.of("data"));
       putUntilTaken(bucket, "key0");
@@ -110,7 +110,7 @@ class FullDiskTest {
 
   /** An entry larger than what is left, which was taken in before anybody could know. */
   @Test
-  void shouldAnswerWhatWaitsForSpaceAndRefuseEverythingElse() throws InterruptedException {
+  void shouldCompleteWritesThatWaitForSpaceAndRejectNewOnes() throws InterruptedException {
     disk.capacity(3 * SEGMENT_BYTES + MEBIBYTE);
     var faulty = new FaultyDisk(disk);
     try (var store = open(faulty, Fsync.SYNC)) {

@@ -32,7 +32,7 @@ class FullLeaderTest {
   private final List<SmallDisk> disks = new ArrayList<>();
 
   @Test
-  void shouldHaveANodeWithRoomLead(@TempDir Path folder) throws Exception {
+  void shouldTransferLeadershipToANodeWithSpace(@TempDir Path folder) throws Exception {
     try (var cluster = new TestCluster(folder, NODES)) {
       for (int number = 1; number <= NODES; number++) {
         var disk = new SmallDisk(Long.MAX_VALUE);

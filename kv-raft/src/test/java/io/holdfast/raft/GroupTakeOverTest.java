@@ -42,7 +42,7 @@ class GroupTakeOverTest {
   }
 
   @Test
-  void shouldGoOnFromEachOthersFilesRoundByRound() throws InterruptedException {
+  void shouldAlternateOnTheSameFiles() throws InterruptedException {
     long revision = 0;
     for (int round = 0; round < ROUNDS; round++) {
       try (var store = open(round % 2 == 0 ? ConsensusGroup::open : EngineGroup::open)) {
@@ -60,7 +60,7 @@ class GroupTakeOverTest {
   }
 
   @Test
-  void shouldBeginATermOfItsOwnEachTimeAndNameItsMemberThere() {
+  void shouldStartANewTermAndRecordItsMemberOnEachOpen() {
     for (int round = 0; round < 4; round++) {
       open(round % 2 == 0 ? ConsensusGroup::open : EngineGroup::open).close();
     }

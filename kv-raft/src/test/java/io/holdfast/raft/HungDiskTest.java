@@ -107,7 +107,7 @@ class HungDiskTest {
   }
 
   @Test
-  void shouldNameASlowSyncOnceAndGoOnWhenItReturns() throws IOException {
+  void shouldLogASlowSyncOnceAndContinueWhenItReturns() throws IOException {
     watchOneFile();
     try (var held = gate) {
       var sync = held.holdBackSync();

@@ -36,7 +36,7 @@ class LinkedGroupTest {
   }
 
   @Test
-  void shouldApplyOnEveryNodeWhatTheLeaderWasGiven() throws Exception {
+  void shouldApplyTheLeadersProposalsOnEveryNode() throws Exception {
     Leading leading = group.leader();
 
     var expected = write(leading, 0, 50);
@@ -47,7 +47,7 @@ class LinkedGroupTest {
   }
 
   @Test
-  void shouldGoOnWithoutTheLeaderAndLoseNothingAcknowledged() throws Exception {
+  void shouldContinueWithoutTheLeaderAndLoseNoAcknowledgedWrite() throws Exception {
     Leading first = group.leader();
     var expected = new ArrayList<>(write(first, 0, 20));
 
@@ -78,7 +78,7 @@ class LinkedGroupTest {
   }
 
   @Test
-  void shouldCatchUpANodeThatWasAway() throws Exception {
+  void shouldCatchUpANodeAfterAnOutage() throws Exception {
     Leading leading = group.leader();
     Node away =
         group.nodes().stream().filter(each -> each != leading.node()).findFirst().orElseThrow();
@@ -115,7 +115,7 @@ class LinkedGroupTest {
   }
 
   @Test
-  void shouldTakeTheLeadersWordForWhatIsCommittedOnlyInItsTerm() throws Exception {
+  void shouldAcceptACommitIndexOnlyFromTheCurrentTerm() throws Exception {
     Leading leading = group.leader();
     var expected = write(leading, 0, 1);
     var before = new Leading(leading.node(), leading.term() - 1);

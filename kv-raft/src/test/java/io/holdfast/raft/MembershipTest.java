@@ -144,7 +144,7 @@ class MembershipTest {
   }
 
   @Test
-  void shouldLetAStoreThatWasAloneGrowToThreeNodesWithWhatItHolds() throws Exception {
+  void shouldGrowAStandaloneStoreToThreeNodesWithItsData() throws Exception {
     Path directory = folder.resolve("n1");
     try (var alone = DurableStore.open(DurableStoreOptions.at(directory).build())) {
       Bucket bucket = alone.createBucket(BucketConfig.of("B"));
@@ -206,7 +206,7 @@ class MembershipTest {
   }
 
   @Test
-  void shouldTakeATokenForOneDirectoryOnly() throws Exception {
+  void shouldAcceptAJoinTokenForOneDirectoryOnly() throws Exception {
     startThree();
     String token = once(() -> now(cluster("n1").add("n4", address("n4"))));
     open("n4", ClusterOptions.join("n4", token));
@@ -294,7 +294,7 @@ class MembershipTest {
   }
 
   @Test
-  void shouldHandTheLeadOver() throws Exception {
+  void shouldTransferLeadership() throws Exception {
     startThree();
     String heir = follower();
 
@@ -321,7 +321,7 @@ class MembershipTest {
 
   /** Whoever was told that a node is removed stops it, and may be in a hurry. */
   @Test
-  void shouldGoOnWhenTwoNodesAreRemovedAndStoppedAtOnce() throws Exception {
+  void shouldContinueWhenTwoNodesAreRemovedAndStoppedTogether() throws Exception {
     startThree();
     String leader = leader();
     List<String> others = Stream.of("n1", "n2", "n3").filter(each -> !each.equals(leader)).toList();
@@ -345,7 +345,7 @@ class MembershipTest {
   }
 
   @Test
-  void shouldTellTheOthersWhereANodeHasMoved() throws Exception {
+  void shouldAnnounceTheNewAddressOfAMovedNode() throws Exception {
     startThree();
     String moving = follower();
     store(moving).close();
@@ -367,7 +367,7 @@ class MembershipTest {
   }
 
   @Test
-  void shouldRefuseChangesThatCannotBeOrWouldStopTheCluster() throws Exception {
+  void shouldRejectInvalidChangesAndThoseThatLoseTheQuorum() throws Exception {
     startThree();
     refused("already", () -> now(cluster("n1").add("n2", address("n5"))));
     refused("same peer address", () -> now(cluster("n1").add("n9", address("n2"))));

@@ -37,7 +37,7 @@ class RefusedWritesTest {
   }
 
   @Test
-  void shouldRefuseWithoutTheDisk() throws InterruptedException {
+  void shouldRejectAConflictWithoutWritingToTheDisk() throws InterruptedException {
     try (var store = open()) {
       store.bucket("data").put("key", Bytes.utf8("value"));
       long before = disk.syncs();
@@ -52,7 +52,7 @@ class RefusedWritesTest {
   }
 
   @Test
-  void shouldJudgeAWriteAfterThoseBeforeItAlthoughTheyStillWaitForTheDisk()
+  void shouldCheckAWriteAgainstEarlierPendingWrites()
       throws InterruptedException {
     try (var store = open()) {
       long revision = store.bucket("data").put("key", Bytes.utf8("value"));
@@ -83,7 +83,7 @@ class RefusedWritesTest {
    * Guarantee G5: our clients' requests are answered the same after a restart, refused ones too.
    */
   @Test
-  void shouldWriteDownARefusalThatIsToBeRemembered() throws InterruptedException {
+  void shouldLogARejectionThatMustBeDeduplicated() throws InterruptedException {
     Outcome first;
     try (var store = open()) {
       store.bucket("data").put("key", Bytes.utf8("value"));

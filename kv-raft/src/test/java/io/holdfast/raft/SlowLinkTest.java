@@ -49,7 +49,7 @@ class SlowLinkTest {
   }
 
   @Test
-  void shouldKeepItsLeaderWhileLargeEntriesAreUnderWay() throws Exception {
+  void shouldKeepItsLeaderWhileLargeEntriesAreInFlight() throws Exception {
     var leading = group.leader();
     LinkedGroup.write(leading, 0, 5);
     long began = System.nanoTime();

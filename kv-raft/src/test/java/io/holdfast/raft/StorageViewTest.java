@@ -26,7 +26,7 @@ class StorageViewTest {
   }
 
   @Test
-  void shouldAskTheFileSystemInTheBackgroundOnly() throws IOException {
+  void shouldQueryTheFileSystemOnlyInTheBackground() throws IOException {
     var opened = new AtomicReference<StorageView>();
     StorageListener listener =
         new StorageListener() {

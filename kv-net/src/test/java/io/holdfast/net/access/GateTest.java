@@ -71,7 +71,7 @@ class GateTest {
   }
 
   @Test
-  void shouldAdmitByPasswordInClearAndHashed() {
+  void shouldAdmitPlainAndHashedPasswords() {
     assertTrue(admits(password("clear", "opensesame")));
     assertTrue(admits(password("hashed", "correct horse")));
     assertTrue(admits(password("hashed", "correct horse")), "the second time, from memory");
@@ -85,7 +85,7 @@ class GateTest {
   }
 
   @Test
-  void shouldGiveTheUsersPermissions() {
+  void shouldReturnTheUsersPermissions() {
     Verdict verdict = verdict(gate, password("hashed", "correct horse"));
 
     assertEquals(
@@ -135,7 +135,7 @@ class GateTest {
 
   /** An attacker cannot lock others out: only failures wait. */
   @Test
-  void shouldKeepFailuresWaitingButNeverWhoIsRight() {
+  void shouldDelayFailedLoginsButNotCorrectOnes() {
     Duration last = Duration.ZERO;
     for (int i = 0; i < 20; i++) {
       last =
@@ -148,7 +148,7 @@ class GateTest {
   }
 
   @Test
-  void shouldKnowWhoMayStayAfterAChange() {
+  void shouldDecideWhichSessionsSurviveAReload() {
     var user = User.withPassword("clear", "opensesame", Permissions.ALL);
     Identity before = user.identity();
 
@@ -178,7 +178,7 @@ class GateTest {
 
   /** Whoever looks at the time learns neither who there is nor whose password is in clear. */
   @Test
-  void shouldTakeTheSameWorkToRefuseWhoeverItIs() {
+  void shouldSpendTheSameWorkOnEveryRejectedLogin() {
     assertFalse(admits(password("hashed", "wrong")));
     long work = gate.hashWork();
     assertTrue(work > 0, "a hash was computed");
@@ -218,7 +218,7 @@ class GateTest {
   }
 
   @Test
-  void shouldLeaveOutWhoHasGone() {
+  void shouldSkipLoginsOfDisconnectedClients() {
     var told = new CompletableFuture<Verdict>();
     gate.check(password("hashed", "correct horse"), () -> false, told::complete);
 
@@ -238,7 +238,7 @@ class GateTest {
 
   @Test
   @Tag("G35")
-  void shouldHashAPasswordOnceForAllWhoPresentIt() {
+  void shouldHashAPasswordOnceForAllClients() {
     var verdicts = new ArrayList<CompletableFuture<Verdict>>();
     for (int i = 0; i < 1000; i++) {
       var verdict = new CompletableFuture<Verdict>();

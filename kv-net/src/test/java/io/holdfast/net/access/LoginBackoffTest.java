@@ -31,7 +31,7 @@ class LoginBackoffTest {
   }
 
   @Test
-  void shouldRememberABoundedNumber() {
+  void shouldBoundTheNumberOfTrackedFailures() {
     for (int i = 0; i < 50_000; i++) {
       delays.recordFailure(i);
     }

@@ -44,7 +44,7 @@ class LoginExecutorTest {
   }
 
   @Test
-  void shouldTakeAddressesInTurn() throws Exception {
+  void shouldServeAddressesInTurn() throws Exception {
     List<String> order = new CopyOnWriteArrayList<>();
     var gate = new CountDownLatch(1);
     try (var checks = new LoginExecutor(1, Duration.ZERO, Duration.ofDays(1))) {
@@ -64,7 +64,7 @@ class LoginExecutorTest {
   }
 
   @Test
-  void shouldRefuseWhatOneAddressHasTooManyOf() throws Exception {
+  void shouldRejectTooManyLoginsFromOneAddress() throws Exception {
     var gate = new CountDownLatch(1);
     try (var checks = new LoginExecutor(1, Duration.ZERO, Duration.ofDays(1))) {
       occupy(checks, gate);

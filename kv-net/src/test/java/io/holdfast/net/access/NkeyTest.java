@@ -29,7 +29,7 @@ class NkeyTest {
   }
 
   @Test
-  void shouldTakeASignatureInEitherAlphabetAndOfThisNonceOnly() {
+  void shouldAcceptEitherBase64AlphabetButOnlyTheCurrentNonce() {
     var key = new Nkey(PUBLIC);
     String signature = signed(NONCE);
 
@@ -41,7 +41,7 @@ class NkeyTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "AAAA", "no base64 at all", "\u00e9"})
-  void shouldTakeNothingElseForASignature(String signature) {
+  void shouldRejectAMalformedSignature(String signature) {
     assertFalse(new Nkey(PUBLIC).verify(NONCE, signature));
   }
 

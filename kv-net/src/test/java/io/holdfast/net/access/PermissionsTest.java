@@ -30,7 +30,7 @@ class PermissionsTest {
     "$JS.hub.API.STREAM.DELETE.KV_open,false",
     "$JS.API.STREAM.INFO.KV_secret,true"
   })
-  void shouldForbidWhatIsDeniedInEitherForm(String subject, boolean permitted) {
+  void shouldApplyDenyRulesInEitherForm(String subject, boolean permitted) {
     assertEquals(permitted, MIXED.mayPublish(subject));
   }
 
@@ -47,12 +47,12 @@ class PermissionsTest {
     "_INBOX.me.*,true",
     "_INBOX.*.1,false"
   })
-  void shouldPermitPatternsThatShowNothingForbidden(String pattern, boolean permitted) {
+  void shouldPermitPatternsThatMatchNothingDenied(String pattern, boolean permitted) {
     assertEquals(permitted, MIXED.maySubscribe(pattern));
   }
 
   @Test
-  void shouldKeepBackWhatAPermittedPatternMatchesBeyond() {
+  void shouldFilterDeniedSubjectsFromAPermittedPattern() {
     assertTrue(MIXED.filters("news.>"));
     assertFalse(MIXED.filters("news.sport"));
     assertFalse(MIXED.mayReceive("news.private.x"));
@@ -71,7 +71,7 @@ class PermissionsTest {
     ">,false",
     "*.abc,false"
   })
-  void shouldShowAHolderOfBucketRightsItsOwnInboxesOnly(String pattern, boolean permitted) {
+  void shouldLimitAUserWithBucketRightsToItsOwnInboxes(String pattern, boolean permitted) {
     var reader = Permissions.ofBuckets(Map.of("B", BucketRight.READ));
 
     assertEquals(permitted, reader.maySubscribe(pattern));
@@ -94,12 +94,12 @@ class PermissionsTest {
     "MANAGE,$JS.API.STREAM.INFO.KV_B2,false",
     "MANAGE,$KV.BB.k,false"
   })
-  void shouldUnfoldARightOfABucket(BucketRight right, String subject, boolean permitted) {
+  void shouldExpandABucketRightIntoSubjects(BucketRight right, String subject, boolean permitted) {
     assertEquals(permitted, Permissions.ofBuckets(Map.of("B", right)).mayPublish(subject));
   }
 
   @Test
-  void shouldTakeAStarForEveryBucket() {
+  void shouldTreatAStarAsEveryBucket() {
     var all = Permissions.ofBuckets(Map.of("*", BucketRight.MANAGE));
 
     assertTrue(all.mayPublish("$KV.any.k"));

@@ -38,7 +38,7 @@ class RequestScopeTest {
         "null|true",
         "not json|true"
       })
-  void shouldLookIntoTheConfigurationOfABucket(String json, boolean permitted) {
+  void shouldCheckSubjectsInABucketConfiguration(String json, boolean permitted) {
     String subject = "$JS.API.STREAM.CREATE.KV_B";
 
     assertEquals(
@@ -48,7 +48,7 @@ class RequestScopeTest {
 
   @ParameterizedTest
   @CsvSource({"_INBOX.me.1,true", "_INBOX.>,false", "$KV.B.k,false", "elsewhere,false"})
-  void shouldLookWhereAConsumerIsToDeliver(String target, boolean permitted) {
+  void shouldCheckTheDeliverSubjectOfAConsumer(String target, boolean permitted) {
     String subject = "$JS.API.CONSUMER.CREATE.KV_B.c.$KV.B.>";
     String json = "{'stream_name':'KV_B','config':{'deliver_subject':'" + target + "'}}";
 
@@ -67,14 +67,14 @@ class RequestScopeTest {
     "a.service,someone.else,true",
     "a.service,$JS.ACK.x,false"
   })
-  void shouldAnswerOnlyWhereTheUserMayListen(String subject, String replyTo, boolean permitted) {
+  void shouldRequireAReplySubjectThatTheUserMaySubscribeTo(String subject, String replyTo, boolean permitted) {
     assertEquals(
         permitted ? null : "Permissions Violation for Publish with Reply of \"" + replyTo + "\"",
         RequestScope.violation(MANAGER_OF_B, message(subject, replyTo, "", "")));
   }
 
   @Test
-  void shouldRollUpAWholeBucketOnlyForThoseWhoMayWriteAllOfIt() {
+  void shouldRequireFullWriteRightsForABucketRollup() {
     var oneKey =
         new Permissions(
             new SubjectRules(java.util.List.of("$KV.B.k"), java.util.List.of()),

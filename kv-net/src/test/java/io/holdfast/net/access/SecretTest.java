@@ -30,7 +30,7 @@ class SecretTest {
   }
 
   @Test
-  void shouldLookAtAsMuchOfALongPasswordAsOthersDo() {
+  void shouldTruncateALongPasswordLikeOtherImplementations() {
     Secret secret = Secret.of("$2a" + OF_80_X);
 
     assertTrue(secret.matches("x".repeat(80)));
@@ -38,7 +38,7 @@ class SecretTest {
   }
 
   @Test
-  void shouldMakeHashesThatItChecks() {
+  void shouldVerifyItsOwnHashes() {
     String hash = Secret.hashOf("correct horse");
 
     assertTrue(hash.matches("\\$2a\\$11\\$.{53}"), hash);
@@ -49,7 +49,7 @@ class SecretTest {
   }
 
   @Test
-  void shouldCompareAPasswordInClear() {
+  void shouldCompareAPlainPassword() {
     Secret secret = Secret.of("opensesame");
 
     assertFalse(secret.isSlow());
@@ -67,7 +67,7 @@ class SecretTest {
         "$2a$03$abcdefghijklmnopqrstuujydOTSfIH/d5oUHpsygqV5X9xJLQc6e",
         "$2z$04$abcdefghijklmnopqrstuujydOTSfIH/d5oUHpsygqV5X9xJLQc6e"
       })
-  void shouldRefuseWhatCannotBeChecked(String configured) {
+  void shouldRejectAnUnverifiableSecret(String configured) {
     assertThrows(InvalidArgumentException.class, () -> Secret.of(configured));
   }
 
@@ -79,7 +79,7 @@ class SecretTest {
 
   @Test
   @Tag("G43")
-  void shouldNotShowItself() {
+  void shouldHideTheSecretInToString() {
     assertEquals("Secret[plain text]", Secret.of("opensesame").toString());
     assertFalse(User.withPassword("u", "opensesame", Permissions.ALL).toString().contains("open"));
   }

@@ -30,7 +30,7 @@ class AccountTest {
 
   @Test
   @Tag("W43")
-  void shouldHaveEveryFieldThatClientsCannotDoWithout() throws IOException {
+  void shouldIncludeEveryFieldThatClientsRequire() throws IOException {
     wire.bucket("B", "");
     wire.put("$KV.B.k", "v");
 

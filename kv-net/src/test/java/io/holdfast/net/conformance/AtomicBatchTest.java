@@ -53,7 +53,7 @@ class AtomicBatchTest {
 
   @Test
   @Tag("W109")
-  void shouldCommitWithoutTheMessageThatSaysSo() throws IOException {
+  void shouldCommitWithoutStoringTheCommitMessage() throws IOException {
     wire.post("$KV.B.a", "1", of("b", 1));
 
     JsonResponse ack = wire.publish("$KV.B.a", "", of("b", 2, "Nats-Batch-Commit: eob")).success();
@@ -65,7 +65,7 @@ class AtomicBatchTest {
 
   @Test
   @Tag("W109")
-  void shouldStoreNothingWhereOneConditionFailsAgainstTheStateBefore() throws IOException {
+  void shouldStoreNothingIfOneConditionFails() throws IOException {
     wire.put("$KV.B.a", "old");
     String expected = "Nats-Expected-Last-Subject-Sequence: ";
 
@@ -85,7 +85,7 @@ class AtomicBatchTest {
 
   @Test
   @Tag("W109")
-  void shouldRefuseConditionsOnWhatTheBatchItselfChanges() throws IOException {
+  void shouldRejectConditionsOnKeysThatTheBatchChanges() throws IOException {
     assertEquals("400/10164", second("Nats-Expected-Last-Subject-Sequence: 0").errorCodes());
     assertEquals("400/10164", second("Nats-Expected-Last-Sequence: 0").errorCodes());
     assertEquals(
@@ -120,7 +120,7 @@ class AtomicBatchTest {
 
   @Test
   @Tag("W109")
-  void shouldRefuseABatchThatIsNotWhole() throws IOException {
+  void shouldRejectAnIncompleteBatch() throws IOException {
     assertEquals("400/10175", wire.publish("$KV.B.a", "1", "Nats-Batch-Id: b").errorCodes());
     assertEquals("400/10176", wire.publish("$KV.B.a", "1", of("b", 2)).errorCodes());
     assertEquals(
@@ -140,7 +140,7 @@ class AtomicBatchTest {
 
   @Test
   @Tag("W109")
-  void shouldForgetABatchThatNobodyGoesOnWith() throws IOException {
+  void shouldDiscardAnAbandonedBatch() throws IOException {
     wire.ask("$KV.B.a", "1", of("kept", 1));
     time.advance(Duration.ofSeconds(9));
     wire.ask("$KV.B.a", "2", of("kept", 2));
@@ -155,7 +155,7 @@ class AtomicBatchTest {
 
   @Test
   @Tag("W109")
-  void shouldBoundWhatIsStaged() throws IOException {
+  void shouldLimitStagedMessages() throws IOException {
     for (int i = 1; i <= 1000; i++) {
       wire.post("$KV.B.k" + i, "v", of("large", i));
     }
@@ -195,7 +195,7 @@ class AtomicBatchTest {
 
   @Test
   @Tag("W109")
-  void shouldTakeBatchesOnlyWhereTheStreamAllowsThem() throws IOException {
+  void shouldAcceptBatchesOnlyIfTheStreamAllowsThem() throws IOException {
     JsonResponse plain = wire.bucket("C", "");
     assertFalse(plain.has("config.allow_atomic"), plain.json());
     JsonResponse info = wire.request("$JS.API.STREAM.INFO.KV_B").success();

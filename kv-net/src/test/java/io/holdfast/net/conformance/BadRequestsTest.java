@@ -85,7 +85,7 @@ class BadRequestsTest {
 
   @Test
   @Tag("W38")
-  void shouldRefuseABodyThatIsNestedWithoutEnd() throws IOException {
+  void shouldRejectADeeplyNestedBody() throws IOException {
     String deep = "{\"a\":".repeat(100_000) + "1" + "}".repeat(100_000);
     String number = "{\"seq\":" + "9".repeat(100_000) + "}";
 
@@ -195,7 +195,7 @@ class BadRequestsTest {
 
   @Test
   @Tag("W37")
-  void shouldHaveNoErrorKeyWhereThereIsNone() throws IOException {
+  void shouldOmitTheErrorFieldOnSuccess() throws IOException {
     for (String verb : List.of("INFO", "STREAM.NAMES", "STREAM.LIST", "STREAM.INFO.KV_B")) {
       assertTrue(!wire.request("$JS.API." + verb).has("error"), verb);
     }

@@ -95,7 +95,7 @@ class ConsumerTest {
 
   @Test
   @Tag("W117")
-  void shouldStartWhereThePolicySays() throws Exception {
+  void shouldStartAccordingToTheDeliverPolicy() throws Exception {
     put("a", "b", "a", "c");
     String third = wire.request("$JS.API.STREAM.MSG.GET.KV_B", "{'seq':3}").text("message.time");
     Map<String, String> firsts =
@@ -134,7 +134,7 @@ class ConsumerTest {
 
   @Test
   @Tag("W118")
-  void shouldDeliverOnceWhatOneOfSeveralFiltersMatches() throws Exception {
+  void shouldDeliverAMessageOnceWithSeveralFilters() throws Exception {
     put("a.1", "b.1", "c.1", "a.2");
     wire.subscribe("_D", "7");
     String several =
@@ -164,7 +164,7 @@ class ConsumerTest {
 
   @Test
   @Tag("W128")
-  void shouldSayWhatIsWrongWithAConsumer() throws Exception {
+  void shouldExplainAnInvalidConsumerConfiguration() throws Exception {
     String deliver = "'deliver_subject':'_D'";
     consuming.push("taken", "").success();
     for (Map.Entry<String, String> each :
@@ -246,7 +246,7 @@ class ConsumerTest {
 
   @Test
   @Tag("W130")
-  void shouldReachZeroPendingThoughEntriesVanish() throws Exception {
+  void shouldReachZeroPendingWhenEntriesArePurged() throws Exception {
     put("a", "b", "c", "d");
     consuming.push("c", "'deliver_policy':'last_per_subject','idle_heartbeat':100000000").success();
     wire.request("$JS.API.STREAM.PURGE.KV_B", "{'filter':'$KV.B.d'}").success();
@@ -266,7 +266,7 @@ class ConsumerTest {
 
   @Test
   @Tag("W131")
-  void shouldSwallowAcknowledgements() throws Exception {
+  void shouldIgnoreAcknowledgements() throws Exception {
     put("a");
     wire.subscribe("_D.c", "7");
     consuming.push("c", "").success();

@@ -104,7 +104,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W77")
-  void shouldAnswerABatchOfMatchingSubjectsAndTellWhatIsLeft() throws Exception {
+  void shouldReturnABatchOfMatchingSubjectsWithThePendingCount() throws Exception {
     put("a.1", "b", "a.2", "a.3");
 
     List<Received> two = batch("{\"batch\":2,\"next_by_subj\":\"$KV.B.a.*\"}");
@@ -144,7 +144,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W77")
-  void shouldSendMoreThanASliceToAReaderThatTakesItsTime() throws Exception {
+  void shouldSendALargeBatchToASlowReader() throws Exception {
     for (int i = 0; i < 400; i++) {
       bucket.put("k" + i, Bytes.wrap(new byte[50_000]));
     }
@@ -176,7 +176,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W78")
-  void shouldAnswerWhatWasNewestUpToABoundPageByPage() throws Exception {
+  void shouldPageThroughTheNewestMessagesUpToASequence() throws Exception {
     put("a", "b", "c", "a", "d", "b");
     String bounded = "{\"multi_last\":[\"$KV.B.>\"],\"up_to_seq\":4,\"batch\":2";
 
@@ -191,7 +191,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W78")
-  void shouldAnswerWhatWasNewestBeforeATime() throws Exception {
+  void shouldReturnTheNewestMessagesBeforeATime() throws Exception {
     put("a", "b");
     Instant first = bucket.getRevision("a", 1).orElseThrow().created();
 
@@ -206,7 +206,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W78")
-  void shouldRefuseTooManyResultsAndTellThatThereAreNone() throws Exception {
+  void shouldRejectTooManyResultsAndReportEmptyOnes() throws Exception {
     for (int i = 0; i < 1024; i++) {
       put("k" + i);
     }
@@ -226,7 +226,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W78")
-  void shouldRefuseToLookForMoreSubjectsThanItMayAnswerWith() throws Exception {
+  void shouldRejectARequestForTooManySubjects() throws Exception {
     put("k1");
     var most = new ArrayList<String>();
     for (int i = 1; i <= 1024; i++) {
@@ -277,7 +277,7 @@ class DirectBatchTest {
 
   @Test
   @Tag("W76")
-  void shouldRefuseWhatContradictsItself() throws Exception {
+  void shouldRejectContradictoryOptions() throws Exception {
     put("a");
     for (String body :
         List.of(

@@ -17,7 +17,7 @@ class DirectReadTest {
 
   @Test
   @Tag("W80")
-  void shouldSeeWhatAnotherConnectionWasToldIsWritten() throws Exception {
+  void shouldSeeAWriteAcknowledgedOnAnotherConnection() throws Exception {
     try (var served = ServerFixture.start()) {
       WireClient writer = WireClient.to(served);
       RawClient reader = served.raw().connect().send("SUB _READ 1\r\n");
@@ -55,7 +55,7 @@ class DirectReadTest {
   @Test
   @Tag("W71")
   @Tag("W76")
-  void shouldLeaveOutStoredHeadersWhenAskedTo() throws Exception {
+  void shouldOmitStoredHeadersOnRequest() throws Exception {
     try (var served = ServerFixture.start()) {
       WireClient wire = WireClient.to(served);
       wire.bucket("B", "");

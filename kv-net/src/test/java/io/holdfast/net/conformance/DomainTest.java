@@ -50,7 +50,7 @@ class DomainTest {
 
   @Test
   @Tag("W133")
-  void shouldTellThatNobodyAnswersWhatIsNoApi() throws Exception {
+  void shouldReportNoRespondersForAnUnknownApi() throws Exception {
     client.send("SUB _R 1\r\nPUB $JS.hub.OTHER.INFO _R 0\r\n\r\nPUB $JS.ACK.API.x _R 0\r\n\r\n");
 
     assertTrue(client.message().headers().startsWith("NATS/1.0 503\r\n"));

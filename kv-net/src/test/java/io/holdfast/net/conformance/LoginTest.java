@@ -70,7 +70,7 @@ class LoginTest {
 
   @Test
   @Tag("W28")
-  void shouldLetInByPasswordInClearAndHashed() throws IOException {
+  void shouldAuthenticateWithPlainAndHashedPasswords() throws IOException {
     RawClient client = served.raw();
     assertEquals("true", info(client, "auth_required"));
     assertEquals("", client.send(login("clear", "opensesame")).untilPong());
@@ -79,7 +79,7 @@ class LoginTest {
 
   @Test
   @Tag("W28")
-  void shouldLetInByAnNkeyAndGiveEachConnectionItsOwnNonce() throws IOException {
+  void shouldAuthenticateWithAnNkeyAndAFreshNoncePerConnection() throws IOException {
     NkeySeed seed = NkeySeed.of(SEED);
     RawClient first = served.raw();
     RawClient second = served.raw();
@@ -102,7 +102,7 @@ class LoginTest {
 
   @Test
   @Tag("W28")
-  void shouldLetInTheJavaClientByEachMeans() throws Exception {
+  void shouldAuthenticateTheJavaClientWithEachMethod() throws Exception {
     NkeySeed seed = NkeySeed.of(SEED);
     talk(new Options.Builder().userInfo("hashed", "correct horse"));
     talk(new Options.Builder().authHandler(new Signer(seed)));
@@ -154,7 +154,7 @@ class LoginTest {
         "'name':'no credentials at all'"
       })
   @Tag("W26")
-  void shouldRefuseTheOthersAllAlike(String fields) throws IOException {
+  void shouldRejectAllInvalidLoginsAlike(String fields) throws IOException {
     RawClient client = served.raw();
 
     assertEquals(REFUSED, client.send(connect(fields)).line());
@@ -170,7 +170,7 @@ class LoginTest {
       })
   @Tag("W26")
   @Tag("G38")
-  void shouldCarryOutNothingOfWhoIsRefused(String fields) throws IOException {
+  void shouldExecuteNothingForARejectedClient(String fields) throws IOException {
     RawClient listener = served.raw().send(login("clear", "opensesame") + "SUB > 1\r\n");
     listener.untilPong();
     String publish = "PUB stolen 1\r\nx\r\n";
@@ -184,7 +184,7 @@ class LoginTest {
   @ParameterizedTest
   @ValueSource(strings = {"PING\r\n", "SUB a 1\r\n", "PUB a 1\r\nx\r\n", "UNSUB 1\r\n"})
   @Tag("W26")
-  void shouldTakeNothingBeforeTheLogin(String frame) throws IOException {
+  void shouldAcceptNoCommandBeforeTheLogin(String frame) throws IOException {
     RawClient client = served.raw();
 
     assertEquals(REFUSED, client.send(frame).line());
@@ -194,7 +194,7 @@ class LoginTest {
   @Test
   @Tag("W27")
   @Tag("G38")
-  void shouldNotWaitForALoginForEver() throws IOException {
+  void shouldTimeOutAMissingLogin() throws IOException {
     served.server().reload(USERS.timeout(Duration.ofMillis(100)), null);
     RawClient silent = served.raw();
     RawClient dribbling = served.raw().send("CONN");
@@ -205,7 +205,7 @@ class LoginTest {
   }
 
   @Test
-  void shouldLookAgainAtASecondLogin() throws IOException {
+  void shouldVerifyASecondLoginOnTheSameConnection() throws IOException {
     RawClient client = served.raw().send(login("clear", "opensesame"));
     assertEquals("", client.untilPong());
     assertEquals("", client.send(login("hashed", "correct horse")).untilPong());
@@ -216,7 +216,7 @@ class LoginTest {
 
   @Test
   @Tag("G39")
-  void shouldCloseConnectionsOfUsersWhoAreGone() throws IOException {
+  void shouldCloseConnectionsOfRemovedUsers() throws IOException {
     RawClient stays = served.raw().send(login("hashed", "correct horse"));
     RawClient goes = served.raw().send(login("clear", "opensesame"));
     stays.untilPong();
@@ -239,7 +239,7 @@ class LoginTest {
 
   @Test
   @Tag("G39")
-  void shouldLetGoodClientsInBesideAGuesser() throws Throwable {
+  void shouldAuthenticateValidClientsDuringPasswordGuessing() throws Throwable {
     whileGuessing(
         () -> assertEquals("", served.raw().send(login("hashed", "correct horse")).untilPong()));
   }
@@ -292,7 +292,7 @@ class LoginTest {
 
   @Test
   @Tag("G43")
-  void shouldTellNoSecretInInfo() throws IOException {
+  void shouldRevealNoSecretInInfo() throws IOException {
     String told = served.raw().info();
 
     assertFalse(told.contains("opensesame") || told.contains("clear"), told);

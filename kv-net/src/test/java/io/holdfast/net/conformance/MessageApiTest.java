@@ -82,7 +82,7 @@ class MessageApiTest {
 
   @Test
   @Tag("W66")
-  void shouldLeaveOutWhatIsEmpty() throws IOException {
+  void shouldOmitEmptyFields() throws IOException {
     JsonResponse found = wire.request(GET, "{'last_by_subj':'$KV.B.empty'}").success();
 
     assertFalse(found.has("message.hdrs") || found.has("message.data"), found.json());
@@ -99,7 +99,7 @@ class MessageApiTest {
         "'start_time':'2100-01-01T00:00:00Z'"
       })
   @Tag("W67")
-  void shouldSayThatThereIsNone(String selector) throws IOException {
+  void shouldReportAMissingMessage(String selector) throws IOException {
     assertEquals("404/10037 no message found", wire.request(GET, "{" + selector + "}").error());
   }
 
@@ -116,7 +116,7 @@ class MessageApiTest {
         "'seq':1,'max_bytes':2"
       })
   @Tag("W68")
-  void shouldRefuseWhatContradictsItself(String selector) throws IOException {
+  void shouldRejectContradictoryOptions(String selector) throws IOException {
     assertEquals("400/10003 bad request", wire.request(GET, "{" + selector + "}").error());
   }
 

@@ -156,7 +156,7 @@ class PermissionTest {
 
   @Test
   @Tag("W29")
-  void shouldTellViolationsInTheWordsThatClientsParse() throws IOException {
+  void shouldReportViolationsInTheFormatThatClientsParse() throws IOException {
     RawClient client = login("news").send("SUB news.in 1\r\n");
     client.untilPong();
 
@@ -177,7 +177,7 @@ class PermissionTest {
   }
 
   @Test
-  void shouldKeepBackDeniedMessagesFromAPermittedPattern() throws IOException {
+  void shouldFilterDeniedMessagesFromAPermittedPattern() throws IOException {
     RawClient client = login("news").send("SUB news.> 1\r\n");
     client.untilPong();
 
@@ -189,7 +189,7 @@ class PermissionTest {
 
   /** A request's answer, and a consumer's deliveries, go only where the user may listen. */
   @Test
-  void shouldNotBeMadeToSpeakToOthers() throws IOException {
+  void shouldNotReplyToASubjectThatTheUserMayNotPublishTo() throws IOException {
     RawClient victim = login("all").send("SUB victim 1\r\n");
     victim.untilPong();
     RawClient client = login("MANAGE").send("SUB _INBOX.u.1 1\r\n");
@@ -209,7 +209,7 @@ class PermissionTest {
   }
 
   @Test
-  void shouldNotShowTheAnswersToOthers() throws IOException {
+  void shouldHideRepliesToOtherUsers() throws IOException {
     RawClient client = login("MANAGE").send("SUB _INBOX.> 1\r\nSUB _INBOX.*.1 2\r\nSUB > 3\r\n");
     String told = client.untilPong();
 
@@ -217,7 +217,7 @@ class PermissionTest {
   }
 
   @Test
-  void shouldReadAndNameNothingOfAnotherBucketThroughOnesOwn() throws IOException {
+  void shouldNotExposeAnotherBucketThroughAPermittedOne() throws IOException {
     RawClient client = login("MANAGE").send("SUB _INBOX.u.1 1\r\n");
     String own = "$JS.API.STREAM.MSG.GET.KV_MINE";
 

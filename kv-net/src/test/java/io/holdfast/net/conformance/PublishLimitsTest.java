@@ -46,7 +46,7 @@ class PublishLimitsTest {
 
   @Test
   @Tag("W93")
-  void shouldRefuseWhatAFullBucketHasNoRoomForButLetItBeEmptied() throws IOException {
+  void shouldRejectWritesToAFullBucketButAllowDeletes() throws IOException {
     wire.bucket("B", "'max_bytes':1000,'max_msgs_per_subject':5");
     wire.put("$KV.B.a", "x".repeat(900));
 
@@ -59,7 +59,7 @@ class PublishLimitsTest {
 
   @Test
   @Tag("W93")
-  void shouldDropTheOldestWhereThatIsAskedFor() throws IOException {
+  void shouldDiscardTheOldestMessagesIfConfigured() throws IOException {
     wire.bucket("B", "'max_bytes':1000,'discard':'old'");
     for (String key : new String[] {"a", "b", "c"}) {
       wire.put("$KV.B." + key, "x".repeat(400));
@@ -128,7 +128,7 @@ class PublishLimitsTest {
 
   @Test
   @Tag("W85")
-  void shouldTellTheFirstOfSeveralFaults() throws IOException {
+  void shouldReportTheFirstOfSeveralErrors() throws IOException {
     wire.bucket("B", "'max_msg_size':100,'max_bytes':100,'allow_rollup_hdrs':false");
     String stream = "Nats-Expected-Stream: KV_C";
     String ttl = "Nats-TTL: 10s";

@@ -35,7 +35,7 @@ class PublishTest {
 
   @Test
   @Tag("W81")
-  void shouldAcknowledgeWithStreamAndSequenceAlone() throws IOException {
+  void shouldAcknowledgeWithOnlyStreamAndSequence() throws IOException {
     JsonResponse stored = wire.publish("$KV.B.k", "v");
     JsonResponse refused = wire.publish("$KV.B.k", "v", EXPECTED + " 7");
 
@@ -47,7 +47,7 @@ class PublishTest {
 
   @Test
   @Tag("W82")
-  void shouldCountAcrossSubjectsAndGiveRefusedWritesNone() throws IOException {
+  void shouldNumberAcrossSubjectsAndSkipRejectedWrites() throws IOException {
     assertEquals(1, wire.put("$KV.B.a", "v"));
     assertEquals(2, wire.put("$KV.B.b", "v"));
     assertEquals("400/10071", wire.publish("$KV.B.a", "v", EXPECTED + "9").errorCodes());
@@ -68,7 +68,7 @@ class PublishTest {
 
   @Test
   @Tag("W98")
-  void shouldGiveOneConnectionsPublishesTheirSequencesInOrder() throws IOException {
+  void shouldNumberTheWritesOfOneConnectionInOrder() throws IOException {
     wire.subscribe("acks.*", "7");
     var frames = new StringBuilder();
     for (int i = 1; i <= 500; i++) {
@@ -103,7 +103,7 @@ class PublishTest {
 
   @Test
   @Tag("W86")
-  void shouldTakeAMarkerForAMessage() throws IOException {
+  void shouldTreatAMarkerAsAMessage() throws IOException {
     wire.put("$KV.B.d", "", "KV-Operation: DEL");
     wire.put("$KV.B.p", "", "KV-Operation: PURGE", "Nats-Rollup: sub");
 
@@ -123,7 +123,7 @@ class PublishTest {
     "Nats-Expected-Last-Msg-Id: x, 400/10070 wrong last msg ID: x"
   })
   @Tag("W89")
-  void shouldHoldTheOtherExpectations(String header, String error) throws IOException {
+  void shouldEnforceTheOtherExpectationHeaders(String header, String error) throws IOException {
     wire.put("$KV.B.k", "v");
     wire.put("$KV.B.k", "v", "Nats-Msg-Id: m");
 
@@ -208,7 +208,7 @@ class PublishTest {
     "Nats-Stream-Source: KV_A 1 > > k, 400/10227 message stream source header is not allowed"
   })
   @Tag("W81")
-  void shouldNotStoreAsSomethingElseWhatNoBucketDoes(String header, String error)
+  void shouldRejectUnsupportedPublishHeaders(String header, String error)
       throws IOException {
     assertEquals(error, wire.publish("$KV.B.k", "1", header).error());
     assertEquals(0, wire.request("$JS.API.STREAM.INFO.KV_B").number("state.messages"));

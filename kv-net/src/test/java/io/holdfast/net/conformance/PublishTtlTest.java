@@ -78,7 +78,7 @@ class PublishTtlTest {
   @ValueSource(strings = {"never", "NEVER", "Never"})
   @Tag("W99")
   @Tag("W106")
-  void shouldKeepForeverWhatShallNeverExpire(String never) throws IOException {
+  void shouldKeepAMessageWhoseTtlIsNever(String never) throws IOException {
     wire.bucket("B", "'allow_msg_ttl':true,'max_age':10000000000");
     wire.put("$KV.B.k", "v", "Nats-TTL: " + never);
     wire.put("$KV.B.other", "v");
@@ -92,7 +92,7 @@ class PublishTtlTest {
   @ParameterizedTest
   @ValueSource(strings = {"0", "500ms", "-1", "-10s", "abc", "0s", "1x", "10 s", "1e3", "."})
   @Tag("W99")
-  void shouldRefuseWhatIsNoTimeToLive(String ttl) throws IOException {
+  void shouldRejectAnInvalidTtl(String ttl) throws IOException {
     wire.bucket("B", "'allow_msg_ttl':true");
 
     JsonResponse refused = wire.publish("$KV.B.k", "v", "Nats-TTL: " + ttl);
@@ -103,7 +103,7 @@ class PublishTtlTest {
 
   @Test
   @Tag("W99")
-  void shouldTakeAnEmptyOneForNone() throws IOException {
+  void shouldTreatAnEmptyTtlAsNone() throws IOException {
     wire.bucket("B", "'allow_msg_ttl':true");
     wire.put("$KV.B.k", "v", "Nats-TTL:");
 
@@ -139,7 +139,7 @@ class PublishTtlTest {
   @Test
   @Tag("W101")
   @Tag("W103")
-  void shouldLeaveAMarkerThatTellsAWatcherOnce() throws IOException {
+  void shouldLeaveOneExpiryMarkerForWatchers() throws IOException {
     wire.bucket("B", "'subject_delete_marker_ttl':90000000000");
     watch();
     wire.put("$KV.B.k", "v", "Nats-TTL: 5");
@@ -166,7 +166,7 @@ class PublishTtlTest {
 
   @Test
   @Tag("W104")
-  void shouldLetTheMarkerGoSilentlyAfterItsOwnTime() throws IOException {
+  void shouldExpireTheMarkerSilently() throws IOException {
     wire.bucket("B", "'subject_delete_marker_ttl':5000000000");
     watch();
     wire.put("$KV.B.k", "v", "Nats-TTL: 5");
@@ -184,7 +184,7 @@ class PublishTtlTest {
 
   @Test
   @Tag("W104")
-  void shouldLeaveNoneWhereAnOlderMessageSurfacesNorAfterAPurge() throws IOException {
+  void shouldLeaveNoMarkerIfAnOlderMessageReappearsOrAfterAPurge() throws IOException {
     wire.bucket("B", "'subject_delete_marker_ttl':5000000000,'max_msgs_per_subject':3");
     wire.put("$KV.B.kept", "older");
     wire.put("$KV.B.kept", "newer", "Nats-TTL: 10");
@@ -199,7 +199,7 @@ class PublishTtlTest {
 
   @Test
   @Tag("W104")
-  void shouldLeaveOneForADeleteThatExpires() throws IOException {
+  void shouldLeaveAMarkerWhenADeleteExpires() throws IOException {
     wire.bucket("B", "'subject_delete_marker_ttl':60000000000,'max_age':10000000000");
     wire.put("$KV.B.k", "", "KV-Operation: DEL");
 
@@ -211,7 +211,7 @@ class PublishTtlTest {
 
   @Test
   @Tag("W105")
-  void shouldRaiseAShortTimeToLiveToTheMarkersWhereThereIsHistory() throws IOException {
+  void shouldRaiseAShortTtlToTheMarkerTtlWithHistory() throws IOException {
     wire.bucket("B", "'subject_delete_marker_ttl':60000000000,'max_msgs_per_subject':2");
     wire.put("$KV.B.k", "v", "X: y", "Nats-TTL: 5s", "Z: z");
 
@@ -248,7 +248,7 @@ class PublishTtlTest {
 
   @Test
   @Tag("W102")
-  void shouldFreeWhatExpires() throws IOException {
+  void shouldFreeTheSpaceOfExpiredMessages() throws IOException {
     wire.bucket("B", "'max_bytes':1000,'allow_msg_ttl':true");
     wire.put("$KV.B.a", "x".repeat(900), "Nats-TTL: 5");
     assertEquals("503/10077", wire.publish("$KV.B.b", "x".repeat(900)).errorCodes());

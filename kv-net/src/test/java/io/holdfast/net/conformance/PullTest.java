@@ -64,7 +64,7 @@ class PullTest {
   }
 
   @Test
-  void shouldDeliverWhatIsAskedForAndFillInTheConfiguration() throws Exception {
+  void shouldDeliverTheRequestedMessagesAndApplyDefaults() throws Exception {
     put("a", "b", "c");
     JsonResponse created = consuming.create("p", "'ack_policy':'explicit'").success();
     assertEquals(512, created.number("config.max_waiting"));
@@ -106,7 +106,7 @@ class PullTest {
   }
 
   @Test
-  void shouldEndARequestWhoseTimeIsOverAndBeatUntilThen() throws Exception {
+  void shouldSendHeartbeatsUntilARequestExpires() throws Exception {
     consuming.create("p", "").success();
 
     pull("p", "_P.1", "{'batch':2,'expires':2000000000,'idle_heartbeat':200000000}");
@@ -126,7 +126,7 @@ class PullTest {
   }
 
   @Test
-  void shouldKeepToTheBytesOfARequest() throws Exception {
+  void shouldRespectTheByteLimitOfARequest() throws Exception {
     wire.put("$KV.B.a", "x".repeat(100));
     wire.put("$KV.B.b", "x".repeat(1000));
     consuming.create("p", "").success();
@@ -143,7 +143,7 @@ class PullTest {
   }
 
   @Test
-  void shouldRefuseWhatMakesNoSense() throws Exception {
+  void shouldRejectInvalidPullRequests() throws Exception {
     consuming.push("pushing", "").success();
     consuming.create("p", "'max_waiting':1,'max_batch':10,'max_bytes':500").success();
 
@@ -169,7 +169,7 @@ class PullTest {
   }
 
   @Test
-  void shouldServeRequestsInTurnsAndDropThoseNobodyListensTo() throws Exception {
+  void shouldServeRequestsInTurnAndDropThoseWithoutASubscriber() throws Exception {
     consuming.create("p", "").success();
     wire.subscribe("_GONE", "7");
     pull("p", "_GONE", "{'batch':10}");
@@ -189,7 +189,7 @@ class PullTest {
   }
 
   @Test
-  void shouldDeliverAgainWhatIsNotAcknowledgedOrNotWanted() throws Exception {
+  void shouldRedeliverUnacknowledgedAndRejectedMessages() throws Exception {
     put("a", "b");
     consuming.create("p", "'ack_policy':'explicit','ack_wait':300000000").success();
     pull("p", "_P.1", "{'batch':10}");
@@ -216,7 +216,7 @@ class PullTest {
   }
 
   @Test
-  void shouldWaitLongerForWhatIsWorkedOnAndAfterADelay() throws Exception {
+  void shouldDelayRedeliveryAfterProgressOrADelayedNak() throws Exception {
     put("a");
     consuming.create("p", "'ack_policy':'explicit','ack_wait':60000000000").success();
     pull("p", "_P.1", "{'batch':10}");
@@ -232,7 +232,7 @@ class PullTest {
   }
 
   @Test
-  void shouldGiveUpAfterTheLastDeliveryAndStopAtTheMostUnacknowledged() throws Exception {
+  void shouldRespectMaxDeliverAndMaxAckPending() throws Exception {
     put("a", "b", "c");
     consuming
         .create(
@@ -246,7 +246,7 @@ class PullTest {
   }
 
   @Test
-  void shouldTakeOneAcknowledgementForAllBefore() throws Exception {
+  void shouldTreatAnAckAsCoveringAllEarlierMessages() throws Exception {
     put("a", "b", "c");
     consuming.create("p", "'ack_policy':'all'").success();
     pull("p", "_P.1", "3");
@@ -262,7 +262,7 @@ class PullTest {
   }
 
   @Test
-  void shouldAcknowledgeAndAskForTheNextAtOnce() throws Exception {
+  void shouldAcknowledgeAndRequestTheNextMessageTogether() throws Exception {
     put("a", "b");
     consuming.create("p", "'ack_policy':'explicit'").success();
     pull("p", "_P.1", "");
@@ -275,7 +275,7 @@ class PullTest {
   }
 
   @Test
-  void shouldPushAgainWhatIsNotAcknowledged() throws Exception {
+  void shouldRedeliverUnacknowledgedPushMessages() throws Exception {
     put("a", "b");
     wire.subscribe("_D.c", "6");
     consuming
@@ -292,7 +292,7 @@ class PullTest {
   }
 
   @Test
-  void shouldEndAConsumerThatNobodyAsksAndRefuseADurableOne() throws Exception {
+  void shouldRemoveAnIdleConsumerAndRejectADurableOne() throws Exception {
     consuming.create("p", "'inactive_threshold':100000000").success();
     Eventually.until(
         Duration.ofSeconds(20), // for the tenth of a second after which it ends

@@ -31,7 +31,7 @@ class RepublishTest {
 
   @Test
   @Tag("W107")
-  void shouldSendWhatIsStoredWithWhereItIs() throws IOException {
+  void shouldRepublishStoredMessagesWithTheirPosition() throws IOException {
     wire.bucket("B", "'republish':{'src':'$KV.B.>','dest':'out.>'}");
     wire.subscribe("out.>", "o");
     wire.put("$KV.B.other", "x");
@@ -57,7 +57,7 @@ class RepublishTest {
 
   @Test
   @Tag("W107")
-  void shouldSendHeadersAloneWhereAskedAndNothingRefusedOrOfOtherSubjects() throws IOException {
+  void shouldRepublishOnlyStoredMatchingMessagesAndOnlyHeadersIfConfigured() throws IOException {
     JsonResponse created =
         wire.bucket("B", "'republish':{'src':'$KV.B.t.*','dest':'out.$1.x','headers_only':true}");
     assertEquals("out.$1.x", created.text("config.republish.dest"));
@@ -77,7 +77,7 @@ class RepublishTest {
 
   @Test
   @Tag("W107")
-  void shouldTakeUpdatesOfTheRuleAndCompareItWhenCreatingAgain() throws IOException {
+  void shouldApplyRuleUpdatesAndCompareTheRuleOnRecreation() throws IOException {
     String rule = "'republish':{'dest':'out.>'}";
     JsonResponse created = wire.bucket("B", rule);
     assertEquals(">", created.text("config.republish.src"));
@@ -98,7 +98,7 @@ class RepublishTest {
 
   @Test
   @Tag("W107")
-  void shouldRefuseARuleThatLeadsBackOrNowhere() throws IOException {
+  void shouldRejectACyclicOrInvalidRule() throws IOException {
     for (String dest : List.of("$KV.B.>", "$KV.>", ">")) {
       assertEquals(
           "500/10052 stream configuration for republish destination forms a cycle",

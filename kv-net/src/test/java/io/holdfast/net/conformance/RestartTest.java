@@ -75,7 +75,7 @@ class RestartTest {
   }
 
   @Test
-  void shouldGoOnWhereItWasWithoutBeingMadeAgain() throws Exception {
+  void shouldResumeAConsumerWithoutRecreatingIt() throws Exception {
     put("a", "b");
     wire.subscribe("_D.w", "7");
     JsonResponse before = consuming.push("w", WATCH).success();
@@ -116,7 +116,7 @@ class RestartTest {
   }
 
   @Test
-  void shouldListOnlyTheNewestOfWhatWasThereWhenItWasMade() throws Exception {
+  void shouldListOnlyTheNewestEntriesAsOfTheConsumersCreation() throws Exception {
     put("a", "b", "a", "b", "c");
     consuming.push("w", WATCH).success();
     assertEquals(3, consuming.info("w").number("num_pending"));
@@ -134,7 +134,7 @@ class RestartTest {
   }
 
   @Test
-  void shouldDeliverAgainWhatIsNotAcknowledged() throws Exception {
+  void shouldRedeliverUnacknowledgedMessages() throws Exception {
     put("a", "b", "c");
     consuming.push("w", "'ack_policy':'explicit'").success();
     wire.subscribe("_D.w", "7");
@@ -156,7 +156,7 @@ class RestartTest {
   }
 
   @Test
-  void shouldGoOnBeingAsked() throws Exception {
+  void shouldKeepServingPullRequests() throws Exception {
     put("a", "b");
     wire.subscribe("_P", "7");
     consuming.create("p", "'ack_policy':'none'").success();
@@ -173,7 +173,7 @@ class RestartTest {
   }
 
   @Test
-  void shouldForgetWhatEndedAndWhatIsInMemory() throws Exception {
+  void shouldDropEndedAndInMemoryConsumers() throws Exception {
     consuming.push("kept", WATCH).success();
     consuming.push("deleted", WATCH).success();
     consuming.push("memory", "'mem_storage':true," + WATCH).success();
@@ -188,7 +188,7 @@ class RestartTest {
   }
 
   @Test
-  void shouldForgetThoseOfABucketThatIsAnotherNow() throws Exception {
+  void shouldDropTheConsumersOfARecreatedBucket() throws Exception {
     consuming.push("w", WATCH).success();
 
     served.stop();
@@ -201,7 +201,7 @@ class RestartTest {
   }
 
   @Test
-  void shouldTellTheOfficialClientsByTheNumberWhenAKillLostTheLastOnes() throws Exception {
+  void shouldSignalLostDeliveriesThroughTheSequenceAfterAKill() throws Exception {
     wire.subscribe("_D.w", "7");
     put("a");
     consuming.push("w", WATCH).success();
@@ -225,7 +225,7 @@ class RestartTest {
   }
 
   @Test
-  void shouldServeThoughTheFileIsDamaged() throws Exception {
+  void shouldServeDespiteADamagedConsumerFile() throws Exception {
     consuming.push("first", WATCH).success();
     restart();
     consuming.push("second", WATCH).success();

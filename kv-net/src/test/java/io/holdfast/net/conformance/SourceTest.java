@@ -40,7 +40,7 @@ class SourceTest {
 
   @Test
   @Tag("W108")
-  void shouldCopyWhatIsThereAndWhatComesWithWhereItIsFrom() throws IOException {
+  void shouldCopyExistingAndNewMessagesWithTheirOrigin() throws IOException {
     wire.bucket("A", "");
     wire.put("$KV.A.a.b", "1", "App: x", "Nats-Expected-Last-Subject-Sequence: 0");
     wire.bucket("B", ALL_OF_A);
@@ -57,7 +57,7 @@ class SourceTest {
 
   @Test
   @Tag("W108")
-  void shouldKeepHeadersButThoseOfTheFirstWrite() throws IOException {
+  void shouldCopyHeadersExceptThoseOfTheOriginalPublish() throws IOException {
     wire.bucket("A", "'allow_atomic':true");
     wire.put(
         "$KV.A.k",
@@ -110,7 +110,7 @@ class SourceTest {
 
   @Test
   @Tag("W108")
-  void shouldLoseAndDoubleNothingWhenTheServerStartsAgain() throws IOException {
+  void shouldNeitherLoseNorDuplicateMessagesAcrossARestart() throws IOException {
     wire.bucket("A", "'max_msgs_per_subject':64");
     wire.bucket("B", ALL_OF_A + ",'max_msgs_per_subject':64");
     for (int i = 1; i <= 20; i++) {
@@ -133,7 +133,7 @@ class SourceTest {
 
   @Test
   @Tag("W108")
-  void shouldBeginAnewWithASourceThatIsCreatedAgain() throws IOException {
+  void shouldRestartFromARecreatedSource() throws IOException {
     wire.bucket("B", ALL_OF_A);
     wire.bucket("A", "");
     wire.put("$KV.A.first", "1");
@@ -150,7 +150,7 @@ class SourceTest {
 
   @Test
   @Tag("W108")
-  void shouldGoOnWhenAFullBucketHasRoomAgain() throws IOException {
+  void shouldResumeWhenAFullBucketHasRoomAgain() throws IOException {
     wire.bucket("A", "");
     wire.bucket("B", ALL_OF_A + ",'max_bytes':400");
     wire.put("$KV.B.large", "x".repeat(300));
@@ -169,7 +169,7 @@ class SourceTest {
 
   @Test
   @Tag("W108")
-  void shouldStopWhenTheSourceIsTakenAway() throws IOException {
+  void shouldStopWhenTheSourceIsRemoved() throws IOException {
     wire.bucket("A", "");
     wire.bucket("B", ALL_OF_A);
     wire.put("$KV.A.k", "1");
@@ -188,7 +188,7 @@ class SourceTest {
 
   @Test
   @Tag("W108")
-  void shouldRefuseSourcesThatCannotBeAndTheirHeaderFromClients() throws IOException {
+  void shouldRejectInvalidSourcesAndSourceHeadersFromClients() throws IOException {
     wire.bucket("A", "");
     for (String source :
         List.of(

@@ -85,7 +85,7 @@ class StreamCreationTest {
   @ValueSource(strings = {JAVA, GO, RUST, PYTHON, JAVASCRIPT})
   @Tag("W45")
   @Tag("W46")
-  void shouldCreateWhatEachClientAsksForAndAgainWithoutChange(String body) throws IOException {
+  void shouldCreateEachClientsConfigurationIdempotently(String body) throws IOException {
     JsonResponse first = wire.request(CREATE, body).success();
     JsonResponse again = wire.request(CREATE, body).success();
 
@@ -104,7 +104,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W47")
-  void shouldTakeTheSameBucketInTheSpellingOfEveryOtherClient() throws IOException {
+  void shouldAcceptEquivalentConfigurationsFromOtherClients() throws IOException {
     JsonResponse first = wire.request(CREATE, JAVA).success();
     wire.put("$KV.B.k", "kept");
 
@@ -117,7 +117,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W47")
-  void shouldTakeTheUsualWindowOfAShortAgeAsAbsent() throws IOException {
+  void shouldTreatTheDefaultDuplicateWindowOfAShortAgeAsAbsent() throws IOException {
     wire.bucket("B", "'max_age':30000000000");
 
     JsonResponse again = wire.bucket("B", "'max_age':30000000000,'duplicate_window':30000000000");
@@ -167,7 +167,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W45")
-  void shouldEchoEverythingThatWasAskedFor() throws IOException {
+  void shouldEchoTheRequestedConfiguration() throws IOException {
     JsonResponse created =
         wire.bucket(
             "B",
@@ -192,7 +192,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W45")
-  void shouldAdjustForLimitMarkersUnlessToldToBePedantic() throws IOException {
+  void shouldAdjustForLimitMarkersUnlessPedantic() throws IOException {
     String body = config("'subject_delete_marker_ttl':5000000000,'pedantic':true");
 
     assertEquals("400/10157", wire.request(CREATE, body).errorCodes());
@@ -258,7 +258,7 @@ class StreamCreationTest {
         "'num_replicas':6; num_replicas must be 1 to 5, got 6"
       })
   @Tag("W50")
-  void shouldSayWhatCannotBe(String field, String reason) throws IOException {
+  void shouldExplainAnInvalidConfiguration(String field, String reason) throws IOException {
     JsonResponse refused = wire.request(CREATE, config(field));
 
     assertEquals("500/10052 " + reason, refused.error());
@@ -282,7 +282,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W51")
-  void shouldFillInTheWindowAndRefuseOneLongerThanTheAge() throws IOException {
+  void shouldDefaultTheDuplicateWindowAndLimitItToTheMaxAge() throws IOException {
     JsonResponse refused =
         wire.request(CREATE, config("'max_age':1000000000,'duplicate_window':1000000001"));
     assertEquals("500/10052 duplicates window can not be larger then max age", refused.error());
@@ -297,7 +297,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W52")
-  void shouldTakeAsManyReplicasAsThereAreNodes() throws IOException {
+  void shouldAcceptAsManyReplicasAsThereAreNodes() throws IOException {
     JsonResponse refused = wire.request(CREATE, config("'num_replicas':3"));
 
     assertEquals("500/10074 replicas > 1 not supported in non-clustered mode", refused.error());
@@ -311,7 +311,7 @@ class StreamCreationTest {
 
   @Test
   @Tag("W52")
-  void shouldFindNoPeersForAPlacementThatNobodyHas() throws IOException {
+  void shouldReportNoPeersForAnUnknownPlacement() throws IOException {
     JsonResponse tags = wire.request(CREATE, config("'placement':{'tags':['ssd']}"));
     JsonResponse cluster = wire.request(CREATE, config("'placement':{'cluster':'east'}"));
 
@@ -323,7 +323,7 @@ class StreamCreationTest {
   @Test
   @Tag("W42")
   @Tag("W50")
-  void shouldSayThatOnlyBucketsAreServed() throws IOException {
+  void shouldRejectStreamsThatAreNotBuckets() throws IOException {
     JsonResponse refused =
         wire.request("$JS.API.STREAM.CREATE.ORDERS", "{'name':'ORDERS','subjects':['orders.>']}");
 

@@ -39,7 +39,7 @@ class StreamInfoTest {
 
   @Test
   @Tag("W53")
-  void shouldSayInExactlyTheseWordsThatThereIsNone() throws IOException {
+  void shouldReportAMissingStreamWithTheExactMessage() throws IOException {
     JsonResponse missing = wire.request(INFO);
 
     assertEquals("404/10059 stream not found", missing.error());
@@ -48,7 +48,7 @@ class StreamInfoTest {
 
   @Test
   @Tag("W54")
-  void shouldHaveEveryFieldAndTheZeroTimeWhereThereIsNone() throws IOException {
+  void shouldIncludeEveryFieldAndZeroTimesForAnEmptyStream() throws IOException {
     wire.bucket("B", "");
 
     JsonResponse info = wire.request(INFO).success();
@@ -97,7 +97,7 @@ class StreamInfoTest {
 
   @Test
   @Tag("W55")
-  void shouldCountWhatIsLeftAfterTrimmingPurgeAndExpiry() throws IOException {
+  void shouldCountRemainingMessagesAfterTrimmingPurgeAndExpiry() throws IOException {
     wire.bucket("B", "'allow_msg_ttl':true");
     wire.put("$KV.B.a", "x".repeat(100));
     long one = wire.request(INFO).number("state.bytes");
@@ -165,7 +165,7 @@ class StreamInfoTest {
 
   @Test
   @Tag("W41")
-  void shouldTakeAnEmptyBodyAsAnEmptyObject() throws IOException {
+  void shouldTreatAnEmptyBodyAsAnEmptyObject() throws IOException {
     wire.bucket("B", "");
     for (String verb : List.of("INFO.KV_B", "NAMES", "LIST", "PURGE.KV_B", "DELETE.KV_B")) {
       for (String body : List.of("", "{}")) {

@@ -64,7 +64,7 @@ class StreamListingTest {
 
   @Test
   @Tag("W63")
-  void shouldKeepThoseWhoseSubjectsOverlap() throws IOException {
+  void shouldFilterStreamsByOverlappingSubject() throws IOException {
     wire.bucket("a", "");
     wire.bucket("b", "");
 
@@ -106,7 +106,7 @@ class StreamListingTest {
 
   @Test
   @Tag("W61")
-  void shouldBeGoneForEveryVerbOnceDeleted() throws IOException {
+  void shouldReportADeletedStreamAsMissingInEveryOperation() throws IOException {
     wire.bucket("B", "");
     wire.put("$KV.B.k", "v");
 

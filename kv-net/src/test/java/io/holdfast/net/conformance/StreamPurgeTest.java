@@ -59,7 +59,7 @@ class StreamPurgeTest {
       })
   @Tag("W64")
   @Tag("W65")
-  void shouldRemoveExactlyWhatIsAskedFor(String body, int purged, int a, int b, int c)
+  void shouldPurgeExactlyTheRequestedMessages(String body, int purged, int a, int b, int c)
       throws IOException {
     JsonResponse answer = wire.request(PURGE, body.equals("''") ? "" : "{" + body + "}").success();
 

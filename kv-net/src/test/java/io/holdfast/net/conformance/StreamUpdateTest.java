@@ -40,7 +40,7 @@ class StreamUpdateTest {
 
   @Test
   @Tag("W58")
-  void shouldChangeWhatMayChange() throws IOException {
+  void shouldUpdateMutableSettings() throws IOException {
     wire.bucket("B", "");
 
     JsonResponse updated =
@@ -99,7 +99,7 @@ class StreamUpdateTest {
 
   @Test
   @Tag("W58")
-  void shouldShedTheOldestOfABucketThatDiscardsOld() throws IOException {
+  void shouldDiscardTheOldestMessagesWhenTheLimitShrinks() throws IOException {
     wire.bucket("B", "'discard':'old'");
     for (String key : new String[] {"a", "b", "c"}) {
       wire.put("$KV.B." + key, "x".repeat(100));
@@ -122,7 +122,7 @@ class StreamUpdateTest {
         "'deny_purge':false; stream configuration update can not cancel deny purge"
       })
   @Tag("W59")
-  void shouldRefuseWhatMayNotBeTakenBack(String field, String reason) throws IOException {
+  void shouldRejectRevertingAnIrreversibleSetting(String field, String reason) throws IOException {
     String before = "'allow_msg_ttl':true,'deny_purge':true,'allow_rollup_hdrs':false";
     JsonResponse created = wire.bucket("B", before);
     String name = field.substring(0, field.indexOf(':'));
@@ -138,7 +138,7 @@ class StreamUpdateTest {
 
   @Test
   @Tag("W60")
-  void shouldSayThatThereIsNoneToUpdate() throws IOException {
+  void shouldReportAMissingStream() throws IOException {
     assertEquals("404/10059 stream not found", update("").error());
     JsonResponse noBucket =
         wire.request("$JS.API.STREAM.UPDATE.ORDERS", "{'name':'ORDERS','subjects':['orders.>']}");

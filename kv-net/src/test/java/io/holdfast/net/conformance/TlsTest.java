@@ -77,7 +77,7 @@ class TlsTest {
 
   @Test
   @Tag("W30")
-  void shouldGreetInClearAndGoOnEncrypted() throws IOException {
+  void shouldSendInfoInPlainTextAndThenUpgrade() throws IOException {
     try (var served = served(each -> each);
         RawClient plain = served.raw()) {
       assertTrue(plain.info().contains("\"tls_required\":true"), plain.info());
@@ -93,7 +93,7 @@ class TlsTest {
 
   @Test
   @Tag("W30")
-  void shouldTurnAwayWhoGoesOnInClear() throws IOException {
+  void shouldRejectAClientThatStaysInPlainText() throws IOException {
     try (var served = served(each -> each);
         RawClient client = served.raw()) {
       assertEquals("-ERR 'Secure Connection - TLS Required'", client.connect().line());
@@ -122,7 +122,7 @@ class TlsTest {
 
   @Test
   @Tag("W30")
-  void shouldServeBothKindsWhereTlsIsOnlyOffered() throws IOException {
+  void shouldServePlainAndTlsClientsWhenTlsIsOptional() throws IOException {
     try (var served = served(each -> each.start(Start.OFFERED));
         RawClient plain = served.raw();
         RawClient other = served.raw()) {
@@ -134,7 +134,7 @@ class TlsTest {
   }
 
   @Test
-  void shouldNotWaitForAHandshakeForEver() throws IOException {
+  void shouldTimeOutAMissingHandshake() throws IOException {
     try (var served = served(each -> each.timeout(Duration.ofMillis(100)));
         RawClient silent = served.raw();
         RawClient half = served.raw()) {
@@ -157,7 +157,7 @@ class TlsTest {
 
   @Test
   @Tag("W31")
-  void shouldBeginWithTheHandshake() throws IOException {
+  void shouldSupportHandshakeFirst() throws IOException {
     try (var served = served(each -> each.start(Start.HANDSHAKE_FIRST));
         RawClient client = handshake(served, "")) {
       assertTrue(client.info().startsWith("INFO {"), client.info());
@@ -167,7 +167,7 @@ class TlsTest {
 
   @Test
   @Tag("W31")
-  void shouldGreetInClearWhoWaitsForIt() throws IOException {
+  void shouldSendPlainInfoToAClientThatWaitsForIt() throws IOException {
     try (var served =
             served(each -> each.start(Start.HANDSHAKE_FIRST).fallback(Duration.ofMillis(50)));
         RawClient waits = served.raw();
@@ -179,7 +179,7 @@ class TlsTest {
   }
 
   @Test
-  void shouldAskForACertificateThatTheAuthoritySigned() throws IOException {
+  void shouldRequireACertificateSignedByTheAuthority() throws IOException {
     try (var served = served(each -> each.verify(authority.certificate()));
         RawClient with = served.raw();
         RawClient without = served.raw()) {
@@ -201,7 +201,7 @@ class TlsTest {
 
   @Test
   @Tag("G39")
-  void shouldKnowAUserByTheNameInTheCertificate() throws IOException {
+  void shouldIdentifyAUserByTheNameInTheCertificate() throws IOException {
     var byMail =
         AccessRules.ofUsers(List.of(User.withPassword("app@example.org", "-", Permissions.ALL)));
     var bySubject =
@@ -221,7 +221,7 @@ class TlsTest {
   }
 
   @Test
-  void shouldShowTheNewCertificateAfterAReloadAndKeepTheOldOneAfterAFailedOne() throws IOException {
+  void shouldReloadAValidCertificateAndKeepTheOldOneOtherwise() throws IOException {
     Path certificate = folder.resolve("live-cert.pem");
     Path key = folder.resolve("live-key.pem");
     install("server", certificate, key);
@@ -269,7 +269,7 @@ class TlsTest {
 
   @Test
   @Tag("G41")
-  void shouldListenBeyondLoopbackOnceUsersAndTlsAreThere() {
+  void shouldListenBeyondLoopbackWithUsersAndTls() {
     AccessRules users = AccessRules.ofUsers(List.of(User.withPassword("u", "p", Permissions.ALL)));
 
     ServerFixture.start(server -> server.host("0.0.0.0").tls(tls).access(users)).close();

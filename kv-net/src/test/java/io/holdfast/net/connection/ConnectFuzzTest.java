@@ -45,9 +45,9 @@ class ConnectFuzzTest {
   }
 
   @Test
-  void shouldTakeExactlyTheBlocksThatHaveTheShape() {
+  void shouldAcceptOnlyWellFormedBlocks() {
     FuzzRunner.run(
-        "ConnectFuzzTest#shouldTakeExactlyTheBlocksThatHaveTheShape",
+        "ConnectFuzzTest#shouldAcceptOnlyWellFormedBlocks",
         10,
         (dice, seed) -> {
           var text = new StringBuilder("NATS/1.0").append(dice.of("", " 503", " 100 Idle"));

@@ -20,7 +20,7 @@ class RoomTest {
   }
 
   @Test
-  void shouldTellOnceHoweverOftenOneAsks() {
+  void shouldNotifyOnceForRepeatedRequests() {
     Runnable task = () -> told.add("told");
     room(false);
 
@@ -33,7 +33,7 @@ class RoomTest {
   }
 
   @Test
-  void shouldTellAgainWhoAsksAgain() {
+  void shouldNotifyAgainAfterANewRequest() {
     Runnable task = () -> told.add("told");
     for (int i = 0; i < 3; i++) {
       room(false);

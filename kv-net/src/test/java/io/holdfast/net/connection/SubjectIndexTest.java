@@ -22,7 +22,7 @@ class SubjectIndexTest {
   }
 
   @Test
-  void shouldNotTakeAPublishedWildcardForABranch() {
+  void shouldTreatAPublishedWildcardAsALiteral() {
     index.add("a.>", "rest");
     index.add("a.*", "one");
 
@@ -31,7 +31,7 @@ class SubjectIndexTest {
   }
 
   @Test
-  void shouldForgetWhatIsRemovedAndOnlyThat() {
+  void shouldRemoveOnlyTheGivenSubscription() {
     index.add("a.b", "first");
     index.add("a.b", "second");
     index.add("a.b", "second");

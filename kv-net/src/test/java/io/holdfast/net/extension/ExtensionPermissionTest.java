@@ -227,7 +227,7 @@ class ExtensionPermissionTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("users")
-  void shouldRefuseExactlyWhatTheRulesForbid(String name, Permissions permissions, String refused)
+  void shouldRejectExactlyTheRequestsThatTheRulesDeny(String name, Permissions permissions, String refused)
       throws Exception {
     Bucket bucket = store.createBucket(BucketConfig.of("B"));
     var probes = allProbes();

@@ -92,7 +92,7 @@ class GoldenMessagesTest {
   }
 
   @Test
-  void shouldLeaveOutOfATransactionWhatItDoesNotSay() {
+  void shouldOmitUnsetFieldsOfATransaction() {
     var request =
         new TxnRequest(
             Transaction.always().then(Operation.Put.of("a", Bytes.EMPTY)).build(),
@@ -178,7 +178,7 @@ class GoldenMessagesTest {
   }
 
   @Test
-  void shouldNameThePlaceOfWhatIsMalformed() {
+  void shouldNameTheLocationOfMalformedInput() {
     var wrong =
         JsonFields.parse(
             Bytes.utf8(

@@ -40,7 +40,7 @@ class ConnectionFuzzTest {
   }
 
   @AfterEach
-  void shouldLeaveNothing() throws IOException {
+  void shouldLeakNoResources() throws IOException {
     server.assertNothingLeft();
   }
 

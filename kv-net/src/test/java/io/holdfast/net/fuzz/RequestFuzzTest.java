@@ -42,7 +42,7 @@ class RequestFuzzTest {
   }
 
   @AfterEach
-  void shouldLeaveNothing() throws IOException {
+  void shouldLeakNoResources() throws IOException {
     server.assertNothingLeft();
   }
 

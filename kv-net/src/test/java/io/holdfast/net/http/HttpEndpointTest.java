@@ -66,7 +66,7 @@ class HttpEndpointTest {
   }
 
   @Test
-  void shouldServeTheHeadAlone() throws IOException {
+  void shouldOmitTheBodyForHeadRequests() throws IOException {
     String answer = ask("HEAD /page HTTP/1.1\r\n\r\n");
 
     assertStatus(200, answer);
@@ -92,7 +92,7 @@ class HttpEndpointTest {
   }
 
   @Test
-  void shouldSayWhatThereIs() throws IOException {
+  void shouldListTheAvailablePaths() throws IOException {
     String answer = ask("GET /etc/passwd HTTP/1.1\r\n\r\n");
 
     assertStatus(404, answer);
@@ -103,7 +103,7 @@ class HttpEndpointTest {
   @ParameterizedTest
   @ValueSource(strings = {"POST", "PUT", "DELETE", "OPTIONS", "TRACE", "CONNECT", "BREW"})
   @Tag("G44")
-  void shouldServeReadsOnly(String method) throws IOException {
+  void shouldServeOnlyGetAndHead(String method) throws IOException {
     String answer = ask(method + " /page HTTP/1.1\r\n\r\n");
 
     assertStatus(405, answer);
@@ -130,7 +130,7 @@ class HttpEndpointTest {
         "GET /page\u0000 HTTP/1.1\r\n\r\n",
         "GET /p\u00e4ge HTTP/1.1\r\n\r\n"
       })
-  void shouldRefuseWhatIsMalformed(String request) throws IOException {
+  void shouldRejectMalformedRequests(String request) throws IOException {
     assertStatus(400, ask(request));
   }
 

@@ -32,7 +32,7 @@ class ConversationTest {
 
   @ParameterizedTest
   @MethodSource("conversations")
-  void shouldGoAsWritten(String name) throws IOException {
+  void shouldMatchTheRecordedConversation(String name) throws IOException {
     Path file = FOLDER.resolve(name);
     List<String> script = Files.readAllLines(file);
     // Without expiry ticks the store answers at once, so no later refusal overtakes its reply.

@@ -68,7 +68,7 @@ class JnatsKeyValueTest {
 
   @Test
   @Tag("W45")
-  void shouldCreateABucketAndReportItAsAsked() throws Exception {
+  void shouldCreateABucketAndReportItsConfiguration() throws Exception {
     KeyValueStatus status =
         buckets.create(
             KeyValueConfiguration.builder("JJ")

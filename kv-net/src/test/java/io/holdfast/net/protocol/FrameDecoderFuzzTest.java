@@ -40,9 +40,9 @@ class FrameDecoderFuzzTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   @Test
-  void shouldDecodeEverySpellingOfRightFrames() {
+  void shouldDecodeEveryValidFormOfAFrame() {
     FuzzRunner.run(
-        "FrameDecoderFuzzTest#shouldDecodeEverySpellingOfRightFrames",
+        "FrameDecoderFuzzTest#shouldDecodeEveryValidFormOfAFrame",
         15,
         (dice, seed) -> {
           List<FrameGenerator.Spelled> frames = frames(dice);
@@ -54,9 +54,9 @@ class FrameDecoderFuzzTest {
   }
 
   @Test
-  void shouldDecodeBrokenBytesAlikeHoweverTheyAreCut() {
+  void shouldDecodeMalformedInputAlikeAtAnySplit() {
     FuzzRunner.run(
-        "FrameDecoderFuzzTest#shouldDecodeBrokenBytesAlikeHoweverTheyAreCut",
+        "FrameDecoderFuzzTest#shouldDecodeMalformedInputAlikeAtAnySplit",
         35,
         (dice, seed) -> {
           byte[] bytes = ByteMutator.mangle(dice, bytes(frames(dice)));
@@ -71,9 +71,9 @@ class FrameDecoderFuzzTest {
   }
 
   @Test
-  void shouldHoldNoMoreThanTheLimitsOfAFlood() {
+  void shouldBoundBufferedInputDuringAFlood() {
     FuzzRunner.run(
-        "FrameDecoderFuzzTest#shouldHoldNoMoreThanTheLimitsOfAFlood",
+        "FrameDecoderFuzzTest#shouldBoundBufferedInputDuringAFlood",
         1,
         (dice, seed) -> {
           byte[] once = dice.oneIn(2) ? dice.bytes(40) : bytes(frames(dice));

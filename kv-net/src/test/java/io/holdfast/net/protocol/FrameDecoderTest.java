@@ -126,7 +126,7 @@ class FrameDecoderTest {
         "HPUB a 5 3\r\n", "HPUB a 5\r\n", "UNSUB\r\n", "SUB a\u0001b 1\r\n", "PUB a \u0661\r\n",
             "SUB a\rb 1\r\n"
       })
-  void shouldCloseWithoutAWordOnMalformedArguments(String line) {
+  void shouldCloseSilentlyOnMalformedArguments(String line) {
     assertEquals(violation(null), decode(List.of(line)));
   }
 
@@ -159,7 +159,7 @@ class FrameDecoderTest {
 
   @Test
   @Tag("W24")
-  void shouldRefuseAPayloadAboveTheLimitFromTheControlLineAlone() {
+  void shouldRejectAnOversizedPayloadFromItsControlLine() {
     String connect = "CONNECT {}\r\n";
 
     assertEquals(1, decode(List.of(connect + "PUB a 1048576\r\n")).size());

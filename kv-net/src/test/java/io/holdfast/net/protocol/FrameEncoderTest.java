@@ -41,7 +41,7 @@ class FrameEncoderTest {
   }
 
   @Test
-  void shouldReleaseWhatWasNeverFlushed() {
+  void shouldReleaseUnflushedBuffers() {
     var unused = channel.write(new ServerFrame.Ping());
     channel.finishAndReleaseAll();
 

@@ -15,9 +15,9 @@ class SubjectsFuzzTest {
   private static final String LEGAL = "ab.*>";
 
   @Test
-  void shouldAgreeWithTheRulesWrittenDownThePlainWay() {
+  void shouldAgreeWithASimpleReferenceImplementation() {
     FuzzRunner.run(
-        "SubjectsFuzzTest#shouldAgreeWithTheRulesWrittenDownThePlainWay",
+        "SubjectsFuzzTest#shouldAgreeWithASimpleReferenceImplementation",
         15,
         (dice, seed) -> {
           String left = text(dice);

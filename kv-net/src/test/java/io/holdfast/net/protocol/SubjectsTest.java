@@ -42,18 +42,18 @@ class SubjectsTest {
     "a.*,a.>,false", "a.b,a.*,false", "a.>,a,false", "a.>,>,false", "*.b,a.b,true", "*,>,false",
     "a.*.c,a.b.c,true", "a.*.c,a.b,false", "a.*.c,a.*.*,false"
   })
-  void shouldKnowWhichPatternTakesInAnother(String wider, String narrower, boolean expected) {
+  void shouldDetectWhenOnePatternContainsAnother(String wider, String narrower, boolean expected) {
     assertEquals(expected, Subjects.covers(wider, narrower));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", ".", "a.", ".a", "a..b", "a.>.b", "a b", "a\u007f"})
-  void shouldRefuseWhatIsNoPattern(String text) {
+  void shouldRejectInvalidPatterns(String text) {
     assertFalse(Subjects.isPattern(text));
   }
 
   @Test
-  void shouldTakeWildcardsOnlyAsWholeTokens() {
+  void shouldAcceptWildcardsOnlyAsWholeTokens() {
     assertTrue(Subjects.isLiteral("foo*.a>b"));
     assertFalse(Subjects.isLiteral("foo.*"));
     assertFalse(Subjects.isLiteral(">"));

@@ -82,7 +82,7 @@ class LeaderFollowingTest {
   }
 
   @Test
-  void shouldFollowTheLeadAndLoseNothing() throws Exception {
+  void shouldFollowTheLeaderAndLoseNoWrite() throws Exception {
     lead(one);
     var options =
         RemoteOptions.to("nats://" + addressOf(other))

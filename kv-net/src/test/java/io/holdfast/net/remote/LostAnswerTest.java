@@ -103,7 +103,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldCreateOnceThoughTheSecondTryFindsTheKey(Answers treatment)
+  void shouldCreateOnceWhenTheRetryFindsTheKey(Answers treatment)
       throws InterruptedException {
     long revision =
         withLostAnswer(
@@ -114,7 +114,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldUpdateOnceThoughTheSecondTryFindsAnotherRevision(Answers treatment)
+  void shouldUpdateOnceWhenTheRetryFindsAnotherRevision(Answers treatment)
       throws InterruptedException {
     long first = bucket.put("k", "1");
 
@@ -166,7 +166,7 @@ class LostAnswerTest {
   }
 
   @Test
-  void shouldSayThatItDoesNotKnowWhenNoAnswerComesInTime() throws InterruptedException {
+  void shouldReportAnUnknownOutcomeOnTimeout() throws InterruptedException {
     long first = bucket.put("k", "1");
     try (var impatient = connectFor(Duration.ofMillis(700))) {
       Bucket same = impatient.bucket("B");
@@ -224,7 +224,7 @@ class LostAnswerTest {
   }
 
   @Test
-  void shouldSayThatNothingHappenedWhenTheServerIsAway() throws Exception {
+  void shouldReportUnavailableWhenTheServerIsDown() throws Exception {
     try (var impatient = connectFor(Duration.ofMillis(500))) {
       Bucket same = impatient.bucket("B");
       proxy.partition();

@@ -78,7 +78,7 @@ class NamedServersTest {
   }
 
   @Test
-  void shouldAskNodesThatItIsToldOfForTheirNamesToo() throws Exception {
+  void shouldVerifyTheNamesOfAdvertisedNodesToo() throws Exception {
     try (var named = serve("localhost");
         var told = serve("elsewhere")) {
       named.server().advertise(List.of("localhost:" + told.port()));

@@ -75,7 +75,7 @@ class NatsServerContractTest extends KeyValueStoreContract {
   }
 
   @Test
-  void shouldRefuseByNameWhatTheVersionLacks() {
+  void shouldNameTheFeatureThatTheServerVersionLacks() {
     String name = newName();
     var marked = BucketConfig.builder(name).limitMarkerTtl(Duration.ofSeconds(5)).build();
     var filed = BucketConfig.builder(newName()).metadata(Map.of("owner", "me")).build();

@@ -36,7 +36,7 @@ class NatsServerPermissionsTest {
   @TempDir private Path folder = Path.of("");
 
   @Test
-  void shouldHearAnswersAgainOnceAMistakeInThePermissionsIsMended() throws Exception {
+  void shouldReceiveRepliesAgainAfterPermissionsAreCorrected() throws Exception {
     try (var server = NatsServerProcess.startByFileOrSkip(permit(">"))) {
       var options = RemoteFixture.optionsFor(server.url()).user("app", "s3cret").build();
       Transport link = ReconnectingTransport.connect(options.connectionSettings());

@@ -60,7 +60,7 @@ class PlainServerTest {
   }
 
   @Test
-  void shouldSayWhatItLacksAndRefuseItByName() {
+  void shouldReportAndRejectUnsupportedFeaturesByName() {
     assertFalse(store.capabilities().ownedKeys());
     assertFalse(store.capabilities().transactions());
     var owned = WriteOptions.DEFAULT.ownedBy(new LeaseRef("l", 1));
@@ -134,7 +134,7 @@ class PlainServerTest {
 
   /** As nats-server 2.9.10 does, now and then, where entries are replaced while they are listed. */
   @Test
-  void shouldListThoughTheServerCountsAnEntryThatNeverComes() throws InterruptedException {
+  void shouldFinishAListingWhenACountedEntryNeverArrives() throws InterruptedException {
     bucket.put("a", "1");
     bucket.put("b", "2");
     var options = RemoteFixture.optionsFor(url).watchHeartbeat(Duration.ofMinutes(1)).build();

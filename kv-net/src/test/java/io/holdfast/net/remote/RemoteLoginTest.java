@@ -117,7 +117,7 @@ class RemoteLoginTest {
 
   /** The time to connect is longer than this test may take. */
   @Test
-  void shouldTellOfARefusalWithoutWaitingForTheTimeToConnect() throws Exception {
+  void shouldReportARejectedLoginBeforeTheConnectTimeout() throws Exception {
     try (var served = ServerFixture.start(server -> server.access(USERS));
         var other = ServerFixture.start(server -> server.access(USERS))) {
       var patient =
@@ -153,7 +153,7 @@ class RemoteLoginTest {
 
   /** The nodes tell of each other, and not how to log in. */
   @Test
-  void shouldLogInWithTheCredentialsOfItsUrlAtNodesThatItWasToldOf() throws Exception {
+  void shouldUseTheCredentialsOfItsUrlAtAdvertisedNodes() throws Exception {
     try (var named = ServerFixture.start(server -> server.access(USERS));
         var told = ServerFixture.start(server -> server.access(USERS))) {
       named.server().advertise(List.of("127.0.0.1:" + told.port()));
@@ -168,7 +168,7 @@ class RemoteLoginTest {
   /** As after a mistake in the server's configuration that somebody mends. */
   @Test
   @Tag("extended")
-  void shouldComeBackOnceItIsNoLongerRefused() throws Exception {
+  void shouldReconnectOnceItsLoginIsAcceptedAgain() throws Exception {
     try (var served = ServerFixture.start(server -> server.access(USERS))) {
       var options = soon(urlOf(served)).user("app", "s3cret");
       try (var store = RemoteStore.connect(options.build())) {
@@ -218,7 +218,7 @@ class RemoteLoginTest {
   }
 
   @Test
-  void shouldEncryptAndTellWhatIsMissingWhenItDoesNot() throws Exception {
+  void shouldUseTlsAndExplainMissingTlsSettings() throws Exception {
     try (var served = ServerFixture.start(server -> server.tls(tls("server")))) {
       connect(served, "tls", client -> client.tls(trusting()));
       connect(served, "nats", client -> client.tls(trusting()));
@@ -243,7 +243,7 @@ class RemoteLoginTest {
   }
 
   @Test
-  void shouldTrustNobodyByDefaultWhoseAuthorityIsUnknown() {
+  void shouldRejectAnUnknownAuthorityByDefault() {
     try (var served = ServerFixture.start(server -> server.tls(tls("server")))) {
       var refused =
           assertThrows(UnavailableException.class, () -> connect(served, "tls", client -> client));
@@ -266,7 +266,7 @@ class RemoteLoginTest {
 
   @Test
   @Tag("extended")
-  void shouldShowItsOwnCertificateWhereOneIsDemanded() throws Exception {
+  void shouldPresentAClientCertificateWhenRequired() throws Exception {
     TlsOptions verified = tls("server").verify(authority.certificate());
     try (var served = ServerFixture.start(server -> server.tls(verified))) {
       connect(
@@ -293,7 +293,7 @@ class RemoteLoginTest {
   }
 
   @Test
-  void shouldRefuseACertificateWithoutItsKeyAndFilesThatAreNone() {
+  void shouldRejectACertificateWithoutItsKeyAndInvalidFiles() {
     assertThrows(
         InvalidArgumentException.class,
         () -> new ClientTls(null, authority.certificateOf("app"), null, false));

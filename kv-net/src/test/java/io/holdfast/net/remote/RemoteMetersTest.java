@@ -28,7 +28,7 @@ class RemoteMetersTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
   @Test
-  void shouldShowWhatAStoreDoesOverItsConnection() throws Exception {
+  void shouldMeterTheRequestsOfAConnection() throws Exception {
     try (var served = new RemoteFixture()) {
       var options = RemoteFixture.optionsFor(served.url()).meters(registry).build();
       try (var store = RemoteStore.connect(options)) {
@@ -69,7 +69,7 @@ class RemoteMetersTest {
   }
 
   @Test
-  void shouldTellOutcomesApartAndCountRetries() {
+  void shouldTagOutcomesAndCountRetries() {
     var scheduler = new VirtualScheduler(1);
     var link = new FakeTransport();
     RemoteOptions metered =

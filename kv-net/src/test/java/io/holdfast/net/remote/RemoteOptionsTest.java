@@ -53,7 +53,7 @@ class RemoteOptionsTest {
   }
 
   @Test
-  void shouldSpreadThePausesByAHalfAndDoubleThemUpToTheLongest() {
+  void shouldJitterAndDoubleTheBackoffUpToItsMaximum() {
     var pauses =
         ConnectionSettings.backoff(
             options.backoff(Duration.ofMillis(100), Duration.ofSeconds(1)).build());

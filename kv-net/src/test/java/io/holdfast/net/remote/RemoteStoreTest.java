@@ -58,7 +58,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldReadBackWhatItWrote() throws InterruptedException {
+  void shouldReadBackAWrittenValue() throws InterruptedException {
     long revision = bucket.put("a.b", "hello");
 
     Entry entry = bucket.get("a.b").orElseThrow();
@@ -69,7 +69,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldCreateOnceAndOverMarkers() throws InterruptedException {
+  void shouldCreateOnlyAbsentOrDeletedKeys() throws InterruptedException {
     bucket.create("k", Bytes.utf8("1"));
     assertThrows(AlreadyExistsException.class, () -> bucket.create("k", Bytes.utf8("2")));
 
@@ -80,7 +80,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldTellTheRevisionFoundWhenAnUpdateIsRefused() throws InterruptedException {
+  void shouldReportTheActualRevisionOfARejectedUpdate() throws InterruptedException {
     long first = bucket.put("k", "1");
     long second = bucket.put("k", "2");
 
@@ -117,7 +117,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldTellTheLimitThatALargeValuePasses() throws InterruptedException {
+  void shouldNameTheLimitThatALargeValueExceeds() throws InterruptedException {
     var config = BucketConfig.builder("SMALL").maxValueBytes(100_000).build();
     Bucket small = store.createBucket(config);
 
@@ -178,7 +178,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldListThroughAConsumerWhatDoesNotFitIntoOneReply() throws InterruptedException {
+  void shouldListThroughAConsumerIfOneReplyIsTooSmall() throws InterruptedException {
     Bytes value = Bytes.wrap(new byte[30_000]);
     for (int i = 0; i < 60; i++) {
       bucket.put("k" + i, value);
@@ -209,7 +209,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldOwnKeysByLeases() throws InterruptedException {
+  void shouldAttachKeysToLeases() throws InterruptedException {
     var ttl = WriteOptions.DEFAULT.ttl(Duration.ofSeconds(30));
     var lease = new LeaseRef("lease", bucket.create("lease", Bytes.utf8("me"), ttl));
     var owned = WriteOptions.DEFAULT.ownedBy(lease);
@@ -263,7 +263,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldRefuseAReadAtARevisionThatIsNotGivenYet() throws InterruptedException {
+  void shouldRejectAReadAtAFutureRevision() throws InterruptedException {
     long revision = bucket.put("k", "v");
 
     assertTrue(bucket.get("k", Consistency.atLeast(revision)).isPresent());
@@ -325,7 +325,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldBeginWhereItIsTold() throws InterruptedException {
+  void shouldStartAWatchAtTheRequestedPosition() throws InterruptedException {
     for (int i = 1; i <= 3; i++) {
       bucket.put("a", "v" + i);
     }
@@ -346,7 +346,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldDeliverOnceWhatMatchesTwoFilters() throws InterruptedException {
+  void shouldDeliverAnEntryOnceIfItMatchesTwoFilters() throws InterruptedException {
     var heard = new RecordedWatch();
 
     try (var watch = bucket.watch(WatchOptions.matching("a.*", "*.b", "a.b"), heard)) {
@@ -385,7 +385,7 @@ class RemoteStoreTest {
   }
 
   @Test
-  void shouldSayWhatItsServerGives() {
+  void shouldReportTheServersCapabilities() {
     var capabilities = store.capabilities();
 
     assertTrue(capabilities.ownedKeys());

@@ -55,7 +55,7 @@ class RestoredStoreTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("G22")
-  void shouldListAgainAndHearOfWhatIsWrittenThen(boolean plain) throws Exception {
+  void shouldListAgainAndReceiveLaterWrites(boolean plain) throws Exception {
     var bucket = served.createBucket(BucketConfig.of("B"));
     bucket.put("kept", "old");
     var backup = new ByteArrayOutputStream();

@@ -61,7 +61,7 @@ class WatchResumeTest {
 
   @Test
   @Tag("G21")
-  void shouldGoOnWithoutGapOrRepeatAfterEachCut() throws Exception {
+  void shouldResumeWithoutGapsOrDuplicatesAfterEachDisconnect() throws Exception {
     int entries = 400;
     var revisions = new ArrayList<Long>();
     var all = new CountDownLatch(entries);
@@ -110,7 +110,7 @@ class WatchResumeTest {
 
   @Test
   @Tag("G21")
-  void shouldGoOnAfterTheServerWasAway() throws InterruptedException {
+  void shouldResumeAfterAnOutage() throws InterruptedException {
     local.put("k", "1");
     var heard = new RecordedWatch();
     try (var watch = store.bucket("B").watch(WatchOptions.all(), heard)) {
@@ -127,7 +127,7 @@ class WatchResumeTest {
   }
 
   @Test
-  void shouldGoOnBehindAnEntryWhoseOwnHeaderLooksLikeOurs() throws InterruptedException {
+  void shouldResumeAfterAnEntryWithALookalikeHeader() throws InterruptedException {
     var headers = Headers.of("Holdfast-Lease", "no lease at all");
     // No store of ours takes that from an application, but a plain NATS server does.
     var put = WriteOptions.DEFAULT.headers(headers).put("k", Bytes.utf8("1"));
@@ -144,7 +144,7 @@ class WatchResumeTest {
   /** Between the look at the bucket and the consumer, another bucket takes the name. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldListAgainWhenTheBucketBecomesAnotherWhileItGoesOn(boolean longer)
+  void shouldListAgainWhenTheBucketIsRecreatedDuringAResume(boolean longer)
       throws InterruptedException {
     int entries = longer ? 4 : 2;
     var options = RemoteFixture.optionsFor(proxy.url()).build();
@@ -214,7 +214,7 @@ class WatchResumeTest {
   }
 
   @Test
-  void shouldListAgainInAnotherLifeOfTheBucket() throws InterruptedException {
+  void shouldListAgainAfterTheBucketIsRecreated() throws InterruptedException {
     local.put("k", "1");
     var heard = new RecordedWatch();
     try (var watch = store.bucket("B").watch(WatchOptions.all(), heard)) {
@@ -233,7 +233,7 @@ class WatchResumeTest {
 
   @Test
   @Tag("G21")
-  void shouldGoOnWithTheRestartedServer() throws InterruptedException {
+  void shouldResumeAfterAServerRestart() throws InterruptedException {
     local.put("k", "1");
     var heard = new RecordedWatch();
     try (var watch = store.bucket("B").watch(WatchOptions.all(), heard)) {
@@ -277,7 +277,7 @@ class WatchResumeTest {
 
   /** The server stalls on flow control and sends heartbeats meanwhile: they end no listing. */
   @Test
-  void shouldDeliverTheWholeListingThoughTheListenerIsSlow() throws InterruptedException {
+  void shouldDeliverTheWholeListingToASlowListener() throws InterruptedException {
     int keys = 200;
     for (int i = 1; i <= keys; i++) {
       local.put("k" + i, "v".repeat(30_000));

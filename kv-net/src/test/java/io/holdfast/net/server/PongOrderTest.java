@@ -42,7 +42,7 @@ class PongOrderTest {
 
   /** The reader's PING is read together with what holds its event loop up, before the delivery. */
   @Test
-  void shouldAnswerAPingAfterWhatWasPublishedBefore() throws Exception {
+  void shouldAnswerAPingAfterEarlierPublishes() throws Exception {
     var holding = new Holding();
     // Connections go around the event loops, so that the writer has another one than the reader.
     var options = ServerOptions.builder().port(0).ioThreads(2).build();

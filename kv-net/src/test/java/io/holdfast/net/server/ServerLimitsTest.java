@@ -62,7 +62,7 @@ class ServerLimitsTest {
   }
 
   @Test
-  void shouldSayWhichPortIsInUse() {
+  void shouldNameThePortThatIsInUse() {
     try (var served = ServerFixture.start()) {
       int port = served.port();
 
@@ -121,7 +121,7 @@ class ServerLimitsTest {
 
   /** Whatever came in together with what ended the connection. */
   @Test
-  void shouldCarryOutNothingAfterAnError_G37() throws Exception {
+  void shouldExecuteNothingAfterAnError_G37() throws Exception {
     try (var served = ServerFixture.start()) {
       RawClient listener = served.raw().connect().send("SUB > 1\r\n");
       listener.untilPong();
@@ -135,7 +135,7 @@ class ServerLimitsTest {
   @Test
   @Tag("W35")
   @Tag("G24")
-  void shouldDisconnectAClientThatTakesNothingForTooLong_35() throws Exception {
+  void shouldDisconnectAClientThatStopsReading_35() throws Exception {
     try (var served =
         ServerFixture.start(options -> options.writeDeadline(Duration.ofMillis(100)))) {
       RawClient slow = served.raw().connect().send("SUB flood 1\r\n");
@@ -221,7 +221,7 @@ class ServerLimitsTest {
 
   @Test
   @Tag("W36")
-  void shouldTellWhereElseTheSameIsServed_36() throws Exception {
+  void shouldAdvertiseOtherServers_36() throws Exception {
     try (var served = ServerFixture.start()) {
       RawClient early = served.raw().connect();
       early.untilPong();
@@ -296,7 +296,7 @@ class ServerLimitsTest {
 
   @Test
   @Tag("G35")
-  void shouldRefuseMoreSubscriptionsThanAllowedAndGoOn_G35() throws Exception {
+  void shouldRejectExcessSubscriptionsAndStayConnected_G35() throws Exception {
     try (var served = ServerFixture.start(options -> options.maxSubscriptions(1))) {
       RawClient client = served.raw().connect();
       client.send("SUB a 1\r\nSUB b 2\r\n");
@@ -322,7 +322,7 @@ class ServerLimitsTest {
 
   @Test
   @Tag("W34")
-  void shouldSayGoodbyeBeforeItCloses() throws Exception {
+  void shouldNotifyClientsBeforeClosing() throws Exception {
     var served = ServerFixture.start();
     RawClient client = served.raw().connect();
     client.untilPong();
@@ -394,7 +394,7 @@ class ServerLimitsTest {
 
   @Test
   @Tag("W19")
-  void shouldShareAmongTheMembersOfAGroupThatAreThere() throws Exception {
+  void shouldDistributeAmongTheConnectedMembersOfAQueueGroup() throws Exception {
     try (var served = ServerFixture.start()) {
       RawClient first = served.raw().connect().send("SUB a q 1\r\n");
       RawClient second = served.raw().connect().send("SUB a q 1\r\n");

@@ -32,7 +32,7 @@ class AddressBookTest {
 
   /** Else a majority could be missing to take its vote away. */
   @Test
-  void shouldHearANodeThatIsBeingRemovedForAsLongAsItHasAVote() {
+  void shouldAcceptANodeThatIsBeingRemovedWhileItIsAVoter() {
     Roster both = Roster.founding(new TreeMap<>(Map.of("n1", FIRST, "n2", SECOND)));
     var book = new AddressBook(Map.of(), both);
     var leaving = new Member(2, 0);

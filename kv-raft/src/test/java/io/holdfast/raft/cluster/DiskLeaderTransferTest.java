@@ -53,7 +53,7 @@ class DiskLeaderTransferTest {
 
   /** Whoever removed it may stop it at any moment, and writes would wait for the next leader. */
   @Test
-  void shouldPassOverWhoeverIsToLeave() {
+  void shouldSkipNodesThatAreBeingRemoved() {
     appliedWithRoom.put(SECOND, 7L);
     appliedWithRoom.put(THIRD, 9L);
 
@@ -63,7 +63,7 @@ class DiskLeaderTransferTest {
   }
 
   @Test
-  void shouldKeepTheLeadWhereOnlyWhoeverIsToLeaveHasRoom() {
+  void shouldStayLeaderIfOnlyALeavingNodeHasSpace() {
     appliedWithRoom.put(THIRD, 9L);
 
     poll(2, POLLS);

@@ -53,7 +53,7 @@ class PendingRemovalsTest {
 
   /** A node that is removed while it catches up may still get the vote that it was to get. */
   @Test
-  void shouldWaitForAVoteThatIsOnItsWay() {
+  void shouldWaitForAPendingVoterChange() {
     voters = Set.of(SELF, OTHER);
     coming = Set.of(LEAVING);
     CompletableFuture<Void> gone = departures.of(LEAVING.number());
@@ -66,7 +66,7 @@ class PendingRemovalsTest {
   }
 
   @Test
-  void shouldNotWaitForEver() {
+  void shouldTimeOutAPendingRemoval() {
     CompletableFuture<Void> gone = departures.of(LEAVING.number());
     for (int look = 0; look < 1000 && !gone.isDone(); look++) {
       departures.poll();
@@ -75,7 +75,7 @@ class PendingRemovalsTest {
   }
 
   @Test
-  void shouldTellWhoeverWaitsWhenItsNodeIsClosed() {
+  void shouldFailWaitersWhenTheNodeCloses() {
     CompletableFuture<Void> before = departures.of(LEAVING.number());
     departures.close();
     requireUnknown(before);

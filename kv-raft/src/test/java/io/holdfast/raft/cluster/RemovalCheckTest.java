@@ -62,7 +62,7 @@ class RemovalCheckTest {
   }
 
   @Test
-  void shouldCountOnlyThoseThatStay() {
+  void shouldCountOnlyRemainingVoters() {
     ClusterStatus leaving =
         with(
             status(5, 2, List.of()),
@@ -87,7 +87,7 @@ class RemovalCheckTest {
   }
 
   @Test
-  void shouldWaitWhereItCannotTellYet() {
+  void shouldWaitWhileTheResultIsUnknown() {
     refused(UnavailableException.class, "modified concurrently", status(4, 3, List.of()), 3);
     var nobody = List.of(node(1, Role.UNKNOWN, true), node(2, Role.UNKNOWN, true));
     refused(

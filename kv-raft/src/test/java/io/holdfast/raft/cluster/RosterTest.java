@@ -31,7 +31,7 @@ class RosterTest {
   }
 
   @Test
-  void shouldReadBackWhatItWrote() {
+  void shouldRoundTripARoster() {
     Roster changed =
         THREE
             .with("d", at("h", 4))
@@ -45,14 +45,14 @@ class RosterTest {
   }
 
   @Test
-  void shouldKeepTheBytesOfItsFirstForm() {
+  void shouldKeepTheFirstFormatUnchanged() {
     assertEquals(
         "1 4\na 1 0 h 1 0\nb 2 0 h 2 0\nc 3 0 fd00::1 3 0", THREE.text(), "old logs have it");
     assertEquals("[fd00::1]:3", THREE.require("c").address());
   }
 
   @Test
-  void shouldRefuseAListThatItDoesNotKnow() {
+  void shouldRejectAnUnknownRosterFormat() {
     for (String text : Set.of("2 4", "1", "1 4\na 1 0 h", "1 4\na 1 0 h x 0", "")) {
       assertThrows(DamagedException.class, () -> Roster.of(new MemberList(1, text)), text);
     }
@@ -60,7 +60,7 @@ class RosterTest {
 
   @Test
   @Tag("G32")
-  void shouldNeverGiveANumberTwice() {
+  void shouldNeverReuseANodeNumber() {
     Roster after = THREE.with("d", at("h", 4)).without("d").with("d", at("h", 4));
 
     assertEquals(new Member(5, 0), after.require("d").member());
@@ -68,7 +68,7 @@ class RosterTest {
 
   @Test
   @Tag("G32")
-  void shouldRefuseWhoWasRemovedOrReplacedAndNobodyElse() {
+  void shouldRejectOnlyRemovedAndReplacedNodes() {
     Roster after = THREE.without("c").renewed("b");
 
     assertNotNull(after.refusal(new Member(3, 0)));
@@ -80,7 +80,7 @@ class RosterTest {
   }
 
   @Test
-  void shouldHandOnEverythingInAToken() {
+  void shouldCarryAllJoinDataInAToken() {
     Roster roster = read(THREE.with("d", at("h", 4)));
     var token = new JoinToken("cluster", "birth", 4, roster);
 
@@ -94,7 +94,7 @@ class RosterTest {
   }
 
   @Test
-  void shouldReadBackWhatNodesAskAndAnswer() {
+  void shouldRoundTripPeerRequestsAndReplies() {
     var member = new Member(3, 2);
     for (PeerQuestion each :
         Set.of(

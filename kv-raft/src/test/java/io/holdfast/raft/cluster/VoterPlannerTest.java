@@ -29,19 +29,19 @@ class VoterPlannerTest {
   }
 
   @Test
-  void shouldGiveAVoteOnlyToWhoCanBeReached() {
+  void shouldPromoteOnlyReachableNodes() {
     assertEquals(members("1 2 3"), next("1 2 3", "1 2 3 4", NOBODY));
     assertEquals(members("1 2 3 4"), next("1 2 3", "1 2 3 4", members("4")));
   }
 
   @Test
-  void shouldTakeTheVoteFromWhoIsNotWantedWhetherReachedOrNot() {
+  void shouldDemoteAnUnwantedVoterEvenIfUnreachable() {
     assertEquals(members("1 2"), next("1 2 3", "1 2", NOBODY));
     assertEquals(members("2 3"), next("1 2 3", "2 3", members("1 2 3")));
   }
 
   @Test
-  void shouldKeepWhoIsReplacedUntilTheOtherOneIsThere() {
+  void shouldKeepAReplacedVoterUntilItsSuccessorJoins() {
     assertEquals(members("1 2 3"), next("1 2 3", "1 2.1 3", NOBODY));
     assertEquals(members("1 2 2.1 3"), next("1 2 3", "1 2.1 3", members("2.1")));
     assertEquals(members("1 2.1 3"), next("1 2 2.1 3", "1 2.1 3", NOBODY));
@@ -66,7 +66,7 @@ class VoterPlannerTest {
   }
 
   @Test
-  void shouldNeverLeaveNobody() {
+  void shouldNeverRemoveTheLastVoter() {
     assertEquals(members("1"), next("1", "2", NOBODY));
   }
 }

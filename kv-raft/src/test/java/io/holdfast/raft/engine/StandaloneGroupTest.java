@@ -65,7 +65,7 @@ class StandaloneGroupTest {
   }
 
   @Test
-  void shouldEndTheMakingOfRoomAlsoWhereTheLogCannotBeCutAndItsOwnerThrows() throws Exception {
+  void shouldFinishReclaimingSpaceWhenCompactionFailsAndTheOwnerThrows() throws Exception {
     var background = Executors.newSingleThreadExecutor();
     try (var group = open(background)) {
       write(group);
@@ -121,7 +121,7 @@ class StandaloneGroupTest {
   }
 
   @Test
-  void shouldEndEveryStepThatComesAfterTheClose() {
+  void shouldFailEveryOperationAfterClose() {
     var group = open(Runnable::run);
     group.close();
     var ended = new CompletableFuture<Void>();

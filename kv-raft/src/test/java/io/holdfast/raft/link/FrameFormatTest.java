@@ -47,7 +47,7 @@ class FrameFormatTest {
 
   @ParameterizedTest
   @MethodSource("frames")
-  void shouldReadWhatItWrites(LinkFrame frame) throws IOException {
+  void shouldRoundTripFrames(LinkFrame frame) throws IOException {
     ByteBuf written = write(frame);
 
     assertTrue(written.readableBytes() <= FrameFormat.sizeBound(frame));
@@ -70,7 +70,7 @@ class FrameFormatTest {
 
   @ParameterizedTest
   @MethodSource("frames")
-  void shouldRefuseEveryCut(LinkFrame frame) throws IOException {
+  void shouldRejectEveryTruncation(LinkFrame frame) throws IOException {
     ByteBuf written = write(frame).skipBytes(FrameFormat.LENGTH_BYTES);
     for (int length = 0; length < written.readableBytes(); length++) {
       ByteBuf cut = written.copy(written.readerIndex(), length);

@@ -18,7 +18,7 @@ class InboundPeerTest {
   }
 
   @Test
-  void shouldAnswerAPeerAlsoWhileThereIsNoThread() {
+  void shouldAnswerAPeerWhenNoThreadIsAvailable() {
     PeerRequests echo = (request, answer) -> answer.accept(request);
     var options = LinkOptions.of("cluster", ONE, new InetSocketAddress(0), peer -> null);
     var channel =

@@ -148,7 +148,7 @@ class LinkTlsTest {
   }
 
   @Test
-  void shouldCarryRequestsBetweenNodesThatShowWhoTheyAre() throws Exception {
+  void shouldCarryRequestsBetweenAuthenticatedNodes() throws Exception {
     NettyLink one = link(ONE, tls(ours, "one"));
     NettyLink two = link(TWO, tls(ours, "two"));
 
@@ -161,7 +161,7 @@ class LinkTlsTest {
 
   /** A certificate that was stolen from one node must not speak for another. */
   @Test
-  void shouldNeitherHearNorBelieveOneThatShowsAnothersCertificate() throws Exception {
+  void shouldRejectAPeerWithAnotherNodesCertificate() throws Exception {
     NettyLink one = link(ONE, tls(ours, "one"));
     NettyLink impostor = link(TWO, tls(ours, "one"));
 
@@ -171,7 +171,7 @@ class LinkTlsTest {
 
   /** The subject is no name for machines (RFC 9525). */
   @Test
-  void shouldNotTakeTheSubjectForAName() throws Exception {
+  void shouldNotUseTheCertificateSubjectAsAName() throws Exception {
     NettyLink one = link(ONE, tls(ours, "one"));
     NettyLink two = link(TWO, tls(ours, "subject-only"));
 
@@ -189,7 +189,7 @@ class LinkTlsTest {
   }
 
   @Test
-  void shouldNotSpeakInClearWhereOnlyOneSideEncrypts() throws Exception {
+  void shouldRejectAConnectionIfOnlyOneSideUsesTls() throws Exception {
     NettyLink one = link(ONE, tls(ours, "one"));
     NettyLink two = link(TWO, null);
 
@@ -199,7 +199,7 @@ class LinkTlsTest {
 
   /** This node's list may be an older one. */
   @Test
-  void shouldHearANodeThatIsNotInItsListUnderANameThatNobodyHas() throws Exception {
+  void shouldAcceptAnUnlistedNodeWithAnUnusedName() throws Exception {
     var three = new Endpoint("node-3", 0);
     link(ONE, tls(ours, "one"));
     NettyLink impostor = link(three, tls(ours, "two"));
@@ -214,7 +214,7 @@ class LinkTlsTest {
   }
 
   @Test
-  void shouldKeepWhatItHasWhenACertificateIsReplacedWithoutItsKey() throws Exception {
+  void shouldKeepTheOldCertificateIfTheNewOneLacksItsKey() throws Exception {
     copy("two", FileTime.from(Instant.now().minusSeconds(60)));
     link(ONE, tls(ours, "one"));
     NettyLink two = link(TWO, tls(folder, "node"));
@@ -251,7 +251,7 @@ class LinkTlsTest {
   }
 
   @Test
-  void shouldKeepWhatItHasWhenFilesAreReplacedByWorseOnes() throws Exception {
+  void shouldKeepTheOldCertificateIfTheNewFilesAreInvalid() throws Exception {
     copy("two", FileTime.from(Instant.now().minusSeconds(60)));
     NettyLink one = link(ONE, tls(ours, "one"));
     NettyLink two = link(TWO, tls(folder, "node"));
@@ -276,7 +276,7 @@ class LinkTlsTest {
   }
 
   @Test
-  void shouldSayWhichFileCannotBeUsed() throws Exception {
+  void shouldNameTheFileThatCannotBeUsed() throws Exception {
     Path missing = folder.resolve("missing.pem");
     var none =
         assertThrows(

@@ -141,7 +141,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldFailWhatIsUnderWayWithItsConnectionAndConnectAnew() throws Exception {
+  void shouldFailPendingRequestsOnDisconnectAndReconnect() throws Exception {
     var one = link(ONE);
     var two = link(TWO);
     var asked = new LinkedBlockingQueue<Long>();
@@ -160,14 +160,14 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldSayAtOnceThatAPeerCannotBeReached() {
+  void shouldReportAnUnreachablePeerAtOnce() {
     var one = link(ONE);
 
     assertThrows(RemotingException.class, () -> ask(one, TWO, vote(1), LONG));
   }
 
   @Test
-  void shouldTakeAPeerForGoneWhenItsUrgentConnectionIsSilentWhateverElseIsUnderWay()
+  void shouldTreatAPeerAsDownWhenItsUrgentConnectionIsSilent()
       throws Exception {
     try (var silent = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
       addresses.put(TWO, (InetSocketAddress) silent.getLocalSocketAddress());
@@ -190,7 +190,7 @@ class NettyLinkTest {
 
   /** As after a certificate has expired: heartbeats alone would keep a leader that is of no use. */
   @Test
-  void shouldTakeAPeerForGoneThatRefusesAnotherConnectionForEntries() throws Exception {
+  void shouldTreatAPeerAsDownWhenItRefusesAReplicationConnection() throws Exception {
     try (var peer = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
       addresses.put(TWO, (InetSocketAddress) peer.getLocalSocketAddress());
       // So that it is not its silence for which the urgent connection is closed.
@@ -215,7 +215,7 @@ class NettyLinkTest {
 
   /** A peer whose cluster has not begun hears greetings only, and may be slow to answer them. */
   @Test
-  void shouldSayNothingButItsGreetingBeforeItIsWelcome() throws Exception {
+  void shouldSendOnlyTheHandshakeUntilItIsAccepted() throws Exception {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       addresses.put(TWO, (InetSocketAddress) silent.getLocalSocketAddress());
       var one = keep(NettyLink.open(options("cluster", ONE).stalledAfter(Duration.ofMillis(200))));
@@ -229,7 +229,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldGreetAgainWhereTheClusterHasNotBegun() throws Exception {
+  void shouldRepeatTheHandshakeUntilTheClusterIsBootstrapped() throws Exception {
     try (var waiting = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       addresses.put(TWO, (InetSocketAddress) waiting.getLocalSocketAddress());
       var one = link(ONE);
@@ -248,7 +248,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldLookForNobodyWhoBelongsToTheClusterNoMore() throws Exception {
+  void shouldNotConnectToRemovedNodes() throws Exception {
     try (var peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       addresses.put(TWO, (InetSocketAddress) peer.getLocalSocketAddress());
       var removed = new AtomicBoolean();
@@ -303,7 +303,7 @@ class NettyLinkTest {
 
   /** A leader that is missed for as long as a large entry takes would lose its lead. */
   @Test
-  void shouldCarryAHeartbeatPastLargeRequestsThatAreUnderWay() throws Exception {
+  void shouldSendAHeartbeatAheadOfLargeRequests() throws Exception {
     var one = link(ONE);
     var two = link(TWO);
     var entered = new CountDownLatch(1);
@@ -336,7 +336,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldSayOnceThatAPeerIsGoneAndOnceThatItIsBack() throws Exception {
+  void shouldLogADisconnectAndAReconnectOnceEach() throws Exception {
     // Nobody else's name: links of other tests may still tell of their end.
     var self = new Endpoint("node-5", 0);
     try (var log = new LogText()) {
@@ -370,13 +370,13 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldRefuseANodeThatLooksForAnotherOne() throws IOException {
+  void shouldRejectAConnectionMeantForAnotherNode() throws IOException {
     var three = new Endpoint("node-3", 0);
     assertRefused(new LinkFrame.Hello(FrameFormat.VERSION, "cluster", TWO, three), "node-3");
   }
 
   @Test
-  void shouldTellWhoLooksForANodeThatWasReplacedWhoIsInItsPlace() throws IOException {
+  void shouldNameTheSuccessorOfAReplacedNode() throws IOException {
     try (var peer = RawPeer.connect(link(new Endpoint("node-1", 3)).address())) {
       peer.write(new LinkFrame.Hello(FrameFormat.VERSION, "cluster", TWO, ONE));
 
@@ -386,7 +386,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldRefuseANodeOfItsOwnNumber() throws IOException {
+  void shouldRejectAPeerWithTheSameNodeNumber() throws IOException {
     assertRefused(
         new LinkFrame.Hello(FrameFormat.VERSION, "cluster", ONE, ONE), "its own identity");
   }
@@ -409,7 +409,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldCarryNothingOutBeforeTheGreeting() throws IOException {
+  void shouldExecuteNothingBeforeTheHandshake() throws IOException {
     var asked = new LinkedBlockingQueue<Message>();
     var one = link(ONE);
     one.serve((request, answer) -> asked.add(request));
@@ -439,7 +439,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldSayWhereItCannotListen() {
+  void shouldNameTheAddressThatCannotBeBound() {
     var taken = link(ONE).address();
     var options = LinkOptions.of("cluster", TWO, taken, addresses::get);
 

@@ -10,7 +10,7 @@ class RejectionLogTest {
   private final RejectionLog log = new RejectionLog();
 
   @Test
-  void shouldTellTheSameOnceAMinute() {
+  void shouldLogARepeatedRejectionOnceAMinute() {
     assertTrue(log.shouldLog("n1: replaced", 0));
     assertTrue(log.shouldLog("n2: replaced", 0));
     assertFalse(log.shouldLog("n1: replaced", TimeUnit.SECONDS.toNanos(59)));
@@ -19,7 +19,7 @@ class RejectionLogTest {
   }
 
   @Test
-  void shouldNotRememberStrangersForEver() {
+  void shouldBoundTheRememberedRejections() {
     for (int stranger = 0; stranger < 1_000; stranger++) {
       assertTrue(log.shouldLog("stranger " + stranger, 0));
     }

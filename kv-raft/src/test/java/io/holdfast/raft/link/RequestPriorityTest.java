@@ -26,7 +26,7 @@ class RequestPriorityTest {
   }
 
   @Test
-  void shouldTakeHeartbeatsForUrgentButNeitherProbesNorEntries() {
+  void shouldTreatHeartbeatsAsUrgentButNotProbesOrEntries() {
     assertTrue(RequestPriority.of(append().build()));
     assertFalse(RequestPriority.of(append().setData(ByteString.EMPTY).build()));
     // One without content, such as a new leader's first, has no data either.
@@ -35,7 +35,7 @@ class RequestPriorityTest {
   }
 
   @Test
-  void shouldTakeForUrgentWhatLeadAndReadsWaitFor() {
+  void shouldTreatElectionAndReadRequestsAsUrgent() {
     assertTrue(RequestPriority.of(ReadIndexRequest.getDefaultInstance()));
     assertTrue(RequestPriority.of(TimeoutNowRequest.getDefaultInstance()));
     assertFalse(RequestPriority.of(GetFileRequest.getDefaultInstance()));

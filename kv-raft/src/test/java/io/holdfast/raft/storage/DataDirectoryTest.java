@@ -134,7 +134,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void shouldRefuseForeignContentAndLeaveItAlone() throws IOException {
+  void shouldRejectForeignContentWithoutChangingIt() throws IOException {
     Files.createDirectories(root);
     Files.writeString(root.resolve("thesis.txt"), "precious");
     var error =
@@ -145,7 +145,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void shouldLeaveTheServersFolderToTheServer() throws IOException {
+  void shouldIgnoreTheServersOwnFolder() throws IOException {
     DataDirectory.open(root, IDENTITY).close();
     Path kept = DataDirectory.serverFolder(root).resolve("kept");
     Files.createDirectories(kept);
@@ -209,7 +209,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void shouldKeepEverythingForTheOwnerAlone() throws IOException {
+  void shouldRestrictAllFilesToTheOwner() throws IOException {
     try (var directory = DataDirectory.open(root, IDENTITY)) {
       var scope = directory.scope(fault -> {});
       VoteFile.open(directory.voteFolder(), scope).close();
@@ -227,7 +227,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void shouldTellItsFilesFromThoseOfAnotherDirectory() {
+  void shouldRejectFilesOfAnotherDirectory() {
     try (var one = DataDirectory.open(root.resolveSibling("one"), IDENTITY);
         var other = DataDirectory.open(root.resolveSibling("other"), IDENTITY)) {
       var first = one.scope(fault -> {});

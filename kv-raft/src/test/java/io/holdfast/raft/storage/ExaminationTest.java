@@ -36,7 +36,7 @@ class ExaminationTest {
   }
 
   @Test
-  void shouldDescribeASoundDirectoryAndLeaveItAsItIs() throws IOException {
+  void shouldDescribeAHealthyDirectoryWithoutChangingIt() throws IOException {
     RealNode.fill(root);
     var before = RealNode.files(root);
 
@@ -80,7 +80,7 @@ class ExaminationTest {
   }
 
   @Test
-  void shouldTellOfEveryDamageAndNotOnlyOfTheFirst() throws IOException {
+  void shouldReportAllDamageNotOnlyTheFirst() throws IOException {
     RealNode.fill(root);
     var sound = RealNode.files(root);
     var files = stored(sound).stream().filter(file -> !file.endsWith("identity")).toList();
@@ -94,7 +94,7 @@ class ExaminationTest {
   }
 
   @Test
-  void shouldCallATornTailHarmlessAndAStartShouldCutIt() throws IOException {
+  void shouldReportATornTailAsHarmlessAndDiscardItOnStart() throws IOException {
     var sound = copyOfOpenNode();
     var newest = newestSegment(sound);
     var bytes = bytes(sound, newest);
@@ -118,7 +118,7 @@ class ExaminationTest {
 
   /** The same bytes missing, but with a proof that they had been durable. */
   @Test
-  void shouldCallAMissingTailDamageOnceItWasProven() throws IOException {
+  void shouldReportAMissingTailThatWasKnownToBeDurable() throws IOException {
     RealNode.fill(root);
     var sound = RealNode.files(root);
     var newest = newestSegment(sound);
@@ -131,7 +131,7 @@ class ExaminationTest {
   }
 
   @Test
-  void shouldNameWhatIsMissing() throws IOException {
+  void shouldNameMissingFiles() throws IOException {
     RealNode.fill(root);
     var sound = RealNode.files(root);
     for (var file : stored(sound)) {
@@ -163,7 +163,7 @@ class ExaminationTest {
 
   @Test
   @Tag("G19")
-  void shouldTellANewerFormatFromDamage() throws IOException {
+  void shouldDistinguishANewerFormatFromDamage() throws IOException {
     RealNode.fill(root);
     var file = root.resolve("identity");
     var bytes = ByteBuffer.wrap(Files.readAllBytes(file)).putInt(8, 2);
@@ -179,7 +179,7 @@ class ExaminationTest {
   }
 
   @Test
-  void shouldRefuseADirectoryInUseAndLeaveItsLockAlone() throws IOException {
+  void shouldRejectADirectoryInUseAndKeepItsLock() throws IOException {
     try (var node = new RealNode(root)) {
       for (int i = 0; i < 2; i++) {
         var error = assertThrows(DirectoryRefusedException.class, () -> Examination.of(root));
@@ -191,7 +191,7 @@ class ExaminationTest {
   }
 
   @Test
-  void shouldFindNothingInAnEmptyDirectoryAndSayWhatIsForeign() throws IOException {
+  void shouldAcceptAnEmptyDirectoryAndNameForeignFiles() throws IOException {
     Files.createDirectory(root);
     assertTrue(Examination.of(root).healthy());
     Files.writeString(root.resolve("thesis.txt"), "precious");

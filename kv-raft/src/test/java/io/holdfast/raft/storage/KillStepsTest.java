@@ -57,7 +57,7 @@ class KillStepsTest {
 
   @ParameterizedTest
   @EnumSource(Change.class)
-  void shouldHaveTheOldStateOrTheNewOneAfterAKillAtAnyStep(Change change) {
+  void shouldRecoverTheOldOrNewStateAfterAKillAtAnyStep(Change change) {
     var base = base(change);
     var old = state(base.copy());
     var done = base.copy();

@@ -58,7 +58,7 @@ class LogDamageTest {
 
   /** G11: what a power cut leaves of an unacknowledged batch: any of its sectors missing. */
   @Test
-  void shouldCutATornBatchWhateverSectorsOfItAreMissing() {
+  void shouldDiscardATornBatchWithAnyMissingSectors() {
     var log = LogFixture.open(disk);
     var kept = LogFixture.fill(log, 9);
     int before = end(disk);
@@ -148,7 +148,7 @@ class LogDamageTest {
    * else is damage.
    */
   @Test
-  void shouldTellATornBatchFromZeroedBytesAtEveryOffset() {
+  void shouldDistinguishATornBatchFromZeroedBytesAtEveryOffset() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 6);
     int from = end(disk) * SECTOR;
@@ -212,7 +212,7 @@ class LogDamageTest {
 
   /** G12: damage that happens while the log is open is found on reading, and ends the log's use. */
   @Test
-  void shouldFailForGoodWhenAReadFindsDamage() {
+  void shouldFailPermanentlyWhenAReadFindsDamage() {
     var told = new ArrayList<HoldfastException>();
     var log =
         SegmentedLog.open(
@@ -252,7 +252,7 @@ class LogDamageTest {
   }
 
   @Test
-  void shouldNotHoldWhatIsOutsideTheLog() {
+  void shouldNotReturnRecordsOutsideTheLog() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 6);
     assertNull(log.read(0));

@@ -101,7 +101,7 @@ class LogFaultTest {
    * once there is space.
    */
   @Test
-  void shouldRefuseAppendsWhileTheDiskIsFullAndGoOnAfterwards() {
+  void shouldRejectAppendsOnAFullDiskAndResumeAfterwards() {
     var log = LogFixture.open(disk);
     disk.capacity(2 * LogFixture.SEGMENT_BYTES + 100);
     long acknowledged = 0;
@@ -147,7 +147,7 @@ class LogFaultTest {
 
   /** G15: the log may need a snapshot in order to shrink, so it leaves a place for one. */
   @Test
-  void shouldLeaveThePlaceOfTheNextSnapshotFree() {
+  void shouldReserveSpaceForTheNextSnapshot() {
     int snapshot = 3000;
     var options = LogFixture.options(LogFixture.scope(disk)).snapshotBytes(() -> snapshot);
     int segment = LogFixture.SEGMENT_BYTES;

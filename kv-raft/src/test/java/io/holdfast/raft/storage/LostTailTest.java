@@ -24,7 +24,7 @@ class LostTailTest {
   private final SimulatedDisk disk = new SimulatedDisk();
 
   @Test
-  void shouldRefuseOrKeepEverythingWhateverAClosedLogLoses() {
+  void shouldKeepAllRecordsOrRejectAClosedLogThatLostItsTail() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 45);
     log.truncateAfter(40);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class PlainReasonTest {
   @Test
-  void shouldSayInWordsWhatTheFileSystemSaid() {
+  void shouldDescribeFileSystemErrorsInPlainText() {
     assertEquals("permission denied", PlainReason.of(new AccessDeniedException("/x")));
     assertEquals("no such file or directory", PlainReason.of(new NoSuchFileException("/x")));
     assertEquals("file already exists", PlainReason.of(new FileAlreadyExistsException("/x")));

@@ -29,7 +29,7 @@ class PowerCutTest {
 
   @ParameterizedTest
   @EnumSource(Fsync.class)
-  void shouldKeepEverythingAcknowledgedAndNothingByHalves(Fsync fsync) {
+  void shouldKeepAllAcknowledgedWritesAndNoPartialOnes(Fsync fsync) {
     Long one = Long.getLong("holdfast.powercut.seed");
     for (long seed = one == null ? 1 : one; seed <= (one == null ? SEEDS : one); seed++) {
       try {
@@ -46,7 +46,7 @@ class PowerCutTest {
   /** G8, G10: the test above is worth something only if it notices a program that does not sync. */
   @ParameterizedTest
   @EnumSource(value = Defect.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-  void shouldNoticeAProgramThatLeavesOutASync(Defect defect) {
+  void shouldDetectAnOmittedSync(Defect defect) {
     int noticed = 0;
     for (long seed = 1; seed <= 100; seed++) {
       try {
@@ -60,7 +60,7 @@ class PowerCutTest {
 
   @Test
   @Tag("extended")
-  void shouldReachTheInterestingPlaces() {
+  void shouldCoverTheCriticalCrashPoints() {
     var reached = PowerCutRun.Reached.NOTHING;
     for (long seed = 1; seed <= 300; seed++) {
       reached = reached.and(new PowerCutRun(root, seed, Fsync.SYNC, Defect.NONE).run());

@@ -37,27 +37,27 @@ class ScrubBesideWritesTest {
   }
 
   @Test
-  void shouldPassBesideAnAppend() throws Exception {
+  void shouldFindNoDamageDuringAnAppend() throws Exception {
     everywhere(node -> append(node.log, 2, 700));
   }
 
   @Test
-  void shouldPassBesideAMark() throws Exception {
+  void shouldFindNoDamageDuringAMark() throws Exception {
     everywhere(node -> node.log.mark());
   }
 
   @Test
-  void shouldPassBesideARollAndABatchThatNeedsASegmentOfItsOwn() throws Exception {
+  void shouldFindNoDamageDuringARollAndAnOversizedBatch() throws Exception {
     everywhere(node -> append(node.log, 3, 9000));
   }
 
   @Test
-  void shouldPassBesideATruncationThatDeletesSegments() throws Exception {
+  void shouldFindNoDamageWhileATruncationDeletesSegments() throws Exception {
     everywhere(node -> node.log.truncateBefore(55));
   }
 
   @Test
-  void shouldPassBesideATruncationOfTheEndAndNewRecordsInItsPlace() throws Exception {
+  void shouldFindNoDamageWhileTheTailIsTruncatedAndRewritten() throws Exception {
     everywhere(
         node -> {
           node.log.truncateAfter(45);
@@ -66,7 +66,7 @@ class ScrubBesideWritesTest {
   }
 
   @Test
-  void shouldPassBesideAResetThatDeletesAllButTheNewestSegment() throws Exception {
+  void shouldFindNoDamageDuringAReset() throws Exception {
     everywhere(
         node -> {
           node.log.reset(1000);
@@ -75,7 +75,7 @@ class ScrubBesideWritesTest {
   }
 
   @Test
-  void shouldPassBesideANewSnapshotAndANewVote() throws Exception {
+  void shouldFindNoDamageDuringANewSnapshotAndVote() throws Exception {
     everywhere(
         node -> {
           snapshot(node.snapshots, 40);
@@ -84,7 +84,7 @@ class ScrubBesideWritesTest {
   }
 
   @Test
-  void shouldPassBesideTheCloseOfEverything() throws Exception {
+  void shouldFindNoDamageWhileTheLogCloses() throws Exception {
     everywhere(Node::close);
   }
 

@@ -92,7 +92,7 @@ class ScrubPassTest {
   }
 
   @Test
-  void shouldFindFilesThatAreMissingAlthoughTheyMayBeOpen() {
+  void shouldDetectDeletedFilesThatAreStillOpen() {
     for (var file : files()) {
       var copy = disk.copy();
       try (var node = new Node(copy)) {
@@ -117,7 +117,7 @@ class ScrubPassTest {
   }
 
   @Test
-  void shouldEndTheUseOfThePartThatIsDamaged() {
+  void shouldStopUsingADamagedComponent() {
     try (var node = new Node(disk)) {
       var newest = segments().get(segments().size() - 1);
       var bytes = disk.bytes(newest);

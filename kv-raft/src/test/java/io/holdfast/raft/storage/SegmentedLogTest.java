@@ -36,7 +36,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void shouldGiveBackWhatWasAppendedAcrossSegmentsAndRestarts() {
+  void shouldReadAppendedRecordsAcrossSegmentsAndRestarts() {
     var log = LogFixture.open(disk);
     var model = LogModel.EMPTY;
     for (int i = 0; i < 20; i++) {
@@ -57,7 +57,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void shouldTakeABatchLargerThanASegment() {
+  void shouldAcceptABatchLargerThanASegment() {
     var log = LogFixture.open(disk);
     log.append(LogFixture.batch(1, 2, 20_000));
     log.append(LogFixture.batch(3, 1, 10));
@@ -67,7 +67,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void shouldReplaceWhatWasTruncatedAfter() {
+  void shouldOverwriteATruncatedTail() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 60);
     log.truncateAfter(10);
@@ -92,7 +92,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void shouldGoOnElsewhereAfterAReset() {
+  void shouldContinueAtANewIndexAfterAReset() {
     var log = LogFixture.open(disk);
     LogFixture.fill(log, 30);
     log.reset(1000);
@@ -117,7 +117,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void shouldRefuseIndexesThatDoNotFollow() {
+  void shouldRejectNonConsecutiveIndexes() {
     var log = LogFixture.open(disk);
     assertThrows(IllegalArgumentException.class, () -> log.append(LogFixture.batch(2, 1, 1)));
     log.append(LogFixture.batch(1, 3, 1));
@@ -151,7 +151,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void shouldMarkTheLastBatchByItselfWhenIdle() throws Exception {
+  void shouldMarkTheLastBatchWhenIdle() throws Exception {
     try (var log = real(LogOptions.in(StorageScope.standalone()).segmentBytes(64 << 10))) {
       log.append(LogFixture.batch(1, 1, 10));
       var file = folder.resolve(SegmentHeader.fileName(1));
@@ -176,7 +176,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void shouldServeReadersBesideTheAppenderAndTruncations() throws Exception {
+  void shouldServeReadersDuringAppendsAndTruncations() throws Exception {
     try (var log =
         real(
             LogOptions.in(StorageScope.standalone()).segmentBytes(64 << 10).fsync(Fsync.RELAXED))) {

@@ -29,7 +29,7 @@ class SnapshotFolderTest {
   private final StorageScope scope = StorageScope.standalone().over(disk);
 
   @Test
-  void shouldGiveBackContentAndMetadata() throws IOException {
+  void shouldReadBackContentAndMetadata() throws IOException {
     var folder = SnapshotFolder.open(FOLDER, scope);
     assertTrue(folder.latest().isEmpty());
     for (int bytes : new int[] {0, 1, 65_535, 65_536, 65_537, 300_000}) {
@@ -74,7 +74,7 @@ class SnapshotFolderTest {
 
   @Test
   @Tag("G19")
-  void shouldTellANewerFormatFromDamage() throws IOException {
+  void shouldDistinguishANewerFormatFromDamage() throws IOException {
     commit(SnapshotFolder.open(FOLDER, scope), 7, 1000);
     var file = disk.files().get(0);
     var newer = ByteBuffer.wrap(disk.bytes(file)).putInt(8, SnapshotFormat.VERSION + 1);
@@ -91,7 +91,7 @@ class SnapshotFolderTest {
 
   /** The folder's next owner has a draft under the same name. */
   @Test
-  void shouldLeaveTheDraftOfItsSuccessorAlone() throws IOException {
+  void shouldNotDeleteTheDraftOfANewerSnapshot() throws IOException {
     var first = SnapshotFolder.open(FOLDER, scope);
     var left = first.begin(new Meta(7, 1, new byte[0]));
     first.close();
@@ -108,7 +108,7 @@ class SnapshotFolderTest {
 
   /** G18: at each step of a commit a power cut leaves the old snapshot or the new one. */
   @Test
-  void shouldHaveTheOldOrTheNewAfterAPowerCutAtAnyStep() throws IOException {
+  void shouldKeepTheOldOrNewSnapshotAfterAPowerCutAtAnyStep() throws IOException {
     boolean old = false;
     boolean replaced = false;
     int cuts = 0;
@@ -136,7 +136,7 @@ class SnapshotFolderTest {
   }
 
   @Test
-  void shouldThrowAnUncommittedDraftAway() throws IOException {
+  void shouldDiscardAnUncommittedDraft() throws IOException {
     var folder = SnapshotFolder.open(FOLDER, scope);
     commit(folder, 1, 10);
     try (var draft = folder.begin(new Meta(2, 1, new byte[0]))) {
@@ -149,7 +149,7 @@ class SnapshotFolderTest {
   }
 
   @Test
-  void shouldTakeACopyOfAnotherNodesSnapshot() throws IOException {
+  void shouldInstallACopyOfAnotherNodesSnapshot() throws IOException {
     var source = commit(SnapshotFolder.open(FOLDER, scope), 9, 100_000);
     var other = new SimulatedDisk();
     var folder = SnapshotFolder.open(FOLDER, scope.over(other));
@@ -211,7 +211,7 @@ class SnapshotFolderTest {
   }
 
   @Test
-  void shouldFailForGoodAfterAnyFailedSync() throws IOException {
+  void shouldFailPermanentlyAfterAnyFailedSync() throws IOException {
     for (int n = 1; n <= 2; n++) {
       var folder = SnapshotFolder.open(FOLDER, scope);
       disk.failSync(n);

@@ -25,7 +25,7 @@ class StorageFaultTest {
 
   @ParameterizedTest
   @EnumSource(Call.class)
-  void shouldEndThePartWhoseCallFailedAndLoseNothingAcknowledged(Call kind) {
+  void shouldStopTheFailedComponentAndLoseNoAcknowledgedWrite(Call kind) {
     int met = 0;
     for (int seed = 1; seed <= SEEDS; seed++) {
       for (int n = 1; n <= CALLS; n++) {

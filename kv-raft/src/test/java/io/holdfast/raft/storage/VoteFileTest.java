@@ -76,7 +76,7 @@ class VoteFileTest {
   }
 
   @Test
-  void shouldFailForGoodAfterAnyFailedSync() {
+  void shouldFailPermanentlyAfterAnyFailedSync() {
     for (int n = 1; n <= 2; n++) {
       var file = VoteFile.open(FOLDER, scope);
       disk.failSync(n);
@@ -106,7 +106,7 @@ class VoteFileTest {
 
   /** Guarantee G15: a node that cannot vote would have to stop. */
   @Test
-  void shouldTakeVotesWhileTheDiskIsFull() {
+  void shouldStoreVotesWhileTheDiskIsFull() {
     var file = VoteFile.open(FOLDER, scope);
     file.write(new Vote(1, "n1"));
     disk.capacity(disk.used());

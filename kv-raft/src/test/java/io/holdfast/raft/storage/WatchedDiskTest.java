@@ -31,7 +31,7 @@ class WatchedDiskTest {
   }
 
   @Test
-  void shouldKnowEveryChangingCallWhileItLasts() throws IOException {
+  void shouldTrackEveryModifyingCallWhileItRuns() throws IOException {
     disk.createFolder(FOLDER);
     try (var file = disk.create(FILE)) {
       file.write(ByteBuffer.allocate(10), 0);
@@ -71,7 +71,7 @@ class WatchedDiskTest {
 
   /** Two syncs of one file, the second begun later, are two calls of different ages. */
   @Test
-  void shouldTellCallsOfTheSameKindApart() throws IOException {
+  void shouldDistinguishConcurrentCallsOfTheSameKind() throws IOException {
     var file = disk.create(FILE);
     disk.pass(Duration.ofSeconds(5));
     below.within =

@@ -66,7 +66,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldSplitWhatIsTooMuchForOneBatch() {
+  void shouldSplitCommandsThatExceedOneBatch() {
     batcher.lead(1);
     submit("a", "b", "c", "d");
     var tick = new Command.AdvanceTime(1);
@@ -80,7 +80,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldPutTheTickBehindEverythingInItsBatch() {
+  void shouldPutTheTickLastInItsBatch() {
     batcher.lead(1);
     batcher.submit(put("first"));
     batcher.submitLast(new Command.AdvanceTime(1));
@@ -118,7 +118,7 @@ class BatcherTest {
 
   @Test
   @Tag("G35")
-  void shouldTakeCommandsAgainOnceSomeAreAnswered() {
+  void shouldAcceptCommandsAgainOnceSomeComplete() {
     batcher.lead(1);
     submit("a", "b", "c", "d");
 
@@ -130,7 +130,7 @@ class BatcherTest {
   /** Bounded as everything that is under way; in order, and before what comes later. */
   @Test
   @Tag("G6")
-  void shouldHoldWhatComesWhileNobodyLeadsAndHandItOverOnceSomebodyDoes() {
+  void shouldQueueCommandsUntilThereIsALeader() {
     submit("a", "b", "c", "d");
     assertInstanceOf(OverloadedException.class, failure(batcher.submit(put("e"))));
     assertEquals(List.of(), sealed);
@@ -144,7 +144,7 @@ class BatcherTest {
 
   @Test
   @Tag("G6")
-  void shouldKeepWhatWaitsOverAChangeOfLeaders() {
+  void shouldKeepQueuedCommandsAcrossALeaderChange() {
     batcher.lead(1);
     submit("a", "b");
 
@@ -161,7 +161,7 @@ class BatcherTest {
   /** A caller's writes keep their order. */
   @Test
   @Tag("G6")
-  void shouldPutWhatWasNotWrittenBackBeforeAllThatCameLater() {
+  void shouldRequeueUnwrittenCommandsAheadOfLaterOnes() {
     batcher.lead(1);
     var first = batcher.submit(put("a"));
     submit("b", "c");
@@ -178,7 +178,7 @@ class BatcherTest {
 
   @Test
   @Tag("G6")
-  void shouldRefuseWhatWasHeldForTooLongAndNothingElse() {
+  void shouldRejectOnlyCommandsThatWaitedTooLong() {
     var old = batcher.submit(put("a"));
     time.advance(Duration.ofNanos(1));
     var young = batcher.submit(put("b"));
@@ -197,7 +197,7 @@ class BatcherTest {
 
   /** Its time does not begin anew with each leader that it is given to. */
   @Test
-  void shouldRefuseWhatComesBackUnwrittenAfterItsTimeAndHoldWhatIsYounger() {
+  void shouldRejectOverdueUnwrittenCommandsAndRequeueTheRest() {
     var old = batcher.submit(put("a"));
     time.advance(waitLimit.timeout().dividedBy(2));
     var young = batcher.submit(put("b"));
@@ -213,7 +213,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldNotTakeBackWhatWasNotWrittenOnceItIsStopped() {
+  void shouldNotRequeueUnwrittenCommandsAfterStop() {
     batcher.lead(1);
     var first = batcher.submit(put("a"));
     batcher.pause(new UnavailableException("the disk is full"));
@@ -234,7 +234,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldCallWhatWasHandedOverUnknownAndTheRestUnwritten() {
+  void shouldFailDispatchedCommandsAsUnknownAndQueuedOnesAsUnwritten() {
     batcher.lead(1);
     var handedOver = batcher.submit(put("a"));
     var waiting = batcher.submit(put("b"));
@@ -275,7 +275,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldRefuseWhilePausedAndGoOnAfterwards() {
+  void shouldRejectWhilePausedAndResumeAfterwards() {
     batcher.lead(1);
     var waitsForSpace = batcher.submit(put("a"));
     batcher.pause(new UnavailableException("the disk is full"));
@@ -291,7 +291,7 @@ class BatcherTest {
 
   /** Else a node that follows would have two batches on their way, which may change places. */
   @Test
-  void shouldKeepThePlaceOfARefusedBatchForWhatIsVitalInIt() {
+  void shouldKeepTheSlotOfARejectedBatchForItsPriorityCommands() {
     batcher.lead(1);
     submit("a", "b");
     batcher.submit(renewal("lease"));
@@ -306,7 +306,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldGoOnAfterARejectedBatch() {
+  void shouldContinueAfterARejectedBatch() {
     batcher.lead(1);
     var rejected = batcher.submit(put("a"));
     batcher.submit(put("b"));
@@ -318,7 +318,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldAnswerABatchThatItsOutletChokesOnAndGoOn() {
+  void shouldFailABatchWhoseDispatchThrowsAndContinue() {
     var given = new ArrayList<Batch>();
     var choking =
         new Batcher(
@@ -343,7 +343,7 @@ class BatcherTest {
   }
 
   @Test
-  void shouldReturnFromDrainAtOnceWhenNothingIsUnderWay() throws InterruptedException {
+  void shouldReturnFromDrainAtOnceWhenIdle() throws InterruptedException {
     batcher.lead(1);
     batcher.submit(put("a"));
     batcher.applied(sealed.get(0), List.of(new Outcome.Removed(0)));

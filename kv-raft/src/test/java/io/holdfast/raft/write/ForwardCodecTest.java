@@ -21,7 +21,7 @@ class ForwardCodecTest {
           List.of(new Command.DeleteBucket("b"), new Command.RemoveRevision("größe", 7)));
 
   @Test
-  void shouldReadWhatItWrote() {
+  void shouldRoundTripRequestsAndReplies() {
     assertEquals(REQUEST, ForwardCodec.request(ForwardCodec.encode(REQUEST)));
     for (Reply reply :
         List.of(
@@ -34,7 +34,7 @@ class ForwardCodecTest {
 
   @Test
   @Tag("G19")
-  void shouldRefuseWhatIsCutShortOrOfAnotherVersion() {
+  void shouldRejectTruncatedMessagesAndOtherVersions() {
     byte[] whole = ForwardCodec.encode(REQUEST);
     for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);

@@ -59,7 +59,7 @@ class ForwardedWriteHandlerTest {
   }
 
   @Test
-  void shouldProposeOnceWhatIsAskedTwiceAndTellBoth() {
+  void shouldProposeADuplicateRequestOnceAndAnswerBoth() {
     ask(3, 1, 1);
     ask(3, 1, 1);
     assertEquals(List.of(1L), proposed);
@@ -85,7 +85,7 @@ class ForwardedWriteHandlerTest {
 
   /** A lead that was to be handed on, and was not, goes on in the same term. */
   @Test
-  void shouldProposeAnewWhatTheGroupRefusedForWantOfALead() {
+  void shouldProposeAgainAfterARejectionForLackOfLeadership() {
     ask(3, 1, 1);
     batches.get(0).notLed(() -> new UnavailableException("the lead is handed on"));
     ask(3, 1, 1);
@@ -97,7 +97,7 @@ class ForwardedWriteHandlerTest {
 
   /** Its node has been told that nothing was written. */
   @Test
-  void shouldNotProposeWhatItHasRefused() {
+  void shouldNotProposeARejectedBatch() {
     refusal = new UnavailableException("the disk is full");
     ask(3, 1, 1);
     refusal = null;
@@ -109,7 +109,7 @@ class ForwardedWriteHandlerTest {
 
   /** As the leader does with what its own clients ask. */
   @Test
-  void shouldProposeOnlyWhatIsVitalWhenTheDiskIsShort() {
+  void shouldProposeOnlyPriorityCommandsWhenTheDiskIsNearlyFull() {
     refusal = new UnavailableException("the disk is short");
 
     ask(3, 1, 1, renewal(1), put("key"));
@@ -121,7 +121,7 @@ class ForwardedWriteHandlerTest {
   }
 
   @Test
-  void shouldSendOnToTheNextLeaderWhatComesWhileThisOneCloses() {
+  void shouldRedirectBatchesThatArriveWhileTheLeaderCloses() {
     refusal = new StoreClosedException("nothing was written: the store is closed");
 
     ask(3, 1, 1);

@@ -100,7 +100,7 @@ class ForwarderTest {
   }
 
   @Test
-  void shouldAskTheLeaderInItsTermAndAnswerOnceItsEntryIsApplied() {
+  void shouldForwardInTheLeadersTermAndCompleteWhenApplied() {
     var answer = submit();
 
     assertEquals(LEADER, asked.get(0).leader());
@@ -114,7 +114,7 @@ class ForwarderTest {
   }
 
   @Test
-  void shouldTakeNobodyElsesEntriesForItsOwn() {
+  void shouldNotMistakeAnotherNodesEntriesForItsOwn() {
     var answer = submit();
     Origin own = asked.get(0).request().origin();
 
@@ -129,7 +129,7 @@ class ForwarderTest {
 
   /** An entry of a later term comes after all of an earlier one. */
   @Test
-  void shouldGiveToTheNextLeaderWhatCertainlyWasNotWritten() {
+  void shouldResendAnUnwrittenBatchToTheNextLeader() {
     var answer = submit();
     asked.get(0).answer().lost("the connection was closed");
     forwarder.follow(new Member(3, 0), 4);
@@ -149,7 +149,7 @@ class ForwarderTest {
 
   /** The leader sees by the number that it has this one already. */
   @Test
-  void shouldAskAgainUnderTheSameNumberAndSendNothingElseBefore() {
+  void shouldResendWithTheSameNumberBeforeAnyLaterBatch() {
     var first = submit();
     submit();
     asked.get(0).answer().lost("the connection was closed");
@@ -165,7 +165,7 @@ class ForwarderTest {
   }
 
   @Test
-  void shouldFindItsEntryThoughTheAnswerWasLost() {
+  void shouldFindItsEntryWhenTheReplyIsLost() {
     var answer = submit();
     asked.get(0).answer().lost("the connection was closed");
 
@@ -176,7 +176,7 @@ class ForwarderTest {
   }
 
   @Test
-  void shouldFailAtOnceWhatTheLeaderRefuses() {
+  void shouldFailARejectedBatchAtOnce() {
     var refused = submit();
     asked.get(0).answer().answered(ForwardCodec.encode(new Reply.Refused("the disk is full")));
     assertTrue(
@@ -185,7 +185,7 @@ class ForwarderTest {
   }
 
   @Test
-  void shouldTryOnToReachTheLeaderAndRefuseInTheEnd() {
+  void shouldRetryAnUnreachableLeaderUntilTheTimeout() {
     var unsent = submit();
     asked.get(0).answer().notSent("no connection");
     time.advance(Forwarder.RETRY_DELAY);
@@ -204,7 +204,7 @@ class ForwarderTest {
 
   /** Its caller waits for one leader after the other, and is told while it still waits. */
   @Test
-  void shouldHoldACommandNoLongerForASecondLeaderThatCannotBeReached() {
+  void shouldNotExtendTheTimeoutForASecondUnreachableLeader() {
     reachable = false;
     var unsent = submit();
     time.advance(PATIENCE.multipliedBy(3).dividedBy(4));
@@ -223,7 +223,7 @@ class ForwarderTest {
 
   /** The leader refuses a batch as a whole when its disk is short. */
   @Test
-  void shouldSendOnAloneWhatIsVitalInABatchThatTheLeaderRefuses() {
+  void shouldResendOnlyThePriorityCommandsOfARejectedBatch() {
     var before = submit();
     var growing = batcher.submit(put());
     var vital = submit();
@@ -253,7 +253,7 @@ class ForwarderTest {
 
   /** What the leader may have can be written, so it must not be called unwritten. */
   @Test
-  void shouldNotSayThatNothingWasWrittenWhereARequestWentAstray() {
+  void shouldNotReportALostRequestAsUnwritten() {
     var answer = submit();
     asked.get(0).answer().lost("the connection was closed");
     time.advance(Forwarder.RETRY_DELAY);
@@ -270,7 +270,7 @@ class ForwarderTest {
   }
 
   @Test
-  void shouldSayThatItDoesNotKnowAfterASnapshot() {
+  void shouldReportAnUnknownOutcomeAfterASnapshotIsInstalled() {
     var answer = submit();
 
     forwarder.restored();
@@ -280,7 +280,7 @@ class ForwarderTest {
 
   /** Else what a broken connection swallowed would count among what is under way for ever. */
   @Test
-  void shouldGiveUpInTheEndWhatWasLost() {
+  void shouldTimeOutALostForwardedBatch() {
     var lost = submit();
     asked.get(0).answer().lost("the connection was closed");
     time.advance(PATIENCE.minusNanos(1));
@@ -295,7 +295,7 @@ class ForwarderTest {
   }
 
   @Test
-  void shouldHoldWhatIsForALeaderOfAnotherTermUntilItsBatchesCome() {
+  void shouldHoldABatchUntilTheLeaderOfItsTermIsKnown() {
     forwarder.follow(LEADER, 4);
     var answer = submit();
     assertEquals(List.of(), asked);

@@ -38,7 +38,7 @@ class SubmissionTest {
   }
 
   @Test
-  void shouldNotCallVitalWhatIsLarge() {
+  void shouldNotGivePriorityToLargeCommands() {
     Bytes large = Bytes.wrap(new byte[Submission.MAX_VITAL_BYTES]);
 
     assertTrue(isVital(renewal(Bytes.EMPTY)));

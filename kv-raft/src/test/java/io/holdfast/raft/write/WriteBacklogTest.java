@@ -173,7 +173,7 @@ class WriteBacklogTest {
   }
 
   @Test
-  void shouldAlwaysAcceptWhatFitsTheNextBatch() {
+  void shouldAlwaysAcceptCommandsThatFitTheNextBatch() {
     commitTime = Duration.ofSeconds(3);
     offer(Duration.ofSeconds(10), new ArrayList<>());
     run(Duration.ofSeconds(10));

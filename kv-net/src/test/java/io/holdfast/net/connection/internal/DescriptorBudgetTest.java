@@ -32,7 +32,7 @@ class DescriptorBudgetTest {
   }
 
   @Test
-  void shouldKeepTheConfiguredLimitWhereTheSystemDoesNotTell() {
+  void shouldKeepTheConfiguredLimitIfTheSystemLimitIsUnknown() {
     assertEquals(4096, DescriptorBudget.connections(4096, process));
   }
 }

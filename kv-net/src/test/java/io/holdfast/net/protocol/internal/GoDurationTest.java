@@ -30,7 +30,7 @@ class GoDurationTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "abc", "-1s", "10", "1x", "s", "1s2", "99999999999h", "1 s"})
   @Tag("W99")
-  void shouldRefuseWhatIsNoDuration(String text) {
+  void shouldRejectInvalidDurations(String text) {
     assertTrue(GoDuration.parse(text).isEmpty());
   }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class LogEntryCodecTest {
   @Test
-  void shouldBringMembersBackAsTheyWere() {
+  void shouldRoundTripMembers() {
     var entry = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
     entry.setId(new LogId(7, 3));
     entry.setPeers(List.of(PeerIds.of(new Member(1, 0)), PeerIds.of(new Member(2, 4))));
@@ -63,7 +63,7 @@ class LogEntryCodecTest {
 
   @Test
   @Tag("G19")
-  void shouldRefuseWhatANewerReleaseWrote() {
+  void shouldRejectAnEntryOfANewerFormat() {
     var unknownKind = new LogRecord(5, 1, 9, new byte[0]);
     var unknownVersion =
         new LogRecord(

@@ -19,12 +19,12 @@ class ApplyLockTest {
   private final ApplyLock turn = new ApplyLock();
 
   @Test
-  void shouldLookAtOnceWhenNothingIsApplied() {
+  void shouldReadAtOnceWhenNoEntryIsBeingApplied() {
     assertEquals("seen", turn.query(() -> "seen").getNow("not yet"));
   }
 
   @Test
-  void shouldLookBehindTheEntryThatIsBeingApplied() throws InterruptedException {
+  void shouldReadAfterTheEntryThatIsBeingApplied() throws InterruptedException {
     var applying = new CountDownLatch(1);
     var goOn = new CountDownLatch(1);
     var order = new ArrayList<String>();
@@ -51,7 +51,7 @@ class ApplyLockTest {
   }
 
   @Test
-  void shouldNotLookInTheMiddleOfAnEntryEvenFromItsOwnThread() {
+  void shouldNotReadDuringAnEntryEvenOnTheApplyThread() {
     var order = new ArrayList<String>();
 
     turn.apply(
@@ -64,7 +64,7 @@ class ApplyLockTest {
   }
 
   @Test
-  void shouldAnswerALookThatFailsWithAnErrorAndEveryOtherOne() {
+  void shouldCompleteAllReadsWhenOneThrowsAnError() {
     var failed = new ArrayList<CompletableFuture<String>>();
 
     turn.apply(
@@ -83,7 +83,7 @@ class ApplyLockTest {
   }
 
   @Test
-  void shouldAnswerTheLooksAskedForDuringAStepThatThrows() {
+  void shouldCompleteReadsQueuedDuringAStepThatThrows() {
     var asked = new ArrayList<CompletableFuture<String>>();
 
     assertThrows(
@@ -99,7 +99,7 @@ class ApplyLockTest {
   }
 
   @Test
-  void shouldReportWhatALookThrowsAndGoOn() {
+  void shouldReportAFailedReadAndContinue() {
     var failed =
         turn.query(
             () -> {
@@ -111,7 +111,7 @@ class ApplyLockTest {
   }
 
   @Test
-  void shouldNeverOverlapLooksAndEntries() throws InterruptedException {
+  void shouldNeverOverlapReadsAndEntries() throws InterruptedException {
     var counter = new int[1];
     int rounds = 20_000;
     var threads = new ArrayList<Thread>();

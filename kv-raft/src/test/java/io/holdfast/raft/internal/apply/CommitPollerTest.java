@@ -41,7 +41,7 @@ class CommitPollerTest {
   }
 
   @Test
-  void shouldAskAgainForEntriesThatArriveAfterTheirCommitWasReported() {
+  void shouldPollAgainForEntriesThatArriveAfterTheirCommit() {
     leader.committed(new LogPosition(2, 6));
     follower.received(new LogPosition(2, 5));
     follower.received(new LogPosition(2, 6));
@@ -50,7 +50,7 @@ class CommitPollerTest {
   }
 
   @Test
-  void shouldAskOnlyWhenNeeded() {
+  void shouldPollOnlyWhenNeeded() {
     needed = false;
     follower.received(new LogPosition(2, 6));
     assertEquals(0, requests.size());
@@ -69,7 +69,7 @@ class CommitPollerTest {
   }
 
   @Test
-  void shouldAskAnOlderReleaseOncePerTerm() {
+  void shouldPollAnOlderReleaseOncePerTerm() {
     follower.received(new LogPosition(2, 5));
     requests.get(0).answered(new byte[] {1, 2, 0});
     follower.received(new LogPosition(2, 6));

@@ -11,7 +11,7 @@ class SnapshotTriggerTest {
   private final List<Runnable> taken = new ArrayList<>();
 
   @Test
-  void shouldTakeOneAtATimeAndTheNextWhenThatIsOver() {
+  void shouldTakeOneSnapshotAtATime() {
     var rule = new SnapshotTrigger(100, 1000, taken::add);
     rule.applied(100);
     rule.applied(100);
@@ -24,7 +24,7 @@ class SnapshotTriggerTest {
   }
 
   @Test
-  void shouldTryAgainWhenOneCouldNotBeBegun() {
+  void shouldRetryASnapshotThatCouldNotStart() {
     var rule =
         new SnapshotTrigger(
             100,

@@ -101,7 +101,7 @@ class StateComparisonTest {
   }
 
   @Test
-  void shouldStopNobodyWhenAllAreEqual() {
+  void shouldStopNoNodeWhenAllHashesAreEqual() {
     apply("v", "v", "v");
     look(ONE);
     assertEquals(2, node(ONE).checkpoints.newest().orElseThrow().index());
@@ -125,7 +125,7 @@ class StateComparisonTest {
   }
 
   @Test
-  void shouldStopNobodyWhereNoMajorityAgrees() {
+  void shouldStopNoNodeWithoutAMajorityHash() {
     apply("one", "two", "three");
     look(ONE);
     assertEquals(List.of(), stopped);
@@ -133,7 +133,7 @@ class StateComparisonTest {
 
   /** Of two that differ nobody knows which is right; the third one tells. */
   @Test
-  void shouldAskAgainWhoDidNotAnswer() {
+  void shouldRetryANodeThatDidNotReply() {
     apply("v", "other", "v");
     node(THREE).reachable = false;
     look(ONE);
@@ -146,7 +146,7 @@ class StateComparisonTest {
 
   /** A node that lags, or has come in by a snapshot, has hashed nothing there yet. */
   @Test
-  void shouldWaitForWhoIsBehind() {
+  void shouldWaitForALaggingNode() {
     for (Node each : List.of(node(ONE), node(TWO))) {
       each.apply(Duration.ofSeconds(1), new Command.CreateBucket(BucketConfig.of("B")));
       each.apply(Duration.ofSeconds(11), put("v"));
@@ -161,7 +161,7 @@ class StateComparisonTest {
 
   /** Releases that write states in unlike forms run side by side while a cluster is upgraded. */
   @Test
-  void shouldNotCompareWhatIsHashedInAnotherForm() {
+  void shouldNotCompareHashesOfDifferentFormats() {
     apply("v", "v", "v");
     var mine = node(ONE).checkpoints.newest().orElseThrow();
     var question =
@@ -171,7 +171,7 @@ class StateComparisonTest {
   }
 
   @Test
-  void shouldHashAtTheSameEntriesWhateverItsPace() {
+  void shouldHashAtTheSameEntriesAtAnyApplyRate() {
     for (Node each : nodes.values()) {
       each.apply(Duration.ofSeconds(1), new Command.CreateBucket(BucketConfig.of("B")));
       for (int second = 5; second < 100; second += 7) {

@@ -62,7 +62,7 @@ class BackgroundScrubTest {
   }
 
   @Test
-  void shouldVerifyEverythingOncePerPeriodAtTheRateThatIsAllowed() throws Exception {
+  void shouldVerifyAllFilesOncePerPeriodWithinTheRateLimit() throws Exception {
     try (var store = open()) {
       store.createBucket(BucketConfig.of("data")).put("key", Bytes.utf8("value"));
 
@@ -146,7 +146,7 @@ class BackgroundScrubTest {
   }
 
   @Test
-  void shouldRefuseAPeriodOrARateThatMakesNoSense() {
+  void shouldRejectAnInvalidPeriodOrRate() {
     assertThrows(InvalidArgumentException.class, () -> ScrubOptions.DEFAULT.every(Duration.ZERO));
     assertThrows(InvalidArgumentException.class, () -> new ScrubOptions(PERIOD, 0));
   }

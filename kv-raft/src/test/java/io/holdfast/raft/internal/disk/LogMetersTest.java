@@ -53,7 +53,7 @@ class LogMetersTest {
   }
 
   @Test
-  void shouldCountWhatAStoreDoesToItsDisk() throws InterruptedException {
+  void shouldCountDiskOperations() throws InterruptedException {
     var options =
         DurableStoreOptions.at(folder.resolve("data")).snapshotEvery(1 << 30, 20).meters(registry);
     try (var store = DurableStore.open(options.build())) {
@@ -92,7 +92,7 @@ class LogMetersTest {
   }
 
   @Test
-  void shouldTellOverloadFromOtherRefusals() {
+  void shouldDistinguishOverloadFromOtherRejections() {
     var meters = new LogMeters(registry);
 
     meters.refused(new OverloadedException("too much"));
@@ -104,7 +104,7 @@ class LogMetersTest {
   }
 
   @Test
-  void shouldTellDivergedStatesFromEqualOnes() {
+  void shouldDistinguishDivergedStatesFromEqualOnes() {
     var meters = new LogMeters(registry);
     assertEquals(0, counter("holdfast.state.compared", "equal", "no"));
 

@@ -32,7 +32,7 @@ class SyncMonitorTest {
   }
 
   @Test
-  void shouldBeSlowBeforeALongSyncReturns() throws IOException {
+  void shouldReportASlowDiskBeforeALongSyncReturns() throws IOException {
     sync(1000);
 
     assertEquals(DiskSpeed.SLOW, duringSync);
@@ -40,7 +40,7 @@ class SyncMonitorTest {
   }
 
   @Test
-  void shouldBeSlowWhileMostSyncsAre() throws IOException {
+  void shouldReportASlowDiskWhileMostSyncsAreSlow() throws IOException {
     sync(500, 10, 500);
     assertEquals(DiskSpeed.SLOW, monitor.speed());
 

@@ -53,7 +53,7 @@ class HistoryGuardTest {
   }
 
   @Test
-  void shouldStopAfterARestartWhateverTheLeadersTerm() throws IOException {
+  void shouldStopAfterARestartRegardlessOfTheLeadersTerm() throws IOException {
     started("old").applying(2, 4, 3, 200);
     for (long term = 2; term <= 4; term++) {
       HistoryGuard leader = started("leader" + term);

@@ -24,7 +24,7 @@ class PeerListenAddressTest {
   }
 
   @Test
-  void shouldRefuseToDoSoWithoutTls() {
+  void shouldRefuseToListenOnAllAddressesWithoutTls() {
     var refusal =
         assertThrows(InvalidArgumentException.class, () -> listen(cluster("kv1"), DEBIAN));
     assertTrue(String.valueOf(refusal.getMessage()).contains("resolves to 127.0.1.1"));

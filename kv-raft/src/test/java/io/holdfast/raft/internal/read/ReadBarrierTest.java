@@ -21,7 +21,7 @@ class ReadBarrierTest {
   private final ReadBarrier fence = new ReadBarrier(() -> alone, rounds::add);
 
   @Test
-  void shouldPassAtOnceOnlyWhileThisNodeIsAlone() {
+  void shouldPassAtOnceOnlyOnASingleNode() {
     alone = true;
     assertTrue(fence.await().isDone());
     assertEquals(0, rounds.size());
@@ -32,7 +32,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void shouldNotPassOnceClosedEvenWhenAlone() {
+  void shouldNotPassAfterCloseEvenOnASingleNode() {
     alone = true;
     fence.close(new UnavailableException("closed"));
 
@@ -40,7 +40,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void shouldServeEverybodyWhoCameDuringARoundByTheNextOne() {
+  void shouldServeReadsThatArriveDuringARoundInTheNextRound() {
     var first = fence.await();
     var second = fence.await();
     var third = fence.await();
@@ -59,7 +59,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void shouldFailOnlyThoseOfTheFailedRound() {
+  void shouldFailOnlyTheReadsOfAFailedRound() {
     var first = fence.await();
     var second = fence.await();
 
@@ -86,7 +86,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void shouldFailThoseWhoWaitAndThoseWhoComeWhenClosed() {
+  void shouldFailPendingAndNewReadsOnClose() {
     var underWay = fence.await();
     var waiting = fence.await();
 

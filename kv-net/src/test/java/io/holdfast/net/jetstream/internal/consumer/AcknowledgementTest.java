@@ -16,7 +16,7 @@ class AcknowledgementTest {
   }
 
   @Test
-  void shouldTakeTheDelayOfAMessageThatIsToComeAgain() {
+  void shouldParseTheDelayOfANak() {
     assertEquals(5_000, read("-NAK {\"delay\": 5000}").delayNanos());
     assertEquals(0, read("-NAK").delayNanos());
     assertEquals(0, read("-NAK {\"delay\": -5}").delayNanos());
@@ -24,7 +24,7 @@ class AcknowledgementTest {
   }
 
   @Test
-  void shouldNotLetAHugeDelayRunOverWhenItIsAddedToATime() {
+  void shouldNotOverflowOnAHugeDelay() {
     long delay = read("-NAK {\"delay\": 9223372036854775807}").delayNanos();
 
     long now = Long.MAX_VALUE / 2;

@@ -57,7 +57,7 @@ class ConsumerFileTest {
   }
 
   @Test
-  void shouldGiveBackWhatWasWritten() throws Exception {
+  void shouldReadBackTheWrittenState() throws Exception {
     file.append(List.of(consumer("one", 0).fullRecord(), consumer("two", 3).fullRecord()));
     file.append(List.of(consumer("one", 4).progressRecord()));
 
@@ -65,7 +65,7 @@ class ConsumerFileTest {
   }
 
   @Test
-  void shouldTakeALineForTheConsumerThatItIsAboutAlone() throws Exception {
+  void shouldApplyALineOnlyToItsConsumer() throws Exception {
     ConsumerCheckpoint second = later(consumer("one", 0));
     file.append(List.of(consumer("one", 4).fullRecord(), second.progressRecord()));
     assertEquals(List.of(consumer("one", 4)), read());
@@ -76,7 +76,7 @@ class ConsumerFileTest {
   }
 
   @Test
-  void shouldTakeACutAnywhereForTheStateBefore() throws Exception {
+  void shouldRecoverThePreviousStateAfterTruncationAtAnyOffset() throws Exception {
     file.append(List.of(consumer("one", 1).fullRecord()));
     int before = (int) Files.size(path);
     file.append(List.of(consumer("one", 2).progressRecord()));
@@ -93,7 +93,7 @@ class ConsumerFileTest {
   }
 
   @Test
-  void shouldNotTakeAChangedByteForNews() throws Exception {
+  void shouldDetectAChangedByte() throws Exception {
     file.append(List.of(consumer("one", 1).fullRecord()));
     int before = (int) Files.size(path);
     file.append(List.of(consumer("one", 2).progressRecord()));
@@ -116,7 +116,7 @@ class ConsumerFileTest {
   }
 
   @Test
-  void shouldBeWrittenAnewWhenMostOfItIsOld() throws Exception {
+  void shouldRewriteTheFileWhenMostOfItIsObsolete() throws Exception {
     List<Map<String, Object>> once = List.of(consumer("one", 1).fullRecord());
     file.append(once);
     assertFalse(file.needsCompaction());

@@ -67,7 +67,7 @@ class CursorFeedTest {
   }
 
   @Test
-  void shouldShowTheNewestOfItsStartAndAllThatCameWhileItRested() throws Exception {
+  void shouldDeliverTheInitialEntriesAndAllWrittenWhilePaused() throws Exception {
     put("a", "b", "a");
     CursorFeed feed = feed(Start.LATEST);
     feed.suspend();
@@ -82,7 +82,7 @@ class CursorFeedTest {
   }
 
   @Test
-  void shouldGoOnBetweenTwoReadsOfAListing() throws Exception {
+  void shouldResumeBetweenTwoReadsOfAListing() throws Exception {
     put("a", "b", "a", "c");
     CursorFeed feed = feed(Start.LATEST);
     assertEquals("b2 /2", read(feed, 1));
@@ -93,7 +93,7 @@ class CursorFeedTest {
   }
 
   @Test
-  void shouldGoOnAfterEverythingItHadRead() throws Exception {
+  void shouldResumeAfterTheLastEntryRead() throws Exception {
     put("a", "b");
     CursorFeed feed = feed(Start.HISTORY);
     assertEquals("a1 b2 /0", read(feed, 9));
@@ -106,7 +106,7 @@ class CursorFeedTest {
   }
 
   @Test
-  void shouldNotBeSignalledWhileItRests() throws Exception {
+  void shouldNotBeSignalledWhilePaused() throws Exception {
     CursorFeed feed = feed(Start.UPDATES);
     assertEquals("/0", read(feed, 9));
     put("a");
@@ -124,7 +124,7 @@ class CursorFeedTest {
   }
 
   @Test
-  void shouldSkipWhatWasRemovedWhileItRested() throws Exception {
+  void shouldSkipEntriesRemovedWhilePaused() throws Exception {
     put("a", "b", "c", "d");
     CursorFeed feed = feed(Start.HISTORY);
     assertEquals("a1 /3", read(feed, 1));
@@ -138,7 +138,7 @@ class CursorFeedTest {
   }
 
   @Test
-  void shouldTellThatTheBucketIsGone() throws Exception {
+  void shouldReportADeletedBucket() throws Exception {
     CursorFeed feed = feed(Start.HISTORY);
     feed.suspend();
     store.deleteBucket("B");

@@ -71,7 +71,7 @@ class PushConsumerTest {
   @Test
   @Tag("W121")
   @Tag("G23")
-  void shouldBeatWhileThereIsInterestAndTellWhatWasDelivered() throws Exception {
+  void shouldSendHeartbeatsWithTheDeliveredSequenceWhileSubscribed() throws Exception {
     put("a", 1);
     create("c", ",\"idle_heartbeat\":100000000");
     client.send("SUB _D.c 5\r\n");
@@ -163,7 +163,7 @@ class PushConsumerTest {
   @Test
   @Tag("W123")
   @Tag("G23")
-  void shouldStopWithoutInterestGoOnWhenItReturnsAndEndWhenItDoesNot() throws Exception {
+  void shouldPauseWithoutASubscriberAndResumeOrExpire() throws Exception {
     create("c", ",\"inactive_threshold\":400000000");
     client.send("SUB _D.c 5\r\n");
     put("a", 1);
@@ -186,7 +186,7 @@ class PushConsumerTest {
   @Test
   @Tag("W123")
   @Tag("G23")
-  void shouldEndAConsumerThatNobodyEverSubscribedTo() throws Exception {
+  void shouldRemoveAConsumerThatNeverHadASubscriber() throws Exception {
     create("c", ",\"inactive_threshold\":100000000");
 
     RecordingWatcher.await(
@@ -290,7 +290,7 @@ class PushConsumerTest {
 
   @Test
   @Tag("W117")
-  void shouldGoOnWithWhatIsRetainedWhenHistoryWasLost() throws Exception {
+  void shouldContinueWithRetainedEntriesAfterLostHistory() throws Exception {
     for (int i = 0; i < 10; i++) {
       put("k" + i, 1);
     }

@@ -15,12 +15,12 @@ class RequestBodyTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "{}", "null"})
   @Tag("W41")
-  void shouldTakeNothingAskedAsAnEmptyObject(String body) {
+  void shouldTreatAnEmptyBodyAsAnEmptyObject(String body) {
     assertTrue(RequestBody.parse(Bytes.utf8(body)).isEmpty());
   }
 
   @Test
-  void shouldRefuseWhatIsNoObject() {
+  void shouldRejectABodyThatIsNotAnObject() {
     var refused = assertThrows(ApiError.class, () -> RequestBody.parse(Bytes.utf8("[1]")));
     assertEquals(10025, refused.errCode());
   }

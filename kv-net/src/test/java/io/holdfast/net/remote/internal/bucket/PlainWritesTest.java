@@ -112,7 +112,7 @@ class PlainWritesTest {
   }
 
   @Test
-  void shouldTakeTheRevisionOfItsFirstTryWhenTheSecondIsRefused() {
+  void shouldReturnTheFirstAttemptsRevisionWhenTheRetryIsRejected() {
     var update = updateWhoseFirstAnswerIsLost();
     moved(messageId(link.sent.get(0)));
 
@@ -124,7 +124,7 @@ class PlainWritesTest {
   }
 
   @Test
-  void shouldNotCallItRefusedWhenSomebodyElseHasWrittenSince() {
+  void shouldNotReportAConflictAfterAnotherClientsLaterWrite() {
     var update = updateWhoseFirstAnswerIsLost();
     moved("somebody-else");
 
@@ -135,7 +135,7 @@ class PlainWritesTest {
   }
 
   @Test
-  void shouldCallItRefusedWhenNothingWasSentBefore() {
+  void shouldReportAConflictOnTheFirstAttempt() {
     var update = update();
 
     link.answer(0, MOVED_ON);
@@ -158,7 +158,7 @@ class PlainWritesTest {
   }
 
   @Test
-  void shouldSayAtOnceThatTheBucketIsGone() {
+  void shouldReportADeletedBucketAtOnce() {
     var update = updateThatNobodyServes();
 
     link.answer(1, NO_STREAM);
@@ -168,7 +168,7 @@ class PlainWritesTest {
   }
 
   @Test
-  void shouldSayThatNothingWasWrittenWhereTheBucketGetsNoLeader() {
+  void shouldReportUnavailableWhenTheBucketHasNoLeader() {
     link.serveNothing();
     var update = update();
 
@@ -178,7 +178,7 @@ class PlainWritesTest {
   }
 
   @Test
-  void shouldCallItRefusedWhenNobodyServedItBefore() {
+  void shouldReportAConflictIfNoEarlierAttemptWasServed() {
     var update = updateThatNobodyServes();
     moved("somebody-else");
 
@@ -191,7 +191,7 @@ class PlainWritesTest {
 
   @Test
   @Tag("G35")
-  void shouldSendRenewalsOfLocksWhereThereIsNoRoomForMore() {
+  void shouldSendLockRenewalsWhenTheWindowIsFull() {
     var first = update();
     var renewal = WriteOptions.DEFAULT.headers(Headers.of("Lease-Renewal", "3")).put("l", VALUE);
 

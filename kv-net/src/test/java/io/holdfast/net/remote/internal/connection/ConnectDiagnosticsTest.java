@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** What a caller reads when no server could be reached. */
 class ConnectDiagnosticsTest {
   @Test
-  void shouldTellAnUnknownHost() {
+  void shouldDiagnoseAnUnknownHost() {
     String said = said("nats://no-such-host.invalid:4222");
 
     assertEquals(
@@ -25,7 +25,7 @@ class ConnectDiagnosticsTest {
   }
 
   @Test
-  void shouldTellAPortThatNobodyListensOn() throws IOException {
+  void shouldDiagnoseAClosedPort() throws IOException {
     int free;
     try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       free = probe.getLocalPort();
@@ -37,7 +37,7 @@ class ConnectDiagnosticsTest {
   }
 
   @Test
-  void shouldTellSomethingThatIsNoNatsServer() throws IOException {
+  void shouldDiagnoseAServerThatIsNotNats() throws IOException {
     try (var mute = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       String said = said("nats://127.0.0.1:" + mute.getLocalPort());
 

@@ -34,7 +34,7 @@ class ServerFeaturesTest {
   }
 
   @Test
-  void shouldGoByTheVersion() {
+  void shouldDeriveFeaturesFromTheVersion() {
     assertFalse(of("2.10.29").has(Feature.KEY_TTL));
     assertTrue(of("2.11.0").has(Feature.KEY_TTL));
     assertTrue(of("v2.11.0-RC.1").has(Feature.KEY_TTL));
@@ -43,12 +43,12 @@ class ServerFeaturesTest {
   }
 
   @Test
-  void shouldTakeAVersionThatIsNoNumberForANewOne() {
+  void shouldTreatAnUnparsableVersionAsNew() {
     assertTrue(of("devel").has(Feature.ATOMIC_BATCHES));
   }
 
   @Test
-  void shouldNameBothVersionsAndTheThing() {
+  void shouldNameTheFeatureAndBothVersions() {
     assertEquals(
         "create bucket 'B': the NATS server 2.9.10 at nats://fake:4222 does not support "
             + "bucket metadata, which requires version 2.10: upgrade the server or avoid this "
@@ -57,7 +57,7 @@ class ServerFeaturesTest {
   }
 
   @Test
-  void shouldRefuseWhatAnOldServerWouldDropWithoutAWord() {
+  void shouldRejectFeaturesThatAnOldServerWouldSilentlyIgnore() {
     assertTrue(refused("2.9.10", bucket -> bucket.compressed(true)).contains("2.10"));
     assertTrue(
         refused("2.10.0", bucket -> bucket.limitMarkerTtl(Duration.ofSeconds(1))).contains("2.11"));
@@ -74,7 +74,7 @@ class ServerFeaturesTest {
   }
 
   @Test
-  void shouldSayHowFinelyAKeysTimeIsCounted() {
+  void shouldReportTheTtlPrecision() {
     assertEquals(TtlPrecision.NONE, of("2.10.0").ttlPrecision());
     assertEquals(TtlPrecision.SECONDS, of("2.11.0").ttlPrecision());
     assertEquals(TtlPrecision.MILLIS, new ServerFeatures(new FakeTransport(), true).ttlPrecision());

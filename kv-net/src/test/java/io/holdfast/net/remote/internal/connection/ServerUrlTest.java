@@ -48,7 +48,7 @@ class ServerUrlTest {
     "nats://[::1]4222, '4222' follows the address",
     "'nats://a:1,nats://b:1', more than one port",
   })
-  void shouldNameTheUrlAndWhatIsWrongAndWhatIsExpected(String text, String wrong) {
+  void shouldNameTheUrlTheErrorAndTheExpectedForm(String text, String wrong) {
     var refusal = assertThrows(InvalidArgumentException.class, () -> ServerUrl.of(text));
 
     String said = String.valueOf(refusal.getMessage());
@@ -58,7 +58,7 @@ class ServerUrlTest {
   }
 
   @Test
-  void shouldRefuseAnEmptyOne() {
+  void shouldRejectAnEmptyUrl() {
     var refusal = assertThrows(InvalidArgumentException.class, () -> RemoteOptions.to(" "));
 
     assertTrue(String.valueOf(refusal.getMessage()).contains("is empty"), refusal::getMessage);

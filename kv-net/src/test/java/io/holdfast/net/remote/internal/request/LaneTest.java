@@ -29,14 +29,14 @@ class LaneTest {
   }
 
   @Test
-  void shouldLetWhatAsksForMoreWait() {
+  void shouldQueueWritesThatAddData() {
     assertEquals(Lane.NORMAL, Lane.of(List.of(LEASE), List.of()));
     assertEquals(Lane.NORMAL, Lane.of(List.of(TICKET), List.of(new Condition.KeyAbsent("b"))));
     assertEquals(Lane.NORMAL, Lane.of(List.of(LEASE, TICKET), AT_ONE));
   }
 
   @Test
-  void shouldLetADeleteOfWhateverThereIsWait() {
+  void shouldQueueAnUnconditionalDelete() {
     assertEquals(Lane.NORMAL, Lane.of(List.of(DELETE), List.of()));
   }
 }

@@ -83,7 +83,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldTellDirectCallsOnTheThreadThatBringsTheAnswer() {
+  void shouldCompleteDirectCallsOnTheReceivingThread() {
     var message = new Transport.Outgoing("subject", Bytes.EMPTY);
     var outcome =
         requester.direct().send(new Call("try it", Lane.NORMAL, Effect.ONCE, left -> message));
@@ -108,7 +108,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldTimeOutEachOfManyInTime() {
+  void shouldTimeOutManyCallsOnTime() {
     var first = make(Effect.ONCE);
     scheduler.advance(Duration.ofSeconds(3));
     var second = make(Effect.ONCE);
@@ -125,7 +125,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldSendAgainWhatMayBeRepeatedAndTakeALateAnswerToTheFirst() {
+  void shouldResendIdempotentRequestsAndAcceptALateFirstReply() {
     var outcome = make(Effect.IDEMPOTENT);
 
     scheduler.advance(Duration.ofMillis(1100));
@@ -138,7 +138,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldNotSendAgainWhatCouldHappenTwice() {
+  void shouldNotResendARequestThatIsNotIdempotent() {
     var outcome = make(Effect.ONCE);
 
     scheduler.advance(Duration.ofSeconds(6));
@@ -148,7 +148,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldTellAnUnansweredReadFromAnUnansweredWrite() {
+  void shouldDistinguishAnUnansweredReadFromAnUnansweredWrite() {
     var read = make(Effect.READ);
     var write = make(Effect.IDEMPOTENT);
 
@@ -159,7 +159,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldSayThatNothingHappenedWhenNothingWasSent() {
+  void shouldReportUnavailableWhenNothingWasSent() {
     link.connected = false;
     var outcome = make(Effect.ONCE);
 
@@ -220,7 +220,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldSayWhatTheServerSaidWhenItNeverDidAnything() {
+  void shouldReportTheServersErrorWhenNothingWasApplied() {
     link.answerAll(PASSING);
     var outcome = make(Effect.IDEMPOTENT);
     scheduler.advance(Duration.ofSeconds(6));
@@ -231,7 +231,7 @@ class RequesterTest {
 
   /** As while the only server that has them is started again. */
   @Test
-  void shouldTryAgainWhileNobodyServesTheApiOfStreams() {
+  void shouldRetryWhileTheStreamApiHasNoResponders() {
     var question = new Transport.Outgoing("$JS.API.STREAM.INFO.KV_B", Bytes.EMPTY);
     var outcome = requester.send(Call.read("look at it", question));
     link.answerUnserved(0);
@@ -244,7 +244,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldAskAgainWhatBecameOfANumberedWrite() {
+  void shouldQueryTheOutcomeOfANumberedWrite() {
     var numbered = make(Effect.IDEMPOTENT);
     link.answer(0, UNKNOWN);
     scheduler.advance(Duration.ofMillis(200));
@@ -280,7 +280,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldLetThreeCallsThroughWhenTheBreakerHasRestedAndCloseIt() {
+  void shouldCloseTheBreakerAfterThreeTrialCalls() {
     openTheBreaker();
     scheduler.advance(Duration.ofMillis(1900));
     failure(UnavailableException.class, madeLater());
@@ -296,7 +296,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldLetNoMoreThanThreeCallsFindOutWhetherTheServerIsBack() {
+  void shouldAllowAtMostThreeTrialCallsWhileHalfOpen() {
     openTheBreaker();
     scheduler.advance(Duration.ofMillis(2001));
     int before = link.sent.size();
@@ -317,7 +317,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldNotTakeARefusalForSilence() {
+  void shouldNotMistakeARejectionForATimeout() {
     for (int i = 0; i < 8; i++) {
       var forbidden = make(Effect.READ);
       requester.serverError("Permissions Violation for Publish to \"subject\"");
@@ -343,7 +343,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldFailAtOnceWhatTheServerDoesNotPermit() {
+  void shouldFailAtOnceOnAPermissionViolation() {
     var outcome = make(Effect.IDEMPOTENT);
 
     requester.serverError("Permissions Violation for Publish to \"subject\"");
@@ -353,7 +353,7 @@ class RequesterTest {
   }
 
   @Test
-  void shouldEndWhatIsInFlightWhenItIsClosed() {
+  void shouldFailPendingRequestsOnClose() {
     var write = make(Effect.IDEMPOTENT);
     var read = make(Effect.READ);
 

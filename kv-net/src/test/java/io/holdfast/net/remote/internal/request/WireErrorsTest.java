@@ -49,7 +49,7 @@ class WireErrorsTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldTurnEachOfOurCodesIntoItsException(ErrorCode code) {
+  void shouldMapEachExtensionCodeToItsException(ErrorCode code) {
     assertEquals(OURS.get(code), WireErrors.of(WireError.of(code, "d"), KEY).getClass());
     assertEquals(code, ErrorCode.of(code.number()).orElseThrow());
   }
@@ -75,7 +75,7 @@ class WireErrorsTest {
     "503, 19999, UnavailableException",
     "400, 19999, InvalidArgumentException"
   })
-  void shouldTurnTheCodesOfTheJetStreamApiIntoOurs(int code, int number, String ours) {
+  void shouldMapJetStreamErrorCodes(int code, int number, String ours) {
     assertEquals(
         ours, WireErrors.of(new WireError(code, number, "d"), KEY).getClass().getSimpleName());
   }
@@ -92,7 +92,7 @@ class WireErrorsTest {
   }
 
   @Test
-  void shouldRepeatOnlyWhatCertainlyDidNothing() {
+  void shouldRetryOnlyErrorsThatHadNoEffect() {
     assertFalse(WireErrors.isRetryable(WireError.of(ErrorCode.INDETERMINATE, "d")));
     assertFalse(WireErrors.isRetryable(WireError.of(ErrorCode.TOO_LATE, "d")));
   }

@@ -16,7 +16,7 @@ class IdleTimerTest {
   private final IdleTimer timer = new IdleTimer(time, Runnable::run, LONGEST, () -> told++);
 
   @Test
-  void shouldTellOnceWhenNothingHasBeenHeardForTheWholeTime() {
+  void shouldFireOnceAfterAFullIdlePeriod() {
     timer.markActive();
     timer.start();
 
@@ -29,7 +29,7 @@ class IdleTimerTest {
   }
 
   @Test
-  void shouldCountFromWhatWasHeardLast() {
+  void shouldCountFromTheLastActivity() {
     timer.markActive();
     timer.start();
     for (int i = 0; i < 20; i++) {
@@ -44,7 +44,7 @@ class IdleTimerTest {
   }
 
   @Test
-  void shouldCountFromWhatWasHeardBeforeItWatched() {
+  void shouldCountFromActivityBeforeItStarted() {
     timer.markActive();
     time.advance(Duration.ofMillis(200));
     timer.start();
@@ -55,7 +55,7 @@ class IdleTimerTest {
   }
 
   @Test
-  void shouldTellNoMoreOnceItWasStopped() {
+  void shouldNotFireAfterStop() {
     timer.markActive();
     timer.start();
     time.advance(Duration.ofMillis(200));

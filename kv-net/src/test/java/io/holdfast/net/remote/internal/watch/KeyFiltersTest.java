@@ -9,20 +9,20 @@ import org.junit.jupiter.api.Test;
 
 class KeyFiltersTest {
   @Test
-  void shouldAskForFiltersThatDoNotOverlapAsTheyAre() {
+  void shouldKeepDisjointFiltersUnchanged() {
     assertEquals(
         List.of("a", "b.*", "c.>"), KeyFilters.of(List.of("a", "b.*", "c.>")).serverFilters());
   }
 
   @Test
-  void shouldLeaveOutWhatAnotherFilterCovers() {
+  void shouldDropAFilterThatAnotherCovers() {
     assertEquals(
         List.of("a.>"), KeyFilters.of(List.of("a.b", "a.>", "a.*", "a.>")).serverFilters());
     assertEquals(List.of("a.*.c"), KeyFilters.of(List.of("a.b.c", "a.*.c")).serverFilters());
   }
 
   @Test
-  void shouldAskForEverythingWhereFiltersOverlapInPart() {
+  void shouldRequestAllKeysWhenFiltersPartlyOverlap() {
     var filters = KeyFilters.of(List.of("a.*", "*.b"));
 
     assertEquals(List.of(">"), filters.serverFilters());

@@ -17,7 +17,7 @@ class WatchPositionTest {
 
   @Test
   @Tag("G22")
-  void shouldForgetWhatTheBucketHasLost() {
+  void shouldResetWhenTheBucketHasLostHistory() {
     var position = new WatchPosition(Start.UPDATES);
     assertFalse(position.update(at(100)));
 
@@ -42,7 +42,7 @@ class WatchPositionTest {
 
   @Test
   @Tag("G21")
-  void shouldGoOnWaitingForARevisionOfTheFuture() {
+  void shouldKeepWaitingForAFutureRevision() {
     var position = new WatchPosition(Start.from(101));
     assertFalse(position.update(at(60)));
 
@@ -51,7 +51,7 @@ class WatchPositionTest {
   }
 
   @Test
-  void shouldNotTakeAReplicaThatLagsForLostHistory() {
+  void shouldNotMistakeALaggingReplicaForLostHistory() {
     var position = new WatchPosition(Start.UPDATES);
     assertFalse(position.update(new BucketState(7, 100, 0, false)));
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("G6")
 class JRaftErrorsTest {
   @Test
-  void shouldKnowTheRefusalsThatComeBeforeTheLog() {
+  void shouldRecognizeRejectionsThatPrecedeTheLog() {
     assertDefinite(new Status(RaftError.EPERM, "Is not leader."));
     assertDefinite(
         new Status(RaftError.EPERM, "expected_term=%d doesn't match current_term=%d", 1L, 2L));
@@ -24,7 +24,7 @@ class JRaftErrorsTest {
 
   /** Such commands have been seen to apply later. */
   @Test
-  void shouldCallASteppedDownLeaderIndeterminate() {
+  void shouldReportAnUnknownOutcomeWhenTheLeaderStepsDown() {
     assertIndeterminate(new Status(RaftError.EPERM, "Leader stepped down"));
   }
 
@@ -33,7 +33,7 @@ class JRaftErrorsTest {
       value = RaftError.class,
       mode = EnumSource.Mode.EXCLUDE,
       names = {"SUCCESS", "EBUSY", "ENODESHUTDOWN"})
-  void shouldCallEverythingElseIndeterminate(RaftError code) {
+  void shouldReportAnUnknownOutcomeForOtherErrors(RaftError code) {
     assertIndeterminate(new Status(code, "whatever"));
   }
 

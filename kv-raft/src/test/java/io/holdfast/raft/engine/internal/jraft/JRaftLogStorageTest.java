@@ -89,7 +89,7 @@ class JRaftLogStorageTest {
   }
 
   @Test
-  void shouldStopTheNodeWhateverAnAppendFailsWith() {
+  void shouldStopTheNodeOnAnyAppendFailure() {
     var told = new ArrayList<HoldfastException>();
     var node =
         new Unused() {
@@ -120,7 +120,7 @@ class JRaftLogStorageTest {
   @Test
   @Tag("G15")
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
-  void shouldCutWhatTheEngineHasGivenUpWhileAnAppendWaitsForSpace() {
+  void shouldApplyPendingCompactionWhileAnAppendWaitsForSpace() {
     var disk = new SimulatedDisk();
     try (var kept = open(disk)) {
       var waits = new Waits();

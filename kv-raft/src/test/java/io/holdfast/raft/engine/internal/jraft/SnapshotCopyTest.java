@@ -154,7 +154,7 @@ class SnapshotCopyTest {
   }
 
   @Test
-  void shouldTakeTheSnapshotOverInPieces() throws Exception {
+  void shouldCopyASnapshotInChunks() throws Exception {
     SnapshotCopy copy = copy(answer -> answer);
 
     assertTrue(copy.isOk(), copy::toString);
@@ -196,7 +196,7 @@ class SnapshotCopyTest {
   }
 
   @Test
-  void shouldGiveUpWhenASnapshotThatIsNoLongerOfferedIsReplaced() throws Exception {
+  void shouldFailWhenTheOfferedSnapshotIsReplaced() throws Exception {
     SnapshotCopy copy =
         copy(
             answer -> {
@@ -254,7 +254,7 @@ class SnapshotCopyTest {
   }
 
   @Test
-  void shouldGiveUpWhenNothingMoreComes() throws Exception {
+  void shouldFailWhenTheTransferStalls() throws Exception {
     SnapshotCopy copy =
         copy(answer -> answer.toBuilder().setData(ByteString.EMPTY).setEof(false).build());
 
@@ -263,7 +263,7 @@ class SnapshotCopyTest {
   }
 
   @Test
-  void shouldRefusePiecesThatThereAreNot() {
+  void shouldRejectRequestsForMissingChunks() {
     var chunks = new SnapshotChunks(leaders);
     var sound =
         GetFileRequest.newBuilder()
@@ -309,7 +309,7 @@ class SnapshotCopyTest {
 
   /** Otherwise the engine takes it for one that is under way, and begins no other. */
   @Test
-  void shouldEndAtOnceWhenThereIsNoThreadForIt() throws Exception {
+  void shouldFailAtOnceWhenNoThreadIsAvailable() throws Exception {
     var copy =
         copier(
             asksNothing(),
@@ -339,7 +339,7 @@ class SnapshotCopyTest {
   }
 
   @Test
-  void shouldTakeOverNothingOlderThanItHas() throws Exception {
+  void shouldRejectASnapshotOlderThanItsOwn() throws Exception {
     take(own, INDEX + 10, content(4));
 
     assertFalse(copy(answer -> answer).isOk());
@@ -347,7 +347,7 @@ class SnapshotCopyTest {
   }
 
   @Test
-  void shouldNameASourceAsItReadsIt() {
+  void shouldRoundTripASourceUri() {
     var source = new SnapshotSource(new Member(12, 3), 4_000_000_000L);
     assertEquals(source, SnapshotSource.of(source.uri()));
     for (String wrong : List.of("", "remote://node-1/7", "remote://node-1:0/", "x://node-1:0/7")) {

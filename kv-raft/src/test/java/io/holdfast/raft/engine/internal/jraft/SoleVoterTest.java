@@ -26,7 +26,7 @@ class SoleVoterTest {
   }
 
   @Test
-  void shouldEndForEverWithAnotherVoter() {
+  void shouldEndPermanentlyOnceThereIsAnotherVoter() {
     sole.onConfiguration(List.of(SELF, OTHER), List.of(SELF));
     sole.onConfiguration(List.of(SELF), List.of());
 
@@ -34,7 +34,7 @@ class SoleVoterTest {
   }
 
   @Test
-  void shouldEndWhileAChangeIsUnderWay() {
+  void shouldEndDuringAMembershipChange() {
     sole.onConfiguration(List.of(SELF), List.of(SELF, OTHER));
 
     assertFalse(sole.isSoleVoter());

@@ -41,7 +41,7 @@ class DiskHeadroomTest {
   }
 
   @Test
-  void shouldAskForTheNextSegmentOnlyUntilItIsMade() {
+  void shouldRequireSpaceForTheNextSegmentUntilItExists() {
     disk.usable = SEGMENT - 1;
     assertThrows(DiskFullException.class, room::require);
     assertFalse(room.exists());
@@ -52,7 +52,7 @@ class DiskHeadroomTest {
   }
 
   @Test
-  void shouldAskForAPlaceAsLargeAsWhatTheLogHasGathered() {
+  void shouldRequireSpaceAsLargeAsTheAccumulatedLog() {
     room.taken(false, 3 * SEGMENT);
     disk.usable = 4 * SEGMENT - 1;
     assertThrows(DiskFullException.class, room::require);
@@ -63,7 +63,7 @@ class DiskHeadroomTest {
   }
 
   @Test
-  void shouldSeeWithATakenSegmentThatTheNextOneHasNoPlace() {
+  void shouldReportFullWhenTheNextSegmentWouldNotFit() {
     disk.usable = 2 * SEGMENT - 1;
     room.spareMade();
     assertTrue(room.exists());
@@ -74,7 +74,7 @@ class DiskHeadroomTest {
   }
 
   @Test
-  void shouldBelieveARefusalWhateverTheDiskTells() {
+  void shouldTrustANoSpaceErrorOverTheReportedFreeSpace() {
     disk.usable = Long.MAX_VALUE;
     room.refused(room.freed());
     assertFalse(room.exists());
@@ -85,7 +85,7 @@ class DiskHeadroomTest {
 
   /** A truncation meets a fill that the disk refuses: what it freed came too late for the fill. */
   @Test
-  void shouldNotBelieveARefusalFromBeforeSpaceWasFreed() {
+  void shouldIgnoreANoSpaceErrorFromBeforeSpaceWasFreed() {
     room.taken(false, SEGMENT);
     long freedBefore = room.freed();
     disk.usable = SEGMENT;
@@ -98,7 +98,7 @@ class DiskHeadroomTest {
 
   /** What a fill under way has taken already is part of what it is for. */
   @Test
-  void shouldNotBecomeFullByWhatIsFreedBesideAFill() {
+  void shouldNotReportFullWhenSpaceIsFreedDuringAFill() {
     room.taken(false, SEGMENT);
     disk.usable = 2 * SEGMENT;
     room.require();

@@ -52,8 +52,7 @@ class RefusedWritesTest {
   }
 
   @Test
-  void shouldCheckAWriteAgainstEarlierPendingWrites()
-      throws InterruptedException {
+  void shouldCheckAWriteAgainstEarlierPendingWrites() throws InterruptedException {
     try (var store = open()) {
       long revision = store.bucket("data").put("key", Bytes.utf8("value"));
       var release = new CountDownLatch(1);

@@ -31,7 +31,7 @@ record ListenKeys(@Nullable String host, @Nullable Integer port) {
     return http == null ? new ListenKeys(null, port) : whole(fields, "http");
   }
 
-  /** Reads the HTTPS address from {@code https}, or its port from {@code https_port}. */
+  /** Reads the HTTPS address from the key "https", or its port from "https_port". */
   static ListenKeys forHttps(SectionReader fields, ListenKeys http) {
     Node https = fields.node("https");
     Integer port = fields.numberOr(0, 0, MAX_PORT, "https_port");

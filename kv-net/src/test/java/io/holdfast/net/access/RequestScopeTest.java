@@ -67,7 +67,8 @@ class RequestScopeTest {
     "a.service,someone.else,true",
     "a.service,$JS.ACK.x,false"
   })
-  void shouldRequireAReplySubjectThatTheUserMaySubscribeTo(String subject, String replyTo, boolean permitted) {
+  void shouldRequireAReplySubjectThatTheUserMaySubscribeTo(
+      String subject, String replyTo, boolean permitted) {
     assertEquals(
         permitted ? null : "Permissions Violation for Publish with Reply of \"" + replyTo + "\"",
         RequestScope.violation(MANAGER_OF_B, message(subject, replyTo, "", "")));

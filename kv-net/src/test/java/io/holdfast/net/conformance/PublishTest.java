@@ -208,8 +208,7 @@ class PublishTest {
     "Nats-Stream-Source: KV_A 1 > > k, 400/10227 message stream source header is not allowed"
   })
   @Tag("W81")
-  void shouldRejectUnsupportedPublishHeaders(String header, String error)
-      throws IOException {
+  void shouldRejectUnsupportedPublishHeaders(String header, String error) throws IOException {
     assertEquals(error, wire.publish("$KV.B.k", "1", header).error());
     assertEquals(0, wire.request("$JS.API.STREAM.INFO.KV_B").number("state.messages"));
   }

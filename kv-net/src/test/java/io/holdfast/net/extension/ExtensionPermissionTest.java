@@ -227,8 +227,8 @@ class ExtensionPermissionTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("users")
-  void shouldRejectExactlyTheRequestsThatTheRulesDeny(String name, Permissions permissions, String refused)
-      throws Exception {
+  void shouldRejectExactlyTheRequestsThatTheRulesDeny(
+      String name, Permissions permissions, String refused) throws Exception {
     Bucket bucket = store.createBucket(BucketConfig.of("B"));
     var probes = allProbes();
     try (var server = serve(permissions);

@@ -103,8 +103,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldCreateOnceWhenTheRetryFindsTheKey(Answers treatment)
-      throws InterruptedException {
+  void shouldCreateOnceWhenTheRetryFindsTheKey(Answers treatment) throws InterruptedException {
     long revision =
         withLostAnswer(
             treatment, () -> bucket.createAsync("k", Bytes.utf8("v"), WriteOptions.DEFAULT));

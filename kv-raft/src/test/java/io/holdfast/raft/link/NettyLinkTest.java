@@ -167,8 +167,7 @@ class NettyLinkTest {
   }
 
   @Test
-  void shouldTreatAPeerAsDownWhenItsUrgentConnectionIsSilent()
-      throws Exception {
+  void shouldTreatAPeerAsDownWhenItsUrgentConnectionIsSilent() throws Exception {
     try (var silent = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
       addresses.put(TWO, (InetSocketAddress) silent.getLocalSocketAddress());
       var one = keep(NettyLink.open(options("cluster", ONE).stalledAfter(Duration.ofSeconds(1))));

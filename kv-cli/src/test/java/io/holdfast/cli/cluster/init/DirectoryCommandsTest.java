@@ -40,7 +40,7 @@ class DirectoryCommandsTest {
 
     assertEquals(List.of("n1/node.pem", "n2/node.pem"), changedSince(before));
     var renewed = CertificateExpiry.certificates(file).get(0);
-    assertTrue(renewed.getNotAfter().after(old.getNotAfter()));
+    assertTrue(renewed.getNotAfter().toInstant().isAfter(old.getNotAfter().toInstant()));
     assertEquals(
         List.copyOf(old.getSubjectAlternativeNames()),
         List.copyOf(renewed.getSubjectAlternativeNames()));

@@ -13,6 +13,8 @@ import io.holdfast.schedule.internal.model.JobReport;
 import io.holdfast.schedule.internal.model.Ticks;
 import io.holdfast.testkit.simulation.SimulatedClient;
 import io.holdfast.testkit.simulation.SimulatedWorld;
+import io.micrometer.core.instrument.search.Search;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -225,6 +227,65 @@ class SpreadJobsTest {
     pass(Duration.ofSeconds(30));
 
     assertEquals(2, runs.get("job-0").size());
+  }
+
+  @Test
+  void shouldLoseNoTickOfAJobThatOnlyItsOwnerRemoves() {
+    length = Duration.ofSeconds(1);
+    var processes = Map.of("a", start("a", SPREAD, 1), "b", start("b", SPREAD, 1));
+    passUntilASecondBeforeTheSecondRun();
+
+    processes.get(runs.get("job-0").get(0).by()).remove("job-0");
+    pass(PERIOD);
+
+    assertEquals(2, runs.get("job-0").stream().map(Run::by).distinct().count());
+    assertSecondRunIsOfTheNextTick();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldLoseNoTickOfAJobThatIsReplacedWithTheSameSchedule(boolean spread) {
+    length = Duration.ofSeconds(1);
+    var jobs = start("a", spread ? SPREAD : JobOptions.DEFAULT, 1);
+    passUntilASecondBeforeTheSecondRun();
+
+    jobs.remove("job-0");
+    pass(Duration.ofSeconds(2));
+    assertEquals("removed", reports().get(0).schedule());
+    jobs.add(job("job-0"));
+    pass(PERIOD);
+
+    assertSecondRunIsOfTheNextTick();
+  }
+
+  private void passUntilASecondBeforeTheSecondRun() {
+    assertTrue(world.time().runUntil(() -> !runs.isEmpty(), Duration.ofMinutes(1)));
+    pass(PERIOD.minusSeconds(1));
+  }
+
+  private void assertSecondRunIsOfTheNextTick() {
+    List<Run> all = runs.get("job-0");
+    assertEquals(all.get(0).scheduled().plus(PERIOD), all.get(1).scheduled());
+  }
+
+  @Test
+  void shouldHaveMetersOnlyForTheJobsThatAreDefined() {
+    var registry = new SimpleMeterRegistry();
+    var process = world.client("a");
+    var jobs = Jobs.on(process.store(), options(process).meters(registry));
+    jobs.start(job("gone"));
+    pass(Duration.ofSeconds(1));
+    jobs.add(job("back"));
+
+    jobs.remove("gone");
+    jobs.remove("back");
+    jobs.add(job("back"));
+    pass(PERIOD.multipliedBy(2));
+
+    assertEquals(List.of(), List.copyOf(Search.in(registry).tag("job", "gone").meters()));
+    assertEquals(
+        runs.get("back").size(),
+        registry.get("holdfast.job.lateness").tag("job", "back").timer().count());
   }
 
   @ParameterizedTest

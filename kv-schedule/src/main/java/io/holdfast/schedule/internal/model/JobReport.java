@@ -110,7 +110,8 @@ public record JobReport(
         unfinished
             && (drained
                 || (leader != null && newest != null && newest.token().equals(leader.token())));
-    Ticks ticks = parse(status.job(), job.schedule());
+    String schedule = job.isRemoved() ? "removed" : job.schedule();
+    Ticks ticks = parse(status.job(), schedule);
     Instant next = nextTick(job, ticks);
     Instant late = now.minus(GRACE);
 
@@ -136,7 +137,7 @@ public record JobReport(
         bucket,
         status,
         state,
-        ticks == null ? job.schedule() : display(job.schedule()),
+        ticks == null ? schedule : display(schedule),
         next,
         hasProcess,
         leadership == null ? "" : LockRecord.label(leadership),

@@ -10,6 +10,7 @@ import io.holdfast.locks.internal.protocol.LockKeys;
 import io.holdfast.schedule.JobStatus;
 import io.holdfast.schedule.Run;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code job.<name>.run.<slot>} is a ring buffer of runs. {@code job.<name>.trigger} exists
  * while a manual run is pending. {@code job.<name>.ticks} holds the time from which ticks count, or
- * {@code paused}. {@code job.<name>.schedule} describes the schedule, to detect a change, or is
- * {@code removed}.
+ * {@code paused}. {@code job.<name>.schedule} describes the schedule, to detect a change. That of a
+ * removed job starts with {@code removed:}.
  */
 public final class JobState {
   /** Matches the keys of all jobs. */
@@ -39,7 +40,10 @@ public final class JobState {
   public static final Bytes SPREADS = Bytes.utf8("spreads-jobs");
 
   private static final Bytes PAUSED = Bytes.utf8("paused");
-  private static final String REMOVED = "removed";
+  private static final String REMOVED = "removed: ";
+
+  /** Covers a job that is replaced, or that moves to a process which still defines it. */
+  private static final Duration BRIEF_REMOVAL = Duration.ofSeconds(30);
 
   private final String job;
   private final List<Entry> entries;
@@ -185,12 +189,12 @@ public final class JobState {
 
   /** Returns whether the process that last ran the job has removed it. */
   public boolean isRemoved() {
-    return schedule().equals(REMOVED);
+    return schedule().startsWith(REMOVED);
   }
 
   /** Returns a transaction that marks the job as removed, until a process stores a schedule. */
   public Transaction remove() {
-    return put(scheduleKey(), Bytes.utf8(REMOVED));
+    return put(scheduleKey(), Bytes.utf8(REMOVED + schedule()));
   }
 
   boolean hasSchedule(Ticks ticks) {
@@ -199,17 +203,24 @@ public final class JobState {
 
   /**
    * Returns a transaction that stores a new schedule, whose ticks count from {@code now}. A job
-   * from a version that stored no schedule keeps its start time.
+   * from a version that stored no schedule keeps its start time, and so does one that was removed
+   * only briefly.
    */
   Transaction adopt(Ticks ticks, Instant now) {
     var change =
         Transaction.when(unchanged(scheduleKey()))
             .and(unchanged(ticksKey()))
             .then(Operation.Put.of(scheduleKey(), Bytes.utf8(ticks.description())));
-    if (!isKnown() || (entry(scheduleKey()).isPresent() && !isPaused())) {
+    boolean continues = entry(scheduleKey()).map(was -> resumes(was, ticks, now)).orElse(true);
+    if (!isKnown() || (!continues && !isPaused())) {
       change.then(Operation.Put.of(ticksKey(), Bytes.utf8(now.toString())));
     }
     return change.build();
+  }
+
+  private static boolean resumes(Entry schedule, Ticks ticks, Instant now) {
+    return schedule.value().utf8().equals(REMOVED + ticks.description())
+        && Duration.between(schedule.created(), now).abs().compareTo(BRIEF_REMOVAL) <= 0;
   }
 
   private Transaction put(String key, Bytes value) {

@@ -31,4 +31,7 @@ public interface JobListener {
 
   /** Called when ticks are skipped. */
   default void skipped(int ticks) {}
+
+  /** Called when the job has been removed and its last run has ended. */
+  default void removed() {}
 }

@@ -6,11 +6,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /** The meters of one job in this process, registered up front. Thread-safe. */
 public final class JobMeters implements JobListener {
+  private final MeterRegistry registry;
   private final Map<Result, Timer> runs = new EnumMap<>(Result.class);
   private final Timer lateness;
   private final Counter skipped;
@@ -18,6 +20,7 @@ public final class JobMeters implements JobListener {
   private final Counter timeouts;
 
   JobMeters(MeterRegistry registry, String job) {
+    this.registry = registry;
     for (Result ending : Result.values()) {
       runs.put(
           ending,
@@ -80,5 +83,11 @@ public final class JobMeters implements JobListener {
   @Override
   public void skipped(int ticks) {
     skipped.increment(ticks);
+  }
+
+  @Override
+  public void removed() {
+    runs.values().forEach(registry::remove);
+    List.of(lateness, skipped, overruns, timeouts).forEach(registry::remove);
   }
 }

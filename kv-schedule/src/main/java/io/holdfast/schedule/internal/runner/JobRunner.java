@@ -229,6 +229,7 @@ final class JobRunner {
     if (whenRemoved != null) {
       whenRemoved.run();
       whenRemoved = null;
+      events.removed();
     }
     if (draining) {
       if (drainLock != null) {

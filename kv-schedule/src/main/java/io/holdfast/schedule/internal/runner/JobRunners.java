@@ -40,14 +40,15 @@ public final class JobRunners {
   }
 
   public void add(JobSpec job) {
-    var events = options.meters().isEmpty() ? JobListener.NONE : JobMeters.of(options, job.name());
+    // The caller sees a registry's refusal. An earlier removal may still delete these meters.
+    var unused = listener(job);
     mailbox.execute(
         () -> {
           JobRunner present = runners.get(job.name());
           if (present != null) {
             present.redefine(job);
           } else if (!draining) {
-            var runner = new JobRunner(job, options, mailbox, slots, events);
+            var runner = new JobRunner(job, options, mailbox, slots, listener(job));
             runners.put(job.name(), runner);
             JobTerm term = terms.apply(job.name());
             if (term != null) {
@@ -55,6 +56,10 @@ public final class JobRunners {
             }
           }
         });
+  }
+
+  private JobListener listener(JobSpec job) {
+    return options.meters().isEmpty() ? JobListener.NONE : JobMeters.of(options, job.name());
   }
 
   public void remove(String job) {

@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
  * with each other. They can deadlock, until a timeout, with code that acquires the same mutexes in
  * another order.
  *
- * <p>A multi-lock is not reentrant. If the thread that acquired it with a blocking call then blocks
- * on one of its mutexes with the same client, it gets a {@link SelfDeadlockException}. Use {@link
- * #acquireAsync} for a hold that another thread will release.
+ * <p>A multi-lock is not reentrant. Any thread may release its hold, so the thread that acquired it
+ * waits for its mutexes like any other. If it waits for 5 seconds in {@link Mutex#asLock}, a
+ * warning is logged.
  */
 public interface MultiLock {
   /** The maximum number of mutexes in a group. */

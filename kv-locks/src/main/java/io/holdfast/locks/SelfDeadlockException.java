@@ -4,8 +4,8 @@ import io.holdfast.kv.FencingToken;
 import io.holdfast.kv.HoldfastException;
 
 /**
- * Thrown when a thread would wait for a lock that it already holds. See {@link Mutex}, {@link
- * MultiLock} and {@link ReadWriteLock} for the cases that are detected.
+ * Thrown when a thread would wait for a lock that it already holds. See {@link Mutex} and {@link
+ * ReadWriteLock} for the cases that are detected.
  */
 public final class SelfDeadlockException extends HoldfastException {
   private static final long serialVersionUID = 1;

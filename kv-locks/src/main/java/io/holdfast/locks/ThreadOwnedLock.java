@@ -25,8 +25,7 @@ public interface ThreadOwnedLock extends Lock {
    *
    * @throws LockLostException if this is a reentrant call and the lock has been lost
    * @throws SelfDeadlockException if this thread would wait for itself: inside {@link
-   *     Mutex#whileHeld} or a multi-lock of the same mutex, or for the write lock while it has only
-   *     the read lock
+   *     Mutex#whileHeld} of the same mutex, or for the write lock while it has only the read lock
    * @throws io.holdfast.kv.UnavailableException if the client is closed
    */
   @Override

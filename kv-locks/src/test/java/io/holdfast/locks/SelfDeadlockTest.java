@@ -64,19 +64,6 @@ class SelfDeadlockTest {
   }
 
   @Test
-  void shouldRejectWaitingForAMutexOfThisThreadsMultiLock() throws InterruptedException {
-    try (var both = locks.multiLock("a", "b").acquire(LONG)) {
-      var refusal =
-          assertThrows(SelfDeadlockException.class, () -> mutex.asLock().lockInterruptibly());
-      assertEquals(both.token("a"), refusal.token());
-      assertThrows(SelfDeadlockException.class, () -> locks.multiLock("b", "c").acquire(LONG));
-      assertFalse(mutex.asLock().tryLock(), "does not wait");
-    }
-
-    mutex.acquire(LONG).close();
-  }
-
-  @Test
   void shouldAllowAcquiresThatCannotSelfDeadlock() throws InterruptedException {
     mutex.whileHeld(
         LONG,

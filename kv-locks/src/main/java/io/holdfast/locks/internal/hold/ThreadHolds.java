@@ -143,12 +143,14 @@ public final class ThreadHolds {
             lock, own.held.token(), "use the existing hold or release it first");
       }
     }
+  }
+
+  /**
+   * Returns the hold of a mutex that the calling thread acquired through a multi-lock, or null.
+   * Waiting for it is legal, because the thread may have passed the multi-lock to another.
+   */
+  public @Nullable Hold multiLockPart(String lock) {
     MultiLockPart part = multiLockParts.get(lock);
-    if (part != null && part.requester.equals(RequesterId.thisThread()) && !part.held.isOver()) {
-      throw new SelfDeadlockException(
-          lock,
-          part.held.token(),
-          "release the multi-lock first, or use acquireAsync if another thread will release it");
-    }
+    return part != null && part.requester.equals(RequesterId.thisThread()) ? part.held : null;
   }
 }

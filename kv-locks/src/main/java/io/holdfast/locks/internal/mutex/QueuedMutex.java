@@ -2,6 +2,7 @@ package io.holdfast.locks.internal.mutex;
 
 import io.holdfast.kv.Bytes;
 import io.holdfast.locks.GuardedTask;
+import io.holdfast.locks.Hold;
 import io.holdfast.locks.Mutex;
 import io.holdfast.locks.MutexHandle;
 import io.holdfast.locks.ThreadOwnedLock;
@@ -117,13 +118,22 @@ public final class QueuedMutex implements Mutex {
     }
   }
 
+  private CompletableFuture<Optional<MutexHandle>> beginForView(Duration timeout) {
+    var wait = acquirer.beginTry(blocking(timeout), timeout);
+    Hold part = registry.threadHolds().multiLockPart(name());
+    if (part != null) {
+      SelfWaitWarning.watch(registry.session(), part, wait);
+    }
+    return wait;
+  }
+
   @Override
   public ThreadOwnedLock asLock() {
     return new LockView(
         registry,
         name(),
         ThreadHolds.Source.MUTEX_VIEW,
-        timeout -> acquirer.beginTry(blocking(timeout), timeout),
+        this::beginForView,
         () ->
             registry
                 .session()

@@ -23,6 +23,11 @@ public final class AddAppCommand extends DirectoryCommand {
   private String name;
 
   @Override
+  String request() {
+    return "add-app " + name;
+  }
+
+  @Override
   Change plan(ClusterDirectory cluster) throws IOException {
     Account.checkApplication("the name", name);
     var account = new Account(name);

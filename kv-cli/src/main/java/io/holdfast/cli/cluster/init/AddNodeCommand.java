@@ -30,6 +30,11 @@ public final class AddNodeCommand extends DirectoryCommand {
   private String address;
 
   @Override
+  String request() {
+    return "add-node " + address;
+  }
+
+  @Override
   Change plan(ClusterDirectory cluster) throws IOException, GeneralSecurityException {
     if (cluster.isKubernetes()) {
       throw new InvalidArgumentException(

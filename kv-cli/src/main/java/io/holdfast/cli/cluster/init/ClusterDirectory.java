@@ -16,8 +16,8 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -30,6 +30,16 @@ final class ClusterDirectory implements AutoCloseable {
 
   private static final String SECRET = "server";
   private static final Pattern URL = Pattern.compile("(?m)^export HOLDFAST_URL='?([^'\\s]+)");
+
+  /** Starts the journal's entries that are not files. */
+  private static final String NOTE = "/";
+
+  /**
+   * What a command was asked to do, and what it prints afterwards. Contains no secret.
+   *
+   * @param request the command's name and arguments
+   */
+  record Report(String request, String text, String json) {}
 
   private final Path root;
   private final FileChannel lock;
@@ -151,7 +161,7 @@ final class ClusterDirectory implements AutoCloseable {
   }
 
   /** Writes the files, each in one step. */
-  void write(Map<String, String> files) throws IOException {
+  void write(Map<String, String> files, Report report) throws IOException {
     for (String users : usersFiles()) {
       if (files.containsKey(users)) {
         checkUsers(path(users), files.get(users));
@@ -159,6 +169,9 @@ final class ClusterDirectory implements AutoCloseable {
     }
     var journal = new Properties();
     journal.putAll(files);
+    journal.setProperty(NOTE + "request", report.request());
+    journal.setProperty(NOTE + "text", report.text());
+    journal.setProperty(NOTE + "json", report.json());
     var text = new StringWriter();
     journal.store(text, "The next command that changes this directory writes these files first.");
     PrivateFiles.replace(path(JOURNAL), text.toString());
@@ -186,16 +199,20 @@ final class ClusterDirectory implements AutoCloseable {
     }
   }
 
-  /** Completes the journaled change, and returns its files. */
-  List<String> finishPending() throws IOException {
+  /** Completes the journaled change, if there is one, and returns its report. */
+  Optional<Report> finishPending() throws IOException {
     if (!has(JOURNAL)) {
-      return List.of();
+      return Optional.empty();
     }
     var journal = new Properties();
     try (var in = Files.newBufferedReader(path(JOURNAL))) {
       journal.load(in);
     }
-    var files = List.copyOf(new TreeSet<>(journal.stringPropertyNames()));
+    List<String> files =
+        journal.stringPropertyNames().stream()
+            .filter(key -> !key.startsWith(NOTE))
+            .sorted()
+            .toList();
     // The nodes' files come first, so that no client has a password before its server does.
     for (boolean ofNodes : List.of(true, false)) {
       for (String file : files) {
@@ -205,7 +222,11 @@ final class ClusterDirectory implements AutoCloseable {
       }
     }
     Files.delete(path(JOURNAL));
-    return files;
+    return Optional.of(
+        new Report(
+            journal.getProperty(NOTE + "request", ""),
+            journal.getProperty(NOTE + "text", ""),
+            journal.getProperty(NOTE + "json", "")));
   }
 
   @Override

@@ -2,9 +2,11 @@ package io.holdfast.cli.cluster.init;
 
 import static io.holdfast.cli.cluster.init.ClusterFiles.quoted;
 
+import io.holdfast.cli.cluster.init.ClusterDirectory.Report;
 import io.holdfast.cli.support.DirectoryConverter;
 import io.holdfast.cli.support.ExitCode;
 import io.holdfast.cli.support.Json;
+import io.holdfast.kv.AlreadyExistsException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -47,21 +49,34 @@ abstract class DirectoryCommand implements Callable<Integer> {
   /** The files to write, by their path in the directory, and what to print afterwards. */
   record Change(String summary, Map<String, String> files, List<Step> next) {}
 
+  /** Returns the command's name and the arguments that determine its change. */
+  abstract String request();
+
   /** Plans the change without writing anything. */
   abstract Change plan(ClusterDirectory cluster) throws IOException, GeneralSecurityException;
 
   @Override
   public final Integer call() throws IOException, GeneralSecurityException {
     try (var cluster = ClusterDirectory.open(directory)) {
-      List<String> finished = cluster.finishPending();
-      if (!finished.isEmpty()) {
-        spec.commandLine()
-            .getErr()
-            .println("holdfast: finished an interrupted change of " + String.join(", ", finished));
+      Report report = cluster.finishPending().orElse(null);
+      if (report == null) {
+        Change change = plan(cluster);
+        report = report(change);
+        cluster.write(change.files(), report);
+      } else {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println("holdfast: finished an interrupted change: cluster " + report.request());
+        if (!report.request().equals(request())) {
+          // Its steps come first: --finish, for one, would remove a password that is still in use.
+          err.print(report.text());
+          throw new AlreadyExistsException(
+              "'cluster %s' was not run: take the steps above, and then repeat it"
+                  .formatted(request()));
+        }
       }
-      Change change = plan(cluster);
-      cluster.write(change.files());
-      print(change, spec.commandLine().getOut());
+      PrintWriter out = spec.commandLine().getOut();
+      out.print(json ? report.json() : report.text());
+      out.flush();
     }
     return ExitCode.DONE;
   }
@@ -94,21 +109,21 @@ abstract class DirectoryCommand implements Callable<Integer> {
     return ". " + quoted(cluster.path(user + ".env")) + " && holdfast " + arguments;
   }
 
-  private void print(Change change, PrintWriter out) {
+  private Report report(Change change) {
     List<String> files = List.copyOf(new TreeSet<>(change.files().keySet()));
-    if (json) {
-      var fields = new LinkedHashMap<String, Object>();
-      fields.put("directory", directory.toString());
-      fields.put("files", files);
-      fields.put("next", change.next().stream().flatMap(step -> step.commands().stream()).toList());
-      out.println(Json.line(fields));
-      return;
-    }
-    out.printf("%s%nWrote %s in %s.%n", change.summary(), String.join(", ", files), directory);
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("directory", directory.toString());
+    fields.put("files", files);
+    fields.put("next", change.next().stream().flatMap(step -> step.commands().stream()).toList());
+    var text =
+        new StringBuilder(
+            "%s%nWrote %s in %s.%n"
+                .formatted(change.summary(), String.join(", ", files), directory));
     for (int i = 0; i < change.next().size(); i++) {
       Step step = change.next().get(i);
-      out.printf("%n%d. %s%n", i + 1, step.text());
-      step.commands().forEach(command -> out.println("     " + command));
+      text.append("%n%d. %s%n".formatted(i + 1, step.text()));
+      step.commands().forEach(command -> text.append("     %s%n".formatted(command)));
     }
+    return new Report(request(), text.toString(), Json.line(fields) + System.lineSeparator());
   }
 }

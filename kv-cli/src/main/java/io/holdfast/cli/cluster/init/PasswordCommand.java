@@ -32,6 +32,11 @@ public final class PasswordCommand extends DirectoryCommand {
   private boolean finish;
 
   @Override
+  String request() {
+    return "password " + name + (finish ? " --finish" : "");
+  }
+
+  @Override
   Change plan(ClusterDirectory cluster) throws IOException {
     if (!name.matches("\\w[\\w.@-]*")) {
       throw new InvalidArgumentException(
@@ -55,7 +60,7 @@ public final class PasswordCommand extends DirectoryCommand {
       throw new AlreadyExistsException(
           "user '"
               + name
-              + "' still has a previous password, which clients may use: run this with --finish first");
+              + "' still has a previous password, which clients may use: once no client does, as 'holdfast status' shows, remove it with --finish");
     }
     return finish ? finish(cluster, users) : begin(cluster, users);
   }

@@ -22,6 +22,11 @@ import picocli.CommandLine.Command;
     footer = "%nExample: holdfast cluster renew --dir secure")
 public final class RenewCommand extends DirectoryCommand {
   @Override
+  String request() {
+    return "renew";
+  }
+
+  @Override
   Change plan(ClusterDirectory cluster) throws IOException, GeneralSecurityException {
     CertificateAuthority authority = cluster.authority();
     X509Certificate trusted = cluster.certificate("ca.pem");

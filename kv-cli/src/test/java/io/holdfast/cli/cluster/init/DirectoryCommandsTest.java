@@ -119,7 +119,7 @@ class DirectoryCommandsTest {
     1 | add-app --dir DIR instances | has the bucket 'settings-instances'
     1 | add-app --dir DIR taken | never replaced
     2 | add-app --dir DIR ../up | is invalid
-    1 | password --dir DIR orders | --finish first
+    1 | password --dir DIR orders | once no client does
     1 | password --dir DIR admin --finish | nothing to finish
     1 | password --dir DIR order | is not in
     2 | add-node --dir DIR HOST:4222 | two nodes would use
@@ -143,17 +143,30 @@ class DirectoryCommandsTest {
     cluster.run(7, "cluster password --dir DIR orders");
     assertEquals(previous, cluster.password("orders"));
     Files.delete(obstacle);
-    assertTrue(
-        cluster
-            .run(1, "cluster password --dir DIR orders")
-            .contains("finished an interrupted change"));
+    String printed = cluster.run(0, "cluster password --dir DIR orders");
 
+    assertTrue(printed.contains("finished an interrupted change"), printed);
+    assertTrue(printed.contains("Give the clients the new password"), printed);
     assertNotEquals(previous, cluster.password("orders"));
     assertTrue(cluster.read("orders.env").contains(cluster.password("orders")));
     assertFalse(Files.exists(directory.resolve(ClusterDirectory.JOURNAL)));
     try (var node = cluster.standalone().start()) {
       cluster.connect(node, "orders", cluster.password("orders")).close();
     }
+  }
+
+  @Test
+  void shouldKeepThePreviousPasswordWhenFinishFollowsAnInterruptedChange() throws Exception {
+    var cluster = GeneratedCluster.write(directory, 1, Duration.ZERO);
+    Path obstacle = Files.createDirectories(directory.resolve(".orders.env.draft/obstacle"));
+    cluster.run(7, "cluster password --dir DIR orders");
+    Files.delete(obstacle);
+
+    String printed = cluster.run(1, "cluster password --dir DIR orders --finish");
+
+    assertTrue(printed.contains("Give the clients the new password"), printed);
+    assertTrue(cluster.read("n1/users.conf").contains("previous_password"));
+    cluster.run(0, "cluster password --dir DIR orders --finish");
   }
 
   @Test

@@ -154,8 +154,8 @@ public final class HoldfastNode implements AutoCloseable {
    * @param access the new rules
    * @param encryption the TLS options, which may differ from startup only in file names, or null if
    *     TLS is off
-   * @throws InvalidArgumentException if {@link Builder#check} would refuse a certificate or key,
-   *     including those for peers; nothing is changed
+   * @throws InvalidArgumentException if {@link Builder#check} would refuse a new certificate or
+   *     key, including those for peers; nothing is changed
    */
   public void reload(AccessRules access, @Nullable TlsOptions encryption) {
     reloader.reload(access, encryption);

@@ -16,7 +16,7 @@ record NodeReloader(
     @Nullable NatsServer server,
     @Nullable MonitoringServer http) {
   synchronized void reload(AccessRules access, @Nullable TlsOptions encryption) {
-    NodeCertificates.Loaded checked = certificates.check(settings.tlsInUse(encryption));
+    NodeCertificates.Loaded checked = certificates.checkChanges(settings.tlsInUse(encryption));
     if (server != null) {
       server.reload(access, encryption);
       reports.serving(server, access);

@@ -71,14 +71,37 @@ public final class NodeCertificates implements AutoCloseable {
   }
 
   /**
-   * Checks the files for clients and peers as they are now, and changes nothing.
+   * Checks the files for clients and peers as they are now, and changes nothing. An expired CA
+   * passes, because the JDK ignores the dates of a CA that it trusts.
    *
    * @throws InvalidArgumentException if one is unusable, has expired or is not this node's
    */
   public Loaded check(@Nullable TlsOptions tls) {
-    Loaded loaded = load(tls);
-    loaded.dates().forEach(each -> each.requireValid(Instant.now()));
+    Loaded loaded = checkClientFiles(tls, List.of());
     checkPeerFiles();
+    return loaded;
+  }
+
+  /**
+   * Like {@link #check}, but accepts an expired certificate that is already in use. Refusing it
+   * would keep nothing out, and would stop the removal of a user.
+   */
+  public Loaded checkChanges(@Nullable TlsOptions tls) {
+    Loaded loaded = checkClientFiles(tls, clients.dates());
+    List<CertificateExpiry> dates = peerDates();
+    if (!dates.equals(peers) || dates.isEmpty() || !dates.get(0).isExpired(Instant.now())) {
+      checkPeerFiles();
+    }
+    return loaded;
+  }
+
+  private static Loaded checkClientFiles(@Nullable TlsOptions tls, List<CertificateExpiry> inUse) {
+    Loaded loaded = load(tls);
+    if (tls != null) {
+      CertificateExpiry.read(tls.certificate(), null).stream()
+          .filter(each -> !inUse.contains(each))
+          .forEach(each -> each.requireValid(Instant.now()));
+    }
     return loaded;
   }
 
@@ -89,7 +112,7 @@ public final class NodeCertificates implements AutoCloseable {
     }
   }
 
-  /** Records that the server now uses the result of {@link #check}. */
+  /** Records that the server now uses the result of {@link #checkChanges}. */
   public synchronized void install(Loaded checked) {
     clients = checked;
     refresh();

@@ -69,7 +69,8 @@ public final class LinkTls {
   }
 
   /**
-   * Checks that peers would accept these files from {@code node}, and that the CA is valid.
+   * Checks that peers would accept these files from {@code node}. They ignore the dates of a
+   * trusted CA.
    *
    * @throws InvalidArgumentException if not
    */
@@ -79,8 +80,7 @@ public final class LinkTls {
 
   private static Contexts readChecked(Path authorities, Path certificate, Path key, String node) {
     Contexts contexts = read(authorities, certificate, key);
-    CertificateExpiry.read(certificate, authorities)
-        .forEach(each -> each.requireValid(Instant.now()));
+    CertificateExpiry.read(certificate, null).forEach(each -> each.requireValid(Instant.now()));
     try {
       var names = CertificateExpiry.certificates(certificate).get(0).getSubjectAlternativeNames();
       if (names == null

@@ -63,11 +63,15 @@ class CredentialRepairsTest {
     for (String file : List.of("ca.pem", "n1/ca.pem")) {
       cluster.write(file, expired);
     }
-    assertContains("the CA certificate in", cluster.run(2, CHECK));
+    assertContains("the CA certificate in", cluster.run(0, CHECK));
 
     // The JDK ignores the dates of a trusted CA, so such a cluster still runs.
     try (var node = cluster.startMember("n1")) {
       Eventually.until(LONG, "a leader", () -> hasLeader(node));
+      cluster.run(0, "cluster add-app --dir DIR billing");
+      cluster.reload(node, "n1");
+      cluster.connect(node, "billing", cluster.password("billing")).close();
+
       String status = cluster.admin(1, node, "status");
       assertContains("error: The CA certificate of n1 expired at", status);
       assertContains("Give clients the new ca.pem", cluster.run(0, repair(status)));
@@ -96,6 +100,9 @@ class CredentialRepairsTest {
       assertContains(
           "not ready: the node's certificate expired",
           client.send(readiness, HttpResponse.BodyHandlers.ofString()).body());
+
+      // The certificate in use must not keep an operator from changing the users.
+      cluster.reload(node, "n1");
 
       cluster.run(0, "cluster renew --dir DIR");
       cluster.reload(node, "n1");

@@ -111,9 +111,7 @@ final class DefaultJobs implements Jobs {
     if (started) {
       throw new IllegalStateException("jobs are already started: call add() for further jobs");
     }
-    if (leaving.get() != null || draining.get()) {
-      throw new UnavailableException("cannot start jobs: the job scheduler is closed");
-    }
+    checkOpen("start jobs");
     started = true;
     runners.limitRuns(how.maxConcurrentRuns());
     var spreading =
@@ -134,6 +132,12 @@ final class DefaultJobs implements Jobs {
     }
   }
 
+  private void checkOpen(String operation) {
+    if (draining.get()) {
+      throw new UnavailableException("cannot " + operation + ": the job scheduler is closed");
+    }
+  }
+
   private static InvalidArgumentException duplicate(Job job) {
     return new InvalidArgumentException("duplicate job name '" + job.name() + "'");
   }
@@ -143,6 +147,7 @@ final class DefaultJobs implements Jobs {
     if (!started) {
       throw new IllegalStateException("cannot add job '" + job.name() + "': call start() first");
     }
+    checkOpen("add job '" + job.name() + "'");
     if (names.contains(job.name())) {
       throw duplicate(job);
     }

@@ -98,6 +98,7 @@ public interface Jobs extends AutoCloseable {
    * @param job the job
    * @throws io.holdfast.kv.InvalidArgumentException if this process has a job with that name
    * @throws IllegalStateException if not started
+   * @throws io.holdfast.kv.UnavailableException if draining or closed
    */
   default void add(Job job) {
     throw new UnsupportedOperationException("this job scheduler cannot add jobs");

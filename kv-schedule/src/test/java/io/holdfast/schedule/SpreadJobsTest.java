@@ -1,5 +1,6 @@
 package io.holdfast.schedule;
 
+import io.holdfast.kv.UnavailableException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -127,6 +128,14 @@ class SpreadJobsTest {
                 Collectors.groupingBy(job -> job.leader().substring(0, 1), Collectors.counting())));
     assertTrue(
         reports.stream().allMatch(job -> job.running() && job.state() == JobReport.State.OK));
+  }
+
+  @Test
+  void shouldRefuseAJobAfterADrain() {
+    var jobs = start("a", SPREAD, 0);
+    get(jobs.drainAsync(PERIOD));
+
+    assertThrows(UnavailableException.class, () -> jobs.add(job("late")));
   }
 
   @Test

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 @Tag("G33")
+@Tag("extended")
 class SlowElectionTest {
   private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
 

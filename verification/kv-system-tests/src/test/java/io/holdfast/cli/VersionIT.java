@@ -1,6 +1,5 @@
 package io.holdfast.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
@@ -11,7 +10,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The command says which version it is: that of the build. */
+/** The command prints the version and the commit of its build. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class VersionIT {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
@@ -25,6 +24,8 @@ class VersionIT {
     Process process = new ProcessBuilder(ROOT.resolve("holdfast").toString(), "--version").start();
     String shown = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-    assertEquals("holdfast " + version.group(1) + "\n", shown);
+    // A copy of the sources that git did not make has no commit.
+    String commit = "(\\+\\p{XDigit}{8})" + (Files.exists(ROOT.resolve(".git")) ? "" : "?");
+    assertTrue(shown.matches("holdfast " + Pattern.quote(version.group(1)) + commit + "\n"), shown);
   }
 }

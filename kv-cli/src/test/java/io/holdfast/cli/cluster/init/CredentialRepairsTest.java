@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Finds each problem of certificates and users, and repairs it as {@code status} says. */
 @Tag("G42")
 @Timeout(120)
+@Tag("extended")
 class CredentialRepairsTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final String CHECK = "server --check -c DIR/n1/holdfast.conf";

@@ -112,14 +112,17 @@ final class Account {
     return password + "\n";
   }
 
-  /** Returns the login for shells, which the {@code nats} command also reads. */
+  /** Returns the login for shells. The released lines stay last, for scripts that parse them. */
   String environment(String url, Path authority) {
     return """
-        export HOLDFAST_URL=%s
-        export HOLDFAST_TLS_CA=%s
-        export HOLDFAST_USER=%s
-        export HOLDFAST_PASSWORD=%s
-        export NATS_URL="$HOLDFAST_URL" NATS_CA="$HOLDFAST_TLS_CA" NATS_USER="$HOLDFAST_USER" NATS_PASSWORD="$HOLDFAST_PASSWORD"
+        export NATS_URL=%1$s
+        export NATS_CA=%2$s
+        export NATS_USER=%3$s
+        export NATS_PASSWORD=%4$s
+        export HOLDFAST_URL=%1$s
+        export HOLDFAST_TLS_CA=%2$s
+        export HOLDFAST_USER=%3$s
+        export HOLDFAST_PASSWORD=%4$s
         """
         .formatted(quoted(url), quoted(authority), name, password);
   }
@@ -157,7 +160,7 @@ final class Account {
   /** Puts this password into the text of an environment or properties file. */
   String withPassword(String login) {
     return login.replaceAll(
-        "(?m)^(export HOLDFAST_PASSWORD=|holdfast\\.password=).*$", "$1" + password);
+        "(?m)^(export (?:HOLDFAST|NATS)_PASSWORD=|holdfast\\.password=).*$", "$1" + password);
   }
 
   /** Hides the password in a text that is printed. */

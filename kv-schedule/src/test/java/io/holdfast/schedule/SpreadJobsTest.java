@@ -1,6 +1,5 @@
 package io.holdfast.schedule;
 
-import io.holdfast.kv.UnavailableException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.election.Elections;
 import io.holdfast.kv.Bytes;
 import io.holdfast.kv.InvalidArgumentException;
+import io.holdfast.kv.UnavailableException;
 import io.holdfast.locks.LocksOptions;
 import io.holdfast.schedule.internal.model.JobReport;
 import io.holdfast.schedule.internal.model.Ticks;

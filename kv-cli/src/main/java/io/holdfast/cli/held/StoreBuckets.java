@@ -9,7 +9,6 @@ import io.holdfast.kv.Entry;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import io.holdfast.kv.UnauthorisedException;
-import io.holdfast.schedule.Jobs;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,11 +27,6 @@ public record StoreBuckets(KeyValueStore store, List<BucketConfig> list, Coverag
     SOME,
     /** The user may read none of the names that were tried. */
     NONE
-  }
-
-  /** Returns the default job bucket, and the one that {@code cluster init} gives this user. */
-  public static List<String> usualJobBuckets(ClientOptions client) {
-    return usualNames(Jobs.BUCKET, client);
   }
 
   /** Returns a default bucket, and the one that generated files give this user in its place. */

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
     description = "List the jobs with their schedules, next ticks and latest runs.")
 final class LsCommand extends FleetCommand {
   @Override
-  void with(KeyValueStore store) throws InterruptedException {
+  protected void with(KeyValueStore store) throws InterruptedException {
     for (JobReport job : allJobs(store)) {
       print(RunFormat.line(job), RunFormat.fields(job));
     }

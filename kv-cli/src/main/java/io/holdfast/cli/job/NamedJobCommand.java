@@ -18,7 +18,7 @@ abstract class NamedJobCommand extends FleetCommand {
   private String name;
 
   @Override
-  final void with(KeyValueStore store) throws InterruptedException {
+  protected final void with(KeyValueStore store) throws InterruptedException {
     JobReport job = select(store);
     try (var jobs = Jobs.on(store, (LocksOptions options) -> options.bucket(job.bucket()))) {
       with(jobs, job);

@@ -20,7 +20,7 @@ final class LsCommand extends SetCommand {
   private @Nullable String name;
 
   @Override
-  void with(KeyValueStore store) throws InterruptedException {
+  protected void with(KeyValueStore store) throws InterruptedException {
     for (PartitionReport set : name == null ? sets(store) : named(store, name)) {
       set.partitions().forEach(partition -> print(set, partition));
     }

@@ -28,7 +28,7 @@ final class RmCommand extends SetCommand {
   private String name = "";
 
   @Override
-  void with(KeyValueStore store) throws InterruptedException {
+  protected void with(KeyValueStore store) throws InterruptedException {
     List<PartitionReport> sets = named(store, name);
     if (sets.size() > 1) {
       throw new InvalidArgumentException(

@@ -1,65 +1,29 @@
 package io.holdfast.cli.partition;
 
-import io.holdfast.cli.held.StoreBuckets;
-import io.holdfast.cli.held.StoreBuckets.Coverage;
-import io.holdfast.cli.support.ClientOptions;
-import io.holdfast.cli.support.ExitCode;
-import io.holdfast.cli.support.Json;
+import io.holdfast.cli.held.SearchingCommand;
 import io.holdfast.election.Partitions;
 import io.holdfast.election.internal.partition.PartitionReport;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.NotFoundException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The base class of the commands that read sets of partitions. They never create a bucket. */
-abstract class SetCommand implements Callable<Integer> {
-  @Spec CommandSpec spec;
-  @Mixin private ClientOptions client;
-
+abstract class SetCommand extends SearchingCommand {
   @Option(
       names = "--bucket",
       paramLabel = "BUCKET",
       description = "Bucket that stores the partitions (default: all buckets).")
   private @Nullable String bucket;
 
-  @Option(names = "--json", description = "Print one JSON object per line.")
-  private boolean json;
-
-  @Override
-  public final Integer call() throws Exception {
-    return client.call(
-        store -> {
-          with(store);
-          spec.commandLine().getOut().flush();
-          return ExitCode.DONE;
-        });
-  }
-
-  /** Runs the command. */
-  abstract void with(KeyValueStore store) throws InterruptedException;
-
   /** Reads the sets of the named bucket, or else of all. */
   final List<PartitionReport> sets(KeyValueStore store) throws InterruptedException {
     if (bucket == null) {
-      List<String> usual = StoreBuckets.usualNames(Partitions.BUCKET, client);
-      var buckets = StoreBuckets.all(store, usual);
-      if (buckets.coverage() != Coverage.ALL && !json) {
-        spec.commandLine()
-            .getErr()
-            .printf(
-                "holdfast: this user may not list buckets; name any other than '%s' with --bucket%n",
-                String.join("' and '", usual));
-      }
-      if (buckets.coverage() != Coverage.NONE) {
-        return buckets.partitions(Instant.now());
+      var buckets = search(store, Partitions.BUCKET);
+      if (buckets.isPresent()) {
+        return buckets.get().partitions(Instant.now());
       }
     }
     String only = bucket == null ? Partitions.BUCKET : bucket;
@@ -84,10 +48,5 @@ abstract class SetCommand implements Callable<Integer> {
           "partition set '" + name + "' is unknown: 'holdfast partition ls' lists the sets");
     }
     return found;
-  }
-
-  /** Prints {@code text}, or {@code fields} if JSON output was requested. */
-  final void print(String text, Map<String, ?> fields) {
-    spec.commandLine().getOut().println(json ? Json.line(fields) : text);
   }
 }

@@ -127,7 +127,7 @@ public interface Election {
    *     they will be elected
    */
   default CompletableFuture<List<Candidate>> candidatesAsync() {
-    throw new UnsupportedOperationException("candidatesAsync");
+    throw new UnsupportedOperationException("this implementation does not support candidatesAsync");
   }
 
   /**

@@ -49,7 +49,7 @@ public interface ReadWriteLock {
    * @throws io.holdfast.kv.InvalidArgumentException if the time is out of range
    */
   default ReadWriteLock atMost(Duration longest) {
-    throw new UnsupportedOperationException("atMost");
+    throw new UnsupportedOperationException("this implementation does not support atMost");
   }
 
   /**
@@ -57,7 +57,7 @@ public interface ReadWriteLock {
    * java.util.concurrent.locks.ReadWriteLock}}
    */
   default ThreadOwnedReadWriteLock asLock() {
-    throw new UnsupportedOperationException("asLock");
+    throw new UnsupportedOperationException("this implementation does not support asLock");
   }
 
   /**

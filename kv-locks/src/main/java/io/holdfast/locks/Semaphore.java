@@ -38,7 +38,7 @@ public interface Semaphore extends Acquirable {
    * @throws io.holdfast.kv.InvalidArgumentException if {@code count} is out of range
    */
   default Acquirable permits(int count) {
-    throw new UnsupportedOperationException("permits");
+    throw new UnsupportedOperationException("this implementation does not support permits");
   }
 
   /**
@@ -72,7 +72,8 @@ public interface Semaphore extends Acquirable {
    * @return a future with the number, which is zero if a resize left more holders than permits
    */
   default CompletableFuture<Integer> availablePermitsAsync() {
-    throw new UnsupportedOperationException("availablePermitsAsync");
+    throw new UnsupportedOperationException(
+        "this implementation does not support availablePermitsAsync");
   }
 
   /**

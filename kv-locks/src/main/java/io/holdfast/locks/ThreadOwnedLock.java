@@ -77,7 +77,7 @@ public interface ThreadOwnedLock extends Lock {
    * @throws LockOwnershipException if this thread has not locked it
    */
   default Hold currentHold() {
-    throw new UnsupportedOperationException("currentHold");
+    throw new UnsupportedOperationException("this implementation does not support currentHold");
   }
 
   /**
@@ -94,7 +94,7 @@ public interface ThreadOwnedLock extends Lock {
    * #isHeldByCurrentThread} is false}
    */
   default int getHoldCount() {
-    throw new UnsupportedOperationException("getHoldCount");
+    throw new UnsupportedOperationException("this implementation does not support getHoldCount");
   }
 
   /**
@@ -106,7 +106,7 @@ public interface ThreadOwnedLock extends Lock {
    * @throws io.holdfast.kv.UnavailableException if the store is unreachable
    */
   default boolean isLocked() {
-    throw new UnsupportedOperationException("isLocked");
+    throw new UnsupportedOperationException("this implementation does not support isLocked");
   }
 
   /**

@@ -61,7 +61,7 @@ public final class CredentialReports {
   /** Collects the reports of the nodes that answer, by name. Never fails. */
   public CompletionStage<List<NodeCredentials>> collect() {
     var all = CompletableFuture.completedFuture(own());
-    // The leader replaces the legacy quota once no member runs the first release.
+    // A legacy quota means that a member may run the first release, so no peer is asked.
     if (link != null && store.view().quotaSource() != QuotaSource.LEGACY) {
       for (String peer : link.peers()) {
         all =

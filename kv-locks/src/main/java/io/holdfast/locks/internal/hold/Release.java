@@ -140,7 +140,7 @@ final class Release {
       revision = lock.get().revision();
       begin();
     } else if (extraPermitsMayRemain) {
-      // Whoever removed the hold's own key need not have known of the others.
+      // A client of an earlier release evicts only the first permit's key.
       session.requestUrgent(
           bucket -> bucket.commitAsync(removeExtraPermits(Transaction.always()).build()),
           result -> {

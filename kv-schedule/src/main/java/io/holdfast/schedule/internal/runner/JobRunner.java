@@ -215,7 +215,7 @@ final class JobRunner {
     return draining || whenHandedOver != null || whenRemoved != null;
   }
 
-  /** Notifies whoever waits for the job to be idle. */
+  /** Completes a pending hand-over, removal or drain, now that the job is idle. */
   private void settle() {
     slots.release(this);
     if (whenHandedOver != null || whenRemoved != null) {

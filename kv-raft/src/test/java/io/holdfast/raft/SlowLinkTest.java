@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.raft.LinkedGroup.Asked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import io.holdfast.testkit.internal.FaultProxy;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,27 +26,24 @@ class SlowLinkTest {
   private static final int BYTES_PER_SECOND = 10_000_000;
   private static final String LARGE = "x".repeat(10_000_000);
 
-  private final List<ThrottlingProxy> ways = new ArrayList<>();
+  private final List<FaultProxy> proxies = new ArrayList<>();
   private final LinkedGroup group;
 
   SlowLinkTest(@TempDir Path folder) {
-    this.group = new LinkedGroup(folder, this::slowly);
+    this.group = new LinkedGroup(folder, this::throttled);
   }
 
-  private InetSocketAddress slowly(InetSocketAddress to) {
-    try {
-      var way = new ThrottlingProxy(to, BYTES_PER_SECOND);
-      ways.add(way);
-      return way.address();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private InetSocketAddress throttled(InetSocketAddress to) {
+    var proxy = new FaultProxy(to);
+    proxy.throttle(BYTES_PER_SECOND);
+    proxies.add(proxy);
+    return proxy.address();
   }
 
   @AfterEach
   void stop() {
     group.close();
-    ways.forEach(ThrottlingProxy::close);
+    proxies.forEach(FaultProxy::close);
   }
 
   @Test

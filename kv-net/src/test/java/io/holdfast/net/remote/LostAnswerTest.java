@@ -19,7 +19,8 @@ import io.holdfast.kv.UnavailableException;
 import io.holdfast.kv.Waiting;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.WrongRevisionException;
-import io.holdfast.net.remote.Proxy.Answers;
+import io.holdfast.testkit.internal.FaultProxy;
+import io.holdfast.testkit.internal.FaultProxy.Replies;
 import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
 import io.holdfast.testkit.Eventually;
 import java.time.Duration;
@@ -46,14 +47,14 @@ class LostAnswerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private RemoteFixture served;
-  private Proxy proxy;
+  private FaultProxy proxy;
   private KeyValueStore store;
   private Bucket bucket;
 
   @BeforeEach
   void open() throws InterruptedException {
     served = new RemoteFixture();
-    proxy = new Proxy(served.port());
+    proxy = new FaultProxy(served.port());
     store = RemoteStore.connect(RemoteFixture.optionsFor(proxy.url()).build());
     bucket = store.createBucket(BucketConfig.builder("B").history(10).build());
   }
@@ -69,18 +70,18 @@ class LostAnswerTest {
    * Loses the answer to what {@code call} sends, lets the next ones pass, and waits for the
    * outcome.
    */
-  private <T> T withLostAnswer(Answers treatment, Supplier<CompletionStage<T>> call)
+  private <T> T withLostAnswer(Replies treatment, Supplier<CompletionStage<T>> call)
       throws InterruptedException {
-    proxy.answers(treatment);
+    proxy.replies(treatment);
     CompletionStage<T> outcome = call.get();
     proxy.awaitAffected();
-    proxy.answers(Answers.PASS);
+    proxy.replies(Replies.PASS);
     return Waiting.on(outcome);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldPutOnce(Answers treatment) throws InterruptedException {
+  void shouldPutOnce(Replies treatment) throws InterruptedException {
     long revision =
         withLostAnswer(
             treatment, () -> bucket.putAsync("k", Bytes.utf8("v"), WriteOptions.DEFAULT));
@@ -95,7 +96,7 @@ class LostAnswerTest {
     Bytes large = Bytes.wrap(new byte[200_000]);
 
     long revision =
-        withLostAnswer(Answers.CUT, () -> bucket.createAsync("k", large, WriteOptions.DEFAULT));
+        withLostAnswer(Replies.CUT, () -> bucket.createAsync("k", large, WriteOptions.DEFAULT));
 
     assertEquals(1, revision);
     assertEquals(1, served.local().bucket("B").status().lastRevision());
@@ -103,7 +104,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldCreateOnceWhenTheRetryFindsTheKey(Answers treatment) throws InterruptedException {
+  void shouldCreateOnceWhenTheRetryFindsTheKey(Replies treatment) throws InterruptedException {
     long revision =
         withLostAnswer(
             treatment, () -> bucket.createAsync("k", Bytes.utf8("v"), WriteOptions.DEFAULT));
@@ -113,7 +114,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldUpdateOnceWhenTheRetryFindsAnotherRevision(Answers treatment)
+  void shouldUpdateOnceWhenTheRetryFindsAnotherRevision(Replies treatment)
       throws InterruptedException {
     long first = bucket.put("k", "1");
 
@@ -127,7 +128,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldDeleteOnce(Answers treatment) throws InterruptedException {
+  void shouldDeleteOnce(Replies treatment) throws InterruptedException {
     long first = bucket.put("k", "1");
 
     assertEquals(first + 1, withLostAnswer(treatment, () -> bucket.deleteAsync("k", first)));
@@ -136,7 +137,7 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldCommitOnce(Answers treatment) throws InterruptedException {
+  void shouldCommitOnce(Replies treatment) throws InterruptedException {
     var both =
         Transaction.when(new Condition.KeyAbsent("a"))
             .then(Operation.Put.of("a", Bytes.utf8("1")))
@@ -151,14 +152,14 @@ class LostAnswerTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldKeepTheFirstRefusal(Answers treatment) throws InterruptedException {
+  void shouldKeepTheFirstRefusal(Replies treatment) throws InterruptedException {
     bucket.put("k", "1");
-    proxy.answers(treatment);
+    proxy.replies(treatment);
     CompletionStage<Long> create = bucket.createAsync("k", Bytes.utf8("2"), WriteOptions.DEFAULT);
     proxy.awaitAffected();
     // Were the second try judged anew, it would find the key free and create it.
     served.local().bucket("B").delete("k");
-    proxy.answers(Answers.PASS);
+    proxy.replies(Replies.PASS);
 
     assertThrows(AlreadyExistsException.class, () -> Waiting.on(create));
     assertTrue(served.local().bucket("B").get("k").isEmpty());
@@ -169,11 +170,11 @@ class LostAnswerTest {
     long first = bucket.put("k", "1");
     try (var impatient = connectFor(Duration.ofMillis(700))) {
       Bucket same = impatient.bucket("B");
-      proxy.answers(Answers.LOSE);
+      proxy.replies(Replies.LOSE);
 
       assertThrows(IndeterminateException.class, () -> same.update("k", Bytes.utf8("2"), first));
       assertThrows(UnavailableException.class, () -> same.get("k"));
-      proxy.answers(Answers.PASS);
+      proxy.replies(Replies.PASS);
     }
     assertEquals(first + 1, served.local().bucket("B").get("k").orElseThrow().revision());
   }
@@ -181,13 +182,13 @@ class LostAnswerTest {
   /** A late second request would delete what another has created by then. */
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldDeleteABucketAtMostOnce(Answers treatment) throws InterruptedException {
+  void shouldDeleteABucketAtMostOnce(Replies treatment) throws InterruptedException {
     try (var impatient = connectFor(Duration.ofMillis(700))) {
-      proxy.answers(treatment);
+      proxy.replies(treatment);
       CompletionStage<Boolean> delete = impatient.deleteBucketAsync("B");
       proxy.awaitAffected();
       served.local().createBucket(BucketConfig.builder("B").history(10).build()).put("k", "v");
-      proxy.answers(Answers.PASS);
+      proxy.replies(Replies.PASS);
 
       assertThrows(IndeterminateException.class, () -> Waiting.on(delete));
       assertTrue(served.local().bucket("B").get("k").isPresent());
@@ -197,7 +198,7 @@ class LostAnswerTest {
   /** A late second request would undo what another has changed by then. */
   @ParameterizedTest
   @EnumSource(names = {"LOSE", "CUT"})
-  void shouldUpdateABucketAtMostOnce(Answers treatment) throws InterruptedException {
+  void shouldUpdateABucketAtMostOnce(Replies treatment) throws InterruptedException {
     var options =
         RemoteFixture.optionsFor(proxy.url()).requestTimeout(Duration.ofMillis(700)).build();
     var link =
@@ -207,7 +208,7 @@ class LostAnswerTest {
       link.beforeNext(
           "$JS.API.STREAM.UPDATE.",
           () -> {
-            proxy.answers(treatment);
+            proxy.replies(treatment);
             sending.countDown();
           });
       CompletionStage<?> update =
@@ -215,7 +216,7 @@ class LostAnswerTest {
       sending.await();
       proxy.awaitAffected();
       served.local().updateBucket(BucketConfig.builder("B").history(30).build());
-      proxy.answers(Answers.PASS);
+      proxy.replies(Replies.PASS);
 
       assertThrows(IndeterminateException.class, () -> Waiting.on(update));
       assertEquals(30, served.local().bucket("B").status().config().history());
@@ -232,7 +233,7 @@ class LostAnswerTest {
       var failure = assertThrows(UnavailableException.class, () -> same.put("k", "2"));
 
       assertTrue(failure.toString().contains(proxy.url()), failure::toString);
-      proxy.mend();
+      proxy.heal();
       awaitBack(same);
       same.put("k", "3");
     }

@@ -10,7 +10,8 @@ import io.holdfast.kv.Bytes;
 import io.holdfast.kv.IndeterminateException;
 import io.holdfast.kv.KeyValueStore;
 import io.holdfast.kv.WatchOptions;
-import io.holdfast.net.remote.Proxy.Answers;
+import io.holdfast.testkit.internal.FaultProxy;
+import io.holdfast.testkit.internal.FaultProxy.Replies;
 import io.holdfast.testkit.Eventually;
 import io.holdfast.testkit.LogText;
 import java.time.Duration;
@@ -26,8 +27,8 @@ class ReconnectTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final RemoteFixture served = new RemoteFixture();
-  private final Proxy one = new Proxy(served.port());
-  private final Proxy other = new Proxy(served.port());
+  private final FaultProxy one = new FaultProxy(served.port());
+  private final FaultProxy other = new FaultProxy(served.port());
 
   @AfterEach
   void close() {
@@ -68,8 +69,8 @@ class ReconnectTest {
     other.partition();
     try (KeyValueStore store = connect(one.url(), other.url())) {
       Bucket bucket = store.createBucket(BucketConfig.of("B"));
-      other.mend();
-      one.answers(Answers.LOSE);
+      other.heal();
+      one.replies(Replies.LOSE);
 
       assertEquals(1, bucket.put("k", "v"));
       assertEquals(1, other.connections());
@@ -91,7 +92,7 @@ class ReconnectTest {
       one.cut();
       served.local().bucket("B").put("k", "new");
 
-      one.mend();
+      one.heal();
       Eventually.until(TIMEOUT, "the client did not reconnect", () -> one.connections() > 1);
       bucket.put("after", "v");
 

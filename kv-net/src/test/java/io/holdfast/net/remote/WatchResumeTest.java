@@ -14,7 +14,8 @@ import io.holdfast.kv.WatchOptions;
 import io.holdfast.kv.WatchOptions.Start;
 import io.holdfast.kv.WriteOptions;
 import io.holdfast.kv.command.Command;
-import io.holdfast.net.remote.Proxy.Answers;
+import io.holdfast.testkit.internal.FaultProxy;
+import io.holdfast.testkit.internal.FaultProxy.Replies;
 import io.holdfast.net.remote.internal.connection.ReconnectingTransport;
 import io.holdfast.net.remote.internal.request.StreamClient;
 import io.holdfast.testkit.Eventually;
@@ -40,14 +41,14 @@ class WatchResumeTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private RemoteFixture served;
-  private Proxy proxy;
+  private FaultProxy proxy;
   private KeyValueStore store;
   private Bucket local;
 
   @BeforeEach
   void open() throws InterruptedException {
     served = new RemoteFixture();
-    proxy = new Proxy(served.port());
+    proxy = new FaultProxy(served.port());
     store = RemoteStore.connect(RemoteFixture.optionsFor(proxy.url()).build());
     local = served.local().createBucket(BucketConfig.builder("B").history(20).build());
   }
@@ -95,12 +96,12 @@ class WatchResumeTest {
     var heard = new RecordedWatch();
     try (var watch = store.bucket("B").watch(WatchOptions.all(), heard)) {
       heard.next();
-      proxy.answers(Answers.LOSE);
+      proxy.replies(Replies.LOSE);
       local.put("k", "1");
       local.put("k", "2");
       proxy.awaitAffected();
 
-      proxy.answers(Answers.PASS);
+      proxy.replies(Replies.PASS);
 
       assertEquals(List.of("PUT k@1=1", "PUT k@2=2"), heard.next(2));
       assertEquals(List.of(), heard.rest());
@@ -119,7 +120,7 @@ class WatchResumeTest {
       local.put("k", "2");
       local.delete("k");
 
-      proxy.mend();
+      proxy.heal();
 
       assertEquals(List.of("PUT k@2=2", "DELETE k@3"), heard.next(2));
       assertTrue(watch.revision() >= 2);
@@ -200,7 +201,7 @@ class WatchResumeTest {
       local.put("brief", Bytes.utf8("3"), keyTtl);
       awaitExpiry("brief");
 
-      proxy.mend();
+      proxy.heal();
 
       String first = heard.next();
       if (first.equals("PURGE gone@3")) {
@@ -224,7 +225,7 @@ class WatchResumeTest {
       local = served.local().createBucket(BucketConfig.of("B"));
       local.put("k", "2");
 
-      proxy.mend();
+      proxy.heal();
 
       assertEquals(List.of("resync", "PUT k@1=2", "synced 1"), heard.next(3));
       assertEquals(1, watch.revision());
@@ -302,7 +303,7 @@ class WatchResumeTest {
             deliveredBeforeSynced.complete(delivered.get());
           }
         };
-    proxy.lookFor("Nats-Consumer-Stalled");
+    proxy.watchFor("Nats-Consumer-Stalled");
     try (var watch = store.bucket("B").watch(WatchOptions.all(), slow)) {
       proxy.awaitAffected();
       goOn.countDown();

@@ -2,6 +2,7 @@ package io.holdfast.cli.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.holdfast.testkit.internal.FaultProxy;
 import io.holdfast.testkit.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +27,7 @@ class FaultClusterIT {
       Eventually.until(LONG, "a whole cluster", () -> cluster.trouble().isEmpty());
       cluster.node(1).kill();
       cluster.node(2).pause();
-      cluster.net().links().forEach(LinkProxy::hold);
+      cluster.net().links().forEach(FaultProxy::hold);
 
       List<String> wrong = cluster.restore();
 

@@ -1,5 +1,6 @@
 package io.holdfast.cli.faults;
 
+import io.holdfast.testkit.internal.FaultProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,7 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * Where three nodes and a spare one listen, and a {@link LinkProxy} for each way from one to
+ * Where three nodes and a spare one listen, and a {@link FaultProxy} for each way from one to
  * another: all of them are told the same names, and every one has its own file of what these names
  * mean. Confined to the thread that runs the mix.
  */
@@ -27,8 +28,8 @@ final class FaultNet implements AutoCloseable {
   private final int[] peerPorts = new int[NODES + 1];
   private final int[] movedPorts = new int[NODES + 1];
   private final int[] clientPorts = new int[NODES + 1];
-  private final Map<String, LinkProxy> links = new HashMap<>();
-  private final Map<Integer, LinkProxy> clientLinks = new HashMap<>();
+  private final Map<String, FaultProxy> links = new HashMap<>();
+  private final Map<Integer, FaultProxy> clientLinks = new HashMap<>();
 
   private FaultNet(Path directory) {
     this.directory = directory;
@@ -73,15 +74,15 @@ final class FaultNet implements AutoCloseable {
   private void openLinks() throws IOException {
     for (int from = 1; from <= NODES; from++) {
       int clients = clientPorts[from];
-      clientLinks.put(from, new LinkProxy(at(proxy(0, from), clients), at(host(from), clients)));
+      clientLinks.put(from, new FaultProxy(at(proxy(0, from), clients), at(host(from), clients)));
       for (int to = 1; to <= NODES; to++) {
         if (from != to) {
           int port = peerPorts[to];
-          links.put(from + ">" + to, new LinkProxy(at(proxy(from, to), port), at(host(to), port)));
+          links.put(from + ">" + to, new FaultProxy(at(proxy(from, to), port), at(host(to), port)));
           int moved = movedPorts[to];
           links.put(
               from + ">moved " + to,
-              new LinkProxy(at(proxy(from, to), moved), at(host(to), moved)));
+              new FaultProxy(at(proxy(from, to), moved), at(host(to), moved)));
         }
       }
     }
@@ -120,7 +121,7 @@ final class FaultNet implements AutoCloseable {
     return proxy(0, node) + ":" + clientPorts[node];
   }
 
-  LinkProxy clientLink(int node) {
+  FaultProxy clientLink(int node) {
     return Objects.requireNonNull(clientLinks.get(node));
   }
 
@@ -142,26 +143,29 @@ final class FaultNet implements AutoCloseable {
     return String.join(",", names);
   }
 
-  LinkProxy link(int from, int to) {
+  FaultProxy link(int from, int to) {
     return Objects.requireNonNull(links.get(from + ">" + to));
   }
 
-  Stream<LinkProxy> links() {
+  Stream<FaultProxy> links() {
     return links.values().stream();
   }
 
-  /** Everything passes again; {@code reset}: over new connections. */
+  /** Ends all link faults. With {@code reset}, the nodes must reconnect to each other. */
   void heal(boolean reset) {
-    links().forEach(link -> link.heal(reset));
-    clientLinks.values().forEach(link -> link.heal(false));
+    if (reset) {
+      links().forEach(FaultProxy::cut);
+    }
+    links().forEach(FaultProxy::heal);
+    clientLinks.values().forEach(FaultProxy::heal);
   }
 
   @Override
   public void close() throws IOException {
-    for (LinkProxy link : links.values()) {
+    for (FaultProxy link : links.values()) {
       link.close();
     }
-    for (LinkProxy link : clientLinks.values()) {
+    for (FaultProxy link : clientLinks.values()) {
       link.close();
     }
   }

@@ -1,5 +1,6 @@
 package io.holdfast.cli.faults;
 
+import io.holdfast.testkit.internal.FaultProxy;
 import io.holdfast.cli.faults.Fault.Injected;
 import java.util.concurrent.TimeUnit;
 
@@ -22,7 +23,7 @@ final class LinkFaults {
       if (other != node) {
         // What leaves the node, or what comes to it, whoever has made the connection.
         (outwards ? net.link(node, other) : net.link(other, node)).hold();
-        (outwards ? net.link(other, node) : net.link(node, other)).holdAnswers();
+        (outwards ? net.link(other, node) : net.link(node, other)).holdReplies();
       }
     }
     return () -> net.heal(true);
@@ -41,7 +42,7 @@ final class LinkFaults {
 
   static Injected dropClients(FaultNet net) {
     for (int node = 1; node <= FaultCluster.NODES; node++) {
-      net.clientLink(node).forget();
+      net.clientLink(node).stallConnections();
     }
     return () -> net.heal(false);
   }
@@ -59,7 +60,7 @@ final class LinkFaults {
 
   static Injected cuts(FaultNet net) throws InterruptedException {
     for (int i = 0; i < 20; i++) {
-      net.links().forEach(LinkProxy::cut);
+      net.links().forEach(FaultProxy::cut);
       TimeUnit.MILLISECONDS.sleep(100); // the fault itself
     }
     return () -> {};
